@@ -10,35 +10,11 @@
 #include "common/config/reload_plan.hpp"
 #include "common/config/suggest.hpp"
 #include "tools/hactl/files.hpp"
+#include "tools/hactl/usage.hpp"
 
 namespace hb::hactl {
 
 namespace {
-
-constexpr std::size_t kColumns = 78;
-
-std::string wrapped(std::string_view text, std::string_view indent) {
-    std::string result;
-    std::size_t column = 0;
-    while (!text.empty()) {
-        const std::size_t end = std::min(text.find(' '), text.size());
-        if (column > 0 && column + 1 + end > kColumns) {
-            result += '\n';
-            column = 0;
-        }
-        if (column == 0) {
-            result += indent;
-            column = indent.size();
-        } else {
-            result += ' ';
-            column++;
-        }
-        result += text.substr(0, end);
-        column += end;
-        text.remove_prefix(end == text.size() ? end : end + 1);
-    }
-    return result + '\n';
-}
 
 std::string values(const config::Directive& d) {
     using config::ValueType;

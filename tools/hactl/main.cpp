@@ -657,6 +657,11 @@ int run(int argc, char** argv) {
     std::vector<std::string> command;
     help->add_option("command", command, "the command (default: list all)");
 
+    // Set last, because a command inherits the formatter that exists when it is added.
+    app.formatter_fn([](const CLI::App* all, const std::string&, CLI::AppFormatMode) {
+        return list_of_commands(*all);
+    });
+
     try {
         app.parse(argc, argv);
     } catch (const CLI::ParseError& e) {

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <string_view>
 
+#include "common/base/text.hpp"
 #include "common/config/suggest.hpp"
 
 namespace hb::hactl {
@@ -36,7 +38,70 @@ const CLI::App* owner_of(const CLI::App& app, const std::string& option) {
     return nullptr;
 }
 
+struct CommandsOfTask {
+    std::string_view heading;
+    std::string_view names;
+};
+constexpr CommandsOfTask kTasks[] = {
+    {"Everyday work",
+     "status why timeline move standby active maintenance cleanup edit apply data rehearse"},
+    {"Setting up", "init join import node witness key bgp"},
+    {"Finding a fault", "check diff health net notify events loglevel"},
+    {"When a host is lost", "fence quorum"},
+    {"Looking things up", "help explain"},
+};
+
+std::string help_entry(const std::string& name, const std::string& description) {
+    constexpr std::string_view kIndent = "                 ";
+    return wrapped(description, kIndent).replace(2, name.size(), name);
+}
+
 }  // namespace
+
+std::string wrapped(std::string_view text, std::string_view indent) {
+    constexpr std::size_t kColumns = 78;
+    std::string result;
+    std::size_t column = 0;
+    while (!text.empty()) {
+        const std::size_t end = std::min(text.find(' '), text.size());
+        if (column > 0 && column + 1 + end > kColumns) {
+            result += '\n';
+            column = 0;
+        }
+        if (column == 0) {
+            result += indent;
+            column = indent.size();
+        } else {
+            result += ' ';
+            column++;
+        }
+        result += text.substr(0, end);
+        column += end;
+        text.remove_prefix(end == text.size() ? end : end + 1);
+    }
+    return result + '\n';
+}
+
+std::string list_of_commands(const CLI::App& app) {
+    std::string text = wrapped(app.get_description(), "") +
+                       fmt::format("Usage: {} COMMAND [OPTIONS]\n", app.get_name());
+    std::vector<const CLI::App*> left = app.get_subcommands([](const CLI::App*) { return true; });
+    for (const CommandsOfTask& task : kTasks) {
+        text += fmt::format("\n{}:\n", task.heading);
+        for (const std::string_view name : split(task.names, ' '))
+            if (const CLI::App* const command = subcommand(app, std::string(name))) {
+                text += help_entry(command->get_name(), command->get_description());
+                std::erase(left, command);
+            }
+    }
+    text += "\nOther commands:\n";
+    for (const CLI::App* command : left)
+        text += help_entry(command->get_name(), command->get_description());
+    text += "\nOptions:\n";
+    for (const CLI::Option* option : app.get_options())
+        text += help_entry(option->get_name(), option->get_description());
+    return text;
+}
 
 std::string unexpected_word(const CLI::App& app) {
     const std::vector<std::string> words = app.remaining(true);
@@ -71,7 +136,7 @@ std::string help_of(const CLI::App& app, const std::vector<std::string>& command
         found = subcommand(*found, word);
         if (found == nullptr) return {};
     }
-    return found == &app ? app.help() : found->help(whole_name(*found->get_parent()));
+    return found == &app ? list_of_commands(app) : found->help(whole_name(*found->get_parent()));
 }
 
 }  // namespace hb::hactl

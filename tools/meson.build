@@ -9,7 +9,7 @@ tool_sources += files(
   'hactl/ask_driver.cpp', 'hactl/data.cpp', 'hactl/diff.cpp', 'hactl/group_files.cpp', 'hactl/wanted_data.cpp', 'hactl/explain.cpp', 'hactl/first_files.cpp', 'hactl/init.cpp', 'hactl/join.cpp', 'hactl/journal.cpp', 'hactl/json.cpp', 'hactl/key_rotate.cpp', 'hactl/keygen.cpp', 'hactl/main.cpp', 'hactl/net.cpp', 'hactl/net_filter.cpp',
   'hactl/data_remove.cpp', 'hactl/data_restore.cpp', 'hactl/apply.cpp', 'hactl/edit.cpp', 'hactl/check_rights.cpp', 'hactl/bgp.cpp', 'hactl/bgp_lines.cpp',
   'hactl/address_in_use.cpp', 'hactl/link_trial.cpp', 'hactl/link_verdict.cpp', 'hactl/wanted_checks.cpp',
-  'hactl/notify.cpp', 'hactl/candidate.cpp', 'hactl/change_run.cpp', 'hactl/consent.cpp', 'hactl/invitation.cpp',
+  'hactl/not_running.cpp', 'hactl/notify.cpp', 'hactl/candidate.cpp', 'hactl/change_run.cpp', 'hactl/consent.cpp', 'hactl/invitation.cpp',
   'hactl/known_services.cpp', 'hactl/log_file.cpp', 'hactl/node.cpp', 'hactl/node_edits.cpp',
   'hactl/join_talk.cpp', 'hactl/journal_entry.cpp', 'hactl/timeline_command.cpp',
   'hactl/net_listen.cpp', 'hactl/net_packets.cpp', 'hactl/net_report.cpp', 'hactl/reload.cpp', 'hactl/set_up.cpp',

@@ -334,8 +334,10 @@ def a_wrong_configuration_stays_stopped(cluster):
     check(node.show(c.UNIT, 'ExecMainStatus') == '6', node.show(c.UNIT, 'ExecMainStatus'))
     check(node.show(c.UNIT, 'ActiveState') == 'failed', node.show(c.UNIT, 'ActiveState'))
     check(node.show(c.UNIT, 'NRestarts') == '0', 'it is tried again and again')
+    code, said = node.call('hactl', 'status')
+    check(code != 0 and 'ha.cf:' in said and 'soon' in said, f'the status does not name the error: {said}')
     node.write('/etc/ha.d/ha.cf', c.HA_CF)
-    node.run('systemctl', 'start', c.UNIT)
+    node.run('sh', '-c', re.search(r"'(systemctl [^']*)'", node.call('hactl', 'status')[1])[1])
     check(cluster.wait_for_owner() == owner, 'the group moved')
 
 

@@ -19,6 +19,7 @@
 #include "tools/control/names.hpp"
 #include "tools/control/subscription.hpp"
 #include "tools/hactl/json.hpp"
+#include "tools/hactl/not_running.hpp"
 #include "tools/hactl/show.hpp"
 
 namespace hb::hactl {
@@ -199,7 +200,12 @@ void wait_until_well(const StatusOptions& options) {
 ExitCode run_status(const StatusOptions& options) {
     if (options.wait) wait_until_well(options);
     auto client = Client::connect(options.run_dir);
-    if (!client) return fail(client.error());
+    if (!client) {
+        const ExitCode code = fail(client.error());
+        if (code == ExitCode::kNotRunning && !client.error().denied && options.run_dir == kRunDir)
+            std::fputs(why_not_running(kConfigDir).c_str(), stderr);
+        return code;
+    }
     if (options.watch) return watch_status(options, std::move(*client));
     const auto status = client->status();
     if (!status) return fail(status.error());

@@ -329,7 +329,9 @@ void Impl::stand_by(const ipc::AdminRequest& r) {
         return outbox.answer(r, true, "this node is on standby already");
     outbox.say(Level::kInfo, "standby",
                fmt::format("{} wants to go standby [all]", known.name_of(known.s.self)));
-    outbox.answer(r, true, "this node is on standby until you run 'hactl active'");
+    outbox.answer(
+        r, true,
+        "this node is on standby until you run 'hactl active', or until ha-suite restarts");
 }
 
 void Impl::end_standby(const ipc::AdminRequest& r) {

@@ -108,11 +108,16 @@ def the_printed_command_opens_ufw(cluster):
     first.run('ufw', 'disable')
 
 
+def a_purge_names_what_it_leaves_disabled(cluster):
+    node = cluster.nodes['node1']
+    said = node.run('dpkg', '--purge', 'ha-suite')
+    check('systemctl enable --now nginx.service' in said, said)
+
+
 def rpm_installs_upgrades_and_removes(cluster):
     """rpm knows nothing of Debian's libraries, so it is told not to look for them."""
     node, peer = cluster.nodes.values()
     node.run('apt', 'install', 'rpm')
-    node.run('dpkg', '--purge', 'ha-suite')
     node.run('sed', '-i', '/^hareader:/d', '/etc/passwd')
     node.run('rpm', '--import', f'{PACKAGES}/ha-suite.asc')
 
@@ -161,11 +166,12 @@ def main():
     if reason := machine.why_not():
         print(f'skipped: {reason}')
         return 77
-    chosen = [apt_installs_the_suite, the_first_five_minutes_work, a_witness_is_added_and_every_command_runs]
+    chosen = [apt_installs_the_suite, the_first_five_minutes_work, a_witness_is_added_and_every_command_runs,
+              a_purge_names_what_it_leaves_disabled]
     others = ['nginx']
     if is_release(packages) and suites[0] != suites[1]:
-        chosen += [the_printed_commands_open_firewalld, the_printed_command_opens_ufw,
-                   rpm_installs_upgrades_and_removes]
+        chosen[-1:-1] = [the_printed_commands_open_firewalld, the_printed_command_opens_ufw]
+        chosen.append(rpm_installs_upgrades_and_removes)
         others += ['firewalld', 'ufw', 'rpm']
     for suite in set(suites):
         prepare_root(roots / suite, suite, debs_in(packages), others)

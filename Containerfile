@@ -1,4 +1,4 @@
-# An image in which hb-master is process 1 (docs/containers.md). The build context has the Debian package.
+# An image in which hb-master is process 1 (docs/guide/containers.md). The build context has the Debian package.
 FROM docker.io/library/debian:13-slim
 COPY ha-suite_*.deb /tmp/
 RUN apt-get update \

@@ -1,4 +1,4 @@
-# Alerts of ha-suite for Prometheus (docs/monitoring.md), for targets of the job "ha-suite". Each node says
+# Alerts of ha-suite for Prometheus (docs/guide/monitoring.md), for targets of the job "ha-suite". Each node says
 # what it sees; one that sees it is enough.
 groups:
   - name: ha-suite

@@ -1,5 +1,5 @@
 // The configuration files that `hactl apply` gives to all nodes: which of them are in force, and
-// what nodes tell each other of them (docs/protocol.md, section 13). Plain values.
+// what nodes tell each other of them (docs/internals/protocol.md, section 13). Plain values.
 #pragma once
 
 #include <compare>

@@ -1,4 +1,4 @@
-// What nodes publish to each other, as values: views, reports, tables (docs/protocol.md).
+// What nodes publish to each other, as values: views, reports, tables (docs/internals/protocol.md).
 //
 // Only the latest value of each topic of each node matters; a receiver drops what is older than
 // what it has. Codecs in proto/ turn these into bytes and refuse what is out of bounds.

@@ -190,7 +190,7 @@ struct QuorumSummary {
     HB_FIELDS(QuorumSummary, HB_F(present), HB_F(needed, Given{}), HB_F(ignored))
 };
 
-// The witness of two nodes, as the node that was asked sees it (docs/witness.md).
+// The witness of two nodes, as the node that was asked sees it (docs/guide/witness.md).
 struct WitnessSummary {
     std::string host;  // of ha.cf
     bool heard = false;

@@ -1,5 +1,6 @@
-// Which writes a copy of replicated data holds, and how two copies are related (docs/protocol.md,
-// D20 to D23). These functions are pure, and give an answer for any history that a peer may send.
+// Which writes a copy of replicated data holds, and how two copies are related
+// (docs/internals/protocol.md, D20 to D23). These functions are pure, and give an answer for any
+// history that a peer may send.
 #pragma once
 
 #include <cstdint>

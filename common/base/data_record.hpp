@@ -1,5 +1,5 @@
-// The record of the in-sync set of replicated data (docs/protocol.md, D1 to D24), and each node's
-// report about its own copy.
+// The record of the in-sync set of replicated data (docs/internals/protocol.md, D1 to D24), and
+// each node's report about its own copy.
 #pragma once
 
 #include <compare>
@@ -183,8 +183,8 @@ struct DataTrait {
     HB_FIELDS(DataTrait, HB_F(name, Name{limits::kDataWordBytes}), HB_F(mark))
 };
 
-// What a driver says about its server, apart from the data (docs/drivers.md). Release 0.2.0 says
-// nothing of this.
+// What a driver says about its server, apart from the data (docs/reference/drivers.md). Release
+// 0.2.0 says nothing of this.
 struct DataServer {
     std::uint64_t id = 0;  // of the running server; 0: none runs, or it cannot be restarted
     std::string unready = {};

@@ -1,5 +1,5 @@
-// The files of a group as values: what a node lists, sends and stores (docs/protocol.md, section
-// 18). Nodes compare fingerprints, so a change to fingerprint_of() needs a new format.
+// The files of a group as values: what a node lists, sends and stores (docs/internals/protocol.md,
+// section 18). Nodes compare fingerprints, so a change to fingerprint_of() needs a new format.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// What each node publishes about the files of its groups (docs/protocol.md, section 18). Plain
-// values. They are hints for the status and for the timing: no file is written on their word.
+// What each node publishes about the files of its groups (docs/internals/protocol.md, section 18).
+// Plain values. They are hints for the status and for the timing: no file is written on their word.
 #pragma once
 
 #include <cstdint>

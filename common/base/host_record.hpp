@@ -1,6 +1,6 @@
-// HostRecord: what one host has on disk about a change of all nodes (docs/protocol.md, N1 to N6)
-// and about its last rehearsal and the files of its groups. hb-master reads it, and every node
-// shows it in its status.
+// HostRecord: what one host has on disk about a change of all nodes (docs/internals/protocol.md, N1
+// to N6) and about its last rehearsal and the files of its groups. hb-master reads it, and every
+// node shows it in its status.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // The state of a mirror: a disk that the kernel replicates by itself, as DRBD does
-// (docs/protocol.md, D13 to D19).
+// (docs/internals/protocol.md, D13 to D19).
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// The window of the address probe (docs/protocol.md, section 7), one place for both who asks
-// (hb-comm) and who waits for it (hb-resource).
+// The window of the address probe (docs/internals/protocol.md, section 7), one place for both who
+// asks (hb-comm) and who waits for it (hb-resource).
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // Routed addresses as values: the metric of their routes, and the state of a node's routing daemon
-// (docs/protocol.md, R1 to R4).
+// (docs/internals/protocol.md, R1 to R4).
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // The table of state: every file in which a node remembers something, what that file survives, and
-// what the suite does if it is damaged. docs/service.md shows it.
+// what the suite does if it is damaged. docs/reference/service.md shows it.
 //
 // Drivers, agents and the status page are programs of their own, and keep their own files.
 #pragma once

@@ -1,6 +1,6 @@
-// The arithmetic of watchdogs (docs/watchdog.md): how often daemons report that they are well, how
-// long hb-master believes it, what the device is set to, and when a host that had to let go has
-// surely been reset.
+// The arithmetic of watchdogs (docs/guide/watchdog.md): how often daemons report that they are
+// well, how long hb-master believes it, what the device is set to, and when a host that had to let
+// go has surely been reset.
 //
 // All of it follows from deadtime, so that a node knows it of every other.
 #pragma once

@@ -1,4 +1,4 @@
-// The messages between a pair of nodes and their witness (docs/protocol.md, Q1 to Q12).
+// The messages between a pair of nodes and their witness (docs/internals/protocol.md, Q1 to Q12).
 #pragma once
 
 #include <algorithm>

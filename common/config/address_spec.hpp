@@ -42,7 +42,7 @@ struct AddressFields {
 // Of fe80::/10, which every interface has.
 [[nodiscard]] bool is_link_local(const IpAddress& address);
 
-// BGP announces such an address, and the owner has it on lo (docs/routed.md).
+// BGP announces such an address, and the owner has it on lo (docs/guide/routed.md).
 inline constexpr std::string_view kRoutedType = "RoutedAddress";
 [[nodiscard]] Result<AddressSpec> parse_routed_address(std::string_view text);
 [[nodiscard]] std::vector<IpAddress> routed_addresses(const Group& group);

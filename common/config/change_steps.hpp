@@ -1,5 +1,5 @@
-// The rules by which one node takes its next step in a change of all nodes (docs/protocol.md, N1 to
-// N9). Pure.
+// The rules by which one node takes its next step in a change of all nodes
+// (docs/internals/protocol.md, N1 to N9). Pure.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,6 @@
-// ClusterChange: one node's record of a change that needs a restart of all nodes (docs/protocol.md,
-// N1 to N6). It is the file `change` in the state directory. While the suite runs, only
-// hb-master writes it. Pure.
+// ClusterChange: one node's record of a change that needs a restart of all nodes
+// (docs/internals/protocol.md, N1 to N6). It is the file `change` in the state directory. While the
+// suite runs, only hb-master writes it. Pure.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// The one rule for words and quotes in `health` and `notify` lines (docs/configuration.md). Pure.
+// The one rule for words and quotes in `health` and `notify` lines
+// (docs/reference/configuration.md). Pure.
 //
 // Blanks separate words, and quotes keep them together. Signs such as & [ * | are letters where
 // they stand inside a word, so that URLs and patterns arrive whole. A line in which they stand as a

@@ -1,5 +1,5 @@
 // The resource `Replicated::DRIVER::INSTANCE[::OPTION=VALUE]...` of haresources, as a value
-// (docs/replication.md).
+// (docs/guide/replication.md).
 #pragma once
 
 #include <map>

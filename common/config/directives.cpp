@@ -216,11 +216,12 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kOneProgram,
      .per_node = true,
      .redact = shown_notify_line,
-     .help = "Runs a program that receives the cluster's events on its standard input. Each event "
-             "is one line of JSON (see docs/notify-events.md). The program runs as USER, by "
-             "default hacluster. PROGRAM must be an absolute path. Put an argument in quotes if it "
-             "contains spaces. To pass a secret, write `${file:PATH}`, which is replaced by the "
-             "contents of the file PATH. This directive is new in ha-suite."},
+     .help =
+         "Runs a program that receives the cluster's events on its standard input. Each event "
+         "is one line of JSON (see docs/reference/notify-events.md). The program runs as USER, by "
+         "default hacluster. PROGRAM must be an absolute path. Put an argument in quotes if it "
+         "contains spaces. To pass a secret, write `${file:PATH}`, which is replaced by the "
+         "contents of the file PATH. This directive is new in ha-suite."},
 
     // ---- hosts that run nothing of ours; print_pings prints them all, in their order
     {.name = "ping",
@@ -276,7 +277,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .help = "The witness is a third machine that prevents split brain in a two-node cluster. When "
              "the two nodes lose contact, the witness decides which of them may run the groups. "
              "The machine must run `hb-witness`. The command `hactl witness add HOST` writes this "
-             "line and creates the key (see docs/witness.md). The default PORT is 9694. This "
+             "line and creates the key (see docs/guide/witness.md). The default PORT is 9694. This "
              "directive is new in ha-suite."},
     {.name = "handover",
      .syntax = "TIME",
@@ -408,7 +409,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .help = "Whether `hactl apply` and `hactl key rotate` may write the configuration files of "
              "this node. Turn this off if Ansible or a similar tool manages the files. With `off`, "
              "other nodes cannot change the files. This also prevents an attacker from using a "
-             "stolen cluster key to become root on this host (docs/security.md). This directive is "
+             "stolen cluster key to become root on this host (docs/reference/security.md). This "
+             "directive is "
              "new in ha-suite."},
     {.name = "apiauth",
      .syntax = "CLIENT [uid=USER,...] [gid=GROUP,...]",
@@ -468,7 +470,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = takes_effect("only the status page is restarted"),
      .per_node = true,
-     .help = "The address on which this node serves its status page (see docs/monitoring.md). The "
+     .help = "The address on which this node serves its status page (see "
+             "docs/guide/monitoring.md). The "
              "node also serves /metrics for Prometheus and /healthz for load balancers on this "
              "address. All these pages are read-only, and anyone who can reach the address can "
              "read them. This directive is new in ha-suite."},
@@ -479,13 +482,14 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = takes_effect(),
      .redact = shown_files_line,
-     .help = "Names the configuration files and certificates of a group's service (see "
-             "docs/files.md). Every node compares and tests them, and `hactl apply` copies them. "
-             "`except=PATTERN` leaves out what belongs to one host, and may be repeated. "
-             "`test=COMMAND` tests the files. `reload=UNIT` or `reload=COMMAND` makes the service "
-             "read them, on the group's owner or, with `on=all`, on every node. With `auto=on`, "
-             "the owner sends changed files by itself. `user=NAME` is for files that this user "
-             "can write. This directive is new in ha-suite."},
+     .help =
+         "Names the configuration files and certificates of a group's service (see "
+         "docs/guide/files.md). Every node compares and tests them, and `hactl apply` copies them. "
+         "`except=PATTERN` leaves out what belongs to one host, and may be repeated. "
+         "`test=COMMAND` tests the files. `reload=UNIT` or `reload=COMMAND` makes the service "
+         "read them, on the group's owner or, with `on=all`, on every node. With `auto=on`, "
+         "the owner sends changed files by itself. `user=NAME` is for files that this user "
+         "can write. This directive is new in ha-suite."},
     {.name = "health",
      .syntax = "GROUP[,GROUP...]|all [OPTION=VALUE...] KIND TARGET",
      .form = lines(&HaCfParser::take_health, print_health),
@@ -494,7 +498,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kHealthAnew,
      .redact = shown_health_line,
      .help =
-         "Defines a health check for a service (see docs/health.md). By default, every node runs "
+         "Defines a health check for a service (see docs/guide/health.md). By default, every node "
+         "runs "
          "the check all the time. When the check fails on the node that runs the group, the group "
          "moves to a node that passes all checks. With `on=owner`, only the node that runs the "
          "group runs the check. A failure then restarts the service, just as a failed status check "
@@ -540,15 +545,16 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = takes_effect(),
      .help = "The scripts or OCF agents in haresources that move an address through a provider's "
              "API. If one of them fails, ha-suite tries again and reports it, but stops no service "
-             "(docs/providers.md). This directive is new in ha-suite."},
+             "(docs/guide/providers.md). This directive is new in ha-suite."},
     {.name = "sick_timeout",
      .syntax = "TIME",
      .form = value<&Settings::sick_timeout>(),
      .shortest = 3s,
      .on_reload = takes_effect(),
-     .help = "How long a group must fail on a host that also fails its self-test, before that "
-             "node kills the group and leaves it to a fit node (docs/sick-hosts.md). This "
-             "directive is new in ha-suite."},
+     .help =
+         "How long a group must fail on a host that also fails its self-test, before that "
+         "node kills the group and leaves it to a fit node (docs/reference/sick-hosts.md). This "
+         "directive is new in ha-suite."},
     {.name = "learn_ports",
      .syntax = "on|off",
      .form = value<&Settings::learn_ports>(),

@@ -1,5 +1,5 @@
 // The words with which configurations of Heartbeat use DRBD: drbddisk, datadisk and dopd
-// (docs/drbd.md).
+// (docs/guide/drbd.md).
 #pragma once
 
 #include "common/config/diagnostic.hpp"

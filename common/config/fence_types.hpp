@@ -1,4 +1,4 @@
-// Heartbeat's stonith types, and which fence agent does the work of each (docs/fencing.md).
+// Heartbeat's stonith types, and which fence agent does the work of each (docs/guide/fencing.md).
 #pragma once
 
 #include <cstdint>

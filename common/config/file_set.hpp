@@ -49,7 +49,7 @@ struct SharedFile {
 using hb::ChangeNotice;
 
 // In place of configuration files, a set may offer the files of a group. Those travel in letters
-// (docs/protocol.md, section 18). The releases before 0.3.0 refuse such a set.
+// (docs/internals/protocol.md, section 18). The releases before 0.3.0 refuse such a set.
 struct GroupOffer {
     enum class Urge : std::uint8_t {
         kUnasked,  // by `auto=on`

@@ -69,7 +69,7 @@ struct FoundAgent {
 [[nodiscard]] std::optional<std::string> find_script(const std::string& type,
                                                      const AgentDirectories& in);
 
-// The program of a driver for replicated data (docs/drivers.md). It may not exist.
+// The program of a driver for replicated data (docs/reference/drivers.md). It may not exist.
 [[nodiscard]] std::string driver_path(const std::string& driver,
                                       const AgentDirectories& directories);
 

@@ -1,5 +1,5 @@
-// Which resources move an address through a provider's API (docs/providers.md): the built-in agent
-// ProviderAddress, and the scripts and OCF agents that a `provider_address` line names.
+// Which resources move an address through a provider's API (docs/guide/providers.md): the built-in
+// agent ProviderAddress, and the scripts and OCF agents that a `provider_address` line names.
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// Heartbeat's hooks, /etc/ha.d/rc.d/TYPE: what is there. docs/resources.md, "Hooks".
+// Heartbeat's hooks, /etc/ha.d/rc.d/TYPE: what is there. docs/reference/resources.md, "Hooks".
 #pragma once
 
 #include <optional>

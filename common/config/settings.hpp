@@ -179,7 +179,7 @@ struct FailbackWindow {
     }
 };
 
-// ---- fencing (docs/fencing.md)
+// ---- fencing (docs/guide/fencing.md)
 
 struct FenceTarget {
     NodeId node{};

@@ -1,6 +1,6 @@
 // Finds the values of secret parameters, such as the X of "share::user=web,password=X", in any
-// text. docs/security.md lists the names. It goes by the form alone, so it also works for a
-// resource that only a peer has, or that a reload has removed. Pure.
+// text. docs/reference/security.md lists the names. It goes by the form alone, so it also works for
+// a resource that only a peer has, or that a reload has removed. Pure.
 #pragma once
 
 #include <string>

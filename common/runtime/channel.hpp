@@ -8,8 +8,8 @@
 // (kStuck), because to drop a message inside an order that matters would be worse.
 //
 // When the peer is gone, everything that it sent before is delivered first, then on_closed is
-// called, once (docs/protocol.md, X1). After on_closed the channel is inert: send() says kClosed.
-// At most limits::kFramesPerWakeup messages per wake-up; then others get a turn.
+// called, once (docs/internals/protocol.md, X1). After on_closed the channel is inert: send() says
+// kClosed. At most limits::kFramesPerWakeup messages per wake-up; then others get a turn.
 //
 // Bad input: an oversized datagram, or descriptors where none are allowed, closes the channel
 // (kOversized, kDescriptors); the owner decides whose fault it is.

@@ -7,8 +7,8 @@
 //
 // One timerfd serves all timers: it is set once before the loop sleeps, whatever was armed since.
 //
-// The loop also looks at itself (docs/protocol.md, L5): watch_gaps() tells, before any other
-// callback runs, that the process stood still.
+// The loop also looks at itself (docs/internals/protocol.md, L5): watch_gaps() tells, before any
+// other callback runs, that the process stood still.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
-// GapWatch: tells that a process stood still (docs/protocol.md, L5): it handled nothing for longer
-// than a threshold, though it had to.
+// GapWatch: tells that a process stood still (docs/internals/protocol.md, L5): it handled nothing
+// for longer than a threshold, though it had to.
 //
 // To be able to tell, it wants to be woken when nothing else woke the process for the threshold
 // divided by `looks`; so much of what it calls a gap may have been sleep.

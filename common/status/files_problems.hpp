@@ -1,4 +1,4 @@
-// The findings on the files of a group (docs/files.md). Pure.
+// The findings on the files of a group (docs/guide/files.md). Pure.
 #pragma once
 
 #include "common/base/cluster_status.hpp"

@@ -14,7 +14,7 @@ inline constexpr Duration kStepTime = 2s;
 inline constexpr Duration kLongCall = 30s;
 
 struct Problem {
-    std::string id;          // "group-down": stable, docs/hactl-status-json.md lists them
+    std::string id;          // "group-down": stable, docs/reference/hactl-status-json.md lists them
     std::string about;       // the name of the group, node, ping node or witness; may be empty
     std::string text;        // a sentence, without its full stop
     std::string remedy;      // what to do

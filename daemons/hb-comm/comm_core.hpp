@@ -5,7 +5,8 @@
 // actions in order. Frames handed in are authentic (common/wire checked the bytes); everything else
 // about them is checked here. What does not fit is counted in stats() and dropped.
 //
-// Rules: docs/protocol.md, V1 (newer than every other seen), G8, G9, section 8 (sessions, replay).
+// Rules: docs/internals/protocol.md, V1 (newer than every other seen), G8, G9, section 8 (sessions,
+// replay).
 #pragma once
 
 #include <cstdint>

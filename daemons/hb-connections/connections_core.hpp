@@ -1,6 +1,6 @@
 // ConnectionsCore: shares this node's connections, keeps those of its peers, and says which clients
-// to wake (K1 to K3 of docs/protocol.md). Pure. Everything here is a hint: no other part waits for
-// it, and whatever is lost or wrong costs at most a client's wait or a harmless packet.
+// to wake (K1 to K3 of docs/internals/protocol.md). Pure. Everything here is a hint: no other part
+// waits for it, and whatever is lost or wrong costs at most a client's wait or a harmless packet.
 //
 // The connections of a node that no longer holds their address are *orphans*. They are kept until
 // some node runs the group again, however long that takes.

@@ -1,4 +1,4 @@
-// Page: a piece of a node's list of connections, and its bytes (docs/protocol.md, K1).
+// Page: a piece of a node's list of connections, and its bytes (docs/internals/protocol.md, K1).
 //
 // The sender sorts its connections into buckets. A page replaces whole buckets, so a lost page
 // spoils no other, and a change costs only the bucket in which it happened.

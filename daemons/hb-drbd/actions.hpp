@@ -1,5 +1,5 @@
-// The actions of the driver for DRBD (docs/drivers.md). Each may be repeated, and killed at any
-// instant.
+// The actions of the driver for DRBD (docs/reference/drivers.md). Each may be repeated, and killed
+// at any instant.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// hb-drbd, the built-in driver for DRBD (docs/drivers.md), which is also drbd-peer-outdater.
+// hb-drbd, the built-in driver for DRBD (docs/reference/drivers.md), which is also
+// drbd-peer-outdater.
 #include <fmt/format.h>
 
 #include <cstdlib>

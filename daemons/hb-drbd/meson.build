@@ -1,4 +1,4 @@
-# The driver for DRBD and its fence-peer handler (docs/drbd.md). It is a small program file of its own,
+# The driver for DRBD and its fence-peer handler (docs/guide/drbd.md). It is a small program file of its own,
 # because it is started for each change of DRBD's state. The library has its pure parts, which the
 # unit tests and the fuzzer link too.
 drbd_lib = static_library('hb_drbd_core', 'events.cpp', 'options.cpp', 'orders.cpp',

@@ -6,7 +6,7 @@
 //
 // The suite's daemons are respawned at once, after repeated short lives with a back-off of at most
 // deadtime / 8, and never given up. hb-resource is not started before every unfinished agent call
-// of its predecessor is gone, nor before hb-membership (docs/protocol.md, section 8).
+// of its predecessor is gone, nor before hb-membership (docs/internals/protocol.md, section 8).
 // Programs of `respawn` lines follow Heartbeat: exit code 100 ends them for good, a life shorter
 // than 30 s counts, the next one then starts a second later, after the eleventh none does.
 //

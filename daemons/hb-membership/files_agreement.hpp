@@ -1,5 +1,6 @@
 // FilesAgreement: the same configuration files on all nodes, or on none (`hactl apply`): rules F1
-// to F5 of docs/protocol.md. hb-master reads, checks and writes the files; this class says when.
+// to F5 of docs/internals/protocol.md. hb-master reads, checks and writes the files; this class
+// says when.
 //
 // The files of a group take the same way up to the decision. They do not become the files in force:
 // hb-master spreads the decision, and lets a node catch up (section 18).

@@ -1,5 +1,5 @@
-// MembershipCore: who is there. Node states, views (rules V1 to V6 of docs/protocol.md), and the
-// replicated state: it numbers what this node publishes and passes on, in order, what peers
+// MembershipCore: who is there. Node states, views (rules V1 to V6 of docs/internals/protocol.md),
+// and the replicated state: it numbers what this node publishes and passes on, in order, what peers
 // publish.
 //
 // It owns no socket and no clock. Inputs come from hb-comm, hb-resource and hb-ipfail with the
@@ -28,7 +28,7 @@
 
 namespace hb::membership {
 
-// Each drops one rule (docs/protocol.md, section 11). For the simulator only:
+// Each drops one rule (docs/internals/protocol.md, section 11). For the simulator only:
 // no configuration and no command line can set them.
 struct TestOnlyRulesDropped {
     bool v1_wait = false;    // judge only after waiting

@@ -1,5 +1,6 @@
 // OutageRecorder: the only writer of the record of outages. It decides what is an outage and what
-// is a planned move (docs/monitoring.md). The record changes only when something happens. Pure.
+// is a planned move (docs/guide/monitoring.md). The record changes only when something happens.
+// Pure.
 //
 // The status tells whether a group is down, but is composed too seldom to time a move. The exact
 // times between a stop and the next start therefore come from the reports, as gaps.

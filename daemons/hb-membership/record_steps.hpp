@@ -1,5 +1,6 @@
 // The steps by which a node's entry about replicated data changes: rules D1, D3 to D7, D9, D10, D12
-// and D24 of docs/protocol.md, as pure functions. A step that the rules forbid changes nothing.
+// and D24 of docs/internals/protocol.md, as pure functions. A step that the rules forbid changes
+// nothing.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// Views: rules V2 to V6 of docs/protocol.md. Reads Peers (and keeps V3's back-off in them), owns
-// `follows`, `accepted` and `installed`. Sends nothing: the core publishes what changed.
+// Views: rules V2 to V6 of docs/internals/protocol.md. Reads Peers (and keeps V3's back-off in
+// them), owns `follows`, `accepted` and `installed`. Sends nothing: the core publishes what
+// changed.
 #pragma once
 
 #include <cstdint>

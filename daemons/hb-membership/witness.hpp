@@ -1,5 +1,6 @@
 // Witness: what this node thinks of the witness of two nodes, in step with the other node: rules
-// Q2, Q3, Q5, Q8 and Q11 to Q13 of docs/protocol.md. Each word is on disk before it is said.
+// Q2, Q3, Q5, Q8 and Q11 to Q13 of docs/internals/protocol.md. Each word is on disk before it is
+// said.
 #pragma once
 
 #include <algorithm>

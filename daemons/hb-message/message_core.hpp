@@ -1,6 +1,6 @@
 // MessageCore: makes few messages for people of the many lines that a `notify` program is told
-// (docs/notify-events.md). The first ones go out at once; what flaps is told in summaries. A change
-// for the worse never waits for a summary.
+// (docs/reference/notify-events.md). The first ones go out at once; what flaps is told in
+// summaries. A change for the worse never waits for a summary.
 //
 // One such program runs on each node. A group that runs nowhere is told by the coordinator's; the
 // others tell it, too, when it lasts: the first message may have been lost. Pure.

@@ -1,5 +1,6 @@
 // Heartbeat's own hooks, /etc/ha.d/rc.d/TYPE: which of our events runs which, with what in its
-// environment. Pure. docs/resources.md, "Hooks", has the table, and what has no event here.
+// environment. Pure. docs/reference/resources.md, "Hooks", has the table, and what has no event
+// here.
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
 // The writes that the local copy has and a primary lacks, and whether they may be given up without
-// an admin (docs/protocol.md, D22). These functions need no server.
+// an admin (docs/internals/protocol.md, D22). These functions need no server.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,5 @@
-// The actions that make, steer and end a primary (docs/drivers.md). Each throws a Failure.
+// The actions that make, steer and end a primary (docs/reference/drivers.md). Each throws a
+// Failure.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// The action `rejoin` (docs/drivers.md). It may be killed at any instant, and throws a Failure.
+// The action `rejoin` (docs/reference/drivers.md). It may be killed at any instant, and throws a
+// Failure.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// The action `follow` (docs/drivers.md). It never discards data. Each function throws a Failure.
+// The action `follow` (docs/reference/drivers.md). It never discards data. Each function throws a
+// Failure.
 #pragma once
 
 #include <optional>

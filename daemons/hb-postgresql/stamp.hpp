@@ -1,5 +1,6 @@
 // The stamp of a copy: its number, and a position up to which its writes were acknowledged. It lies
-// in the data directory, so that it shares the fate of the data (docs/protocol.md, D20 and D22).
+// in the data directory, so that it shares the fate of the data (docs/internals/protocol.md, D20
+// and D22).
 #pragma once
 
 #include <cstdint>

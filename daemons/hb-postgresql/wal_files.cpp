@@ -8,7 +8,7 @@
 namespace hb::postgresql {
 namespace {
 
-// docs/promises.md states both limits.
+// docs/reference/promises.md states both limits.
 constexpr std::uint64_t kKeptOfOneRewind = std::uint64_t{256} << 20U;
 constexpr std::uint64_t kKeptOfAllRewinds = std::uint64_t{512} << 20U;
 constexpr std::string_view kRewoundPrefix = "rewound-";

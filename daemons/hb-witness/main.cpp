@@ -1,5 +1,5 @@
 // hb-witness: on a third machine, the vote of two nodes that lose sight of each other. It runs
-// nothing and needs neither the suite nor its configuration. docs/witness.md.
+// nothing and needs neither the suite nor its configuration. docs/guide/witness.md.
 #include <fmt/format.h>
 #include <signal.h>
 

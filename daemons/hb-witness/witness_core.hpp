@@ -1,5 +1,5 @@
 // WitnessCore: the witness of one cluster of two nodes: which round it is in, and to which node it
-// gives its vote in it (rules Q4, Q9 and Q10 of docs/protocol.md).
+// gives its vote in it (rules Q4, Q9 and Q10 of docs/internals/protocol.md).
 //
 // It owns no socket and no clock. Frames handed in are authentic; what does not answer the present
 // session changes nothing but the answer. A ballot is on disk before any node hears of it.

@@ -13,7 +13,7 @@
 //
 // A reload (SettingsPart, CommitSettings): prepare_settings() is asked, adopt_settings() tells it.
 // The log and the limit of gaps follow by themselves; after another deadtime the shorter of both is
-// the limit until peers know (docs/protocol.md, L8).
+// the limit until peers know (docs/internals/protocol.md, L8).
 //
 // A message of a neighbour that is refused (the daemon calls host.fault()) closes that channel and
 // has the sender respawned. The channel to the master closed: on_master_gone().

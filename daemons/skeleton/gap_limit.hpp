@@ -1,5 +1,6 @@
 // GapLimit: for how long a process may stand still (L5): 3/4 deadtime. After a reload with another
-// deadtime the shorter of both counts until peers know of the new one (docs/protocol.md, L8).
+// deadtime the shorter of both counts until peers know of the new one (docs/internals/protocol.md,
+// L8).
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,6 @@
 // The table of programs: every process of the suite is a row, with its user, its capabilities, its
-// filter of system calls, and what it may ask on the control socket. docs/security.md shows it.
+// filter of system calls, and what it may ask on the control socket. docs/reference/security.md
+// shows it.
 #pragma once
 
 #include <linux/capability.h>

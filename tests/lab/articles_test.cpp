@@ -107,9 +107,9 @@ std::string text_of(const Article& article, const char* file, unsigned node) {
     return in_words(article.lab, node == 2 ? in_words(article.lab2, text) : text);
 }
 
-// What docs/heartbeat-log-lines.md calls the same under that heading.
+// What docs/reference/heartbeat-log-lines.md calls the same under that heading.
 std::vector<std::string> same_lines(const std::string& heading) {
-    std::istringstream page(read_source("docs/heartbeat-log-lines.md"));
+    std::istringstream page(read_source("docs/reference/heartbeat-log-lines.md"));
     std::vector<std::string> same;
     bool there = false;
     for (std::string line; std::getline(page, line);) {
@@ -118,7 +118,8 @@ std::vector<std::string> same_lines(const std::string& heading) {
         if (there && line.starts_with("| `") && end != std::string::npos)
             same.push_back(line.substr(3, end - 3));
     }
-    if (same.empty()) throw LabError("docs/heartbeat-log-lines.md: nothing under " + heading);
+    if (same.empty())
+        throw LabError("docs/reference/heartbeat-log-lines.md: nothing under " + heading);
     return same;
 }
 
@@ -197,8 +198,8 @@ INSTANTIATE_TEST_SUITE_P(Each, Articles, ::testing::ValuesIn(articles()), [](con
     return name;
 });
 
-// What docs/heartbeat-log-lines.md says of these logs, with the real daemons: each line that it
-// calls the same comes, on that node, at that moment.
+// What docs/reference/heartbeat-log-lines.md says of these logs, with the real daemons: each line
+// that it calls the same comes, on that node, at that moment.
 class ArticleLogs : public ArticleTest {
   protected:
     // An article with times that a test can wait for, and nothing that resets the host.

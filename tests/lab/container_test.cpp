@@ -1,4 +1,5 @@
-// hb-master as process 1, without systemd, and with exactly the capabilities of docs/containers.md.
+// hb-master as process 1, without systemd, and with exactly the capabilities of
+// docs/guide/containers.md.
 #include <fstream>
 #include <regex>
 
@@ -10,7 +11,7 @@ namespace {
 
 // Returns them as setpriv takes them: "+net_admin,+net_raw".
 std::string capabilities_of_the_manual() {
-    std::ifstream page(LAB_SOURCE_ROOT "/docs/containers.md");
+    std::ifstream page(LAB_SOURCE_ROOT "/docs/guide/containers.md");
     std::string word;
     while (page >> word && word != "--cap-add") {
     }

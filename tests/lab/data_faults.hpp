@@ -1,6 +1,6 @@
 // The stories of a replicated PostgreSQL that `ha-lab chaos` cannot tell: the table of
-// docs/promises.md, which says who goes on and who waits, and faults inside the driver's work.
-// Each begins with a whole database.
+// docs/reference/promises.md, which says who goes on and who waits, and faults inside the driver's
+// work. Each begins with a whole database.
 #pragma once
 
 #include <set>

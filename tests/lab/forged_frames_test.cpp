@@ -1,6 +1,6 @@
 // Somebody else is on the heartbeat network. Without a key nothing that it sends has an effect,
-// whatever it is made of; a recording of true frames keeps nobody alive (docs/protocol.md, V1 and
-// section 8). Everything is counted and told, seldom.
+// whatever it is made of; a recording of true frames keeps nobody alive
+// (docs/internals/protocol.md, V1 and section 8). Everything is counted and told, seldom.
 #include <algorithm>
 #include <random>
 

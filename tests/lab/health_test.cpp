@@ -1,4 +1,5 @@
-// HAProxy runs on both nodes all the time; the address belongs where it answers (docs/health.md).
+// HAProxy runs on both nodes all the time; the address belongs where it answers
+// (docs/guide/health.md).
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/health_results.hpp"
 #include "tests/lab/recipe.hpp"

@@ -1,4 +1,5 @@
-// The example driver of docs/drivers.md: a script in replication.d makes a database fail over.
+// The example driver of docs/reference/drivers.md: a script in replication.d makes a database fail
+// over.
 #include <fmt/format.h>
 
 #include <fstream>

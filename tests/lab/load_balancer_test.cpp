@@ -1,5 +1,5 @@
-// The pair behind a load balancer, from the files in docs/load-balancers.md. The lab's third host
-// is no member of the cluster: it runs HAProxy.
+// The pair behind a load balancer, from the files in docs/guide/load-balancers.md. The lab's third
+// host is no member of the cluster: it runs HAProxy.
 #include <fmt/format.h>
 
 #include "tests/lab/cluster_test.hpp"

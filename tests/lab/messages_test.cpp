@@ -1,4 +1,4 @@
-// People and other programs are told of an outage (docs/monitoring.md).
+// People and other programs are told of an outage (docs/guide/monitoring.md).
 #include <fmt/format.h>
 
 #include "tests/lab/cluster_test.hpp"

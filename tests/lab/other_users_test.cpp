@@ -1,5 +1,5 @@
 // Other users of a node learn no password of a resource, and cannot lead root astray
-// (docs/security.md).
+// (docs/reference/security.md).
 #include "tests/lab/cluster_test.hpp"
 
 namespace hb::lab {

@@ -1,5 +1,5 @@
 // Every process has the privileges of its row in the table of programs, and no more
-// (docs/security.md).
+// (docs/reference/security.md).
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -8,7 +8,7 @@ namespace hb::lab {
 
 std::vector<std::string> recipe(const std::string& title, const std::string& first,
                                 const std::string& page) {
-    std::ifstream file(LAB_SOURCE_ROOT "/docs/" + page);
+    std::ifstream file(LAB_SOURCE_ROOT "/docs/guide/" + page);
     std::string line;
     while (line != "## " + title && std::getline(file, line)) {
     }
@@ -19,7 +19,7 @@ std::vector<std::string> recipe(const std::string& title, const std::string& fir
         else if (!lines.empty())
             return lines;
     }
-    throw LabError("docs/" + page + " has no block '" + first + "' in '" + title + "'");
+    throw LabError("docs/guide/" + page + " has no block '" + first + "' in '" + title + "'");
 }
 
 }  // namespace hb::lab

@@ -1,4 +1,4 @@
-// docs/recipes.md, as it stands there, with the lab's addresses in place of its own. The
+// docs/guide/recipes.md, as it stands there, with the lab's addresses in place of its own. The
 // recipes that need systemd are played by tests/systemd/recipes.py.
 #include "tests/lab/database_test.hpp"
 #include "tests/lab/recipe.hpp"

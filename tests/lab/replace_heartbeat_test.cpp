@@ -1,5 +1,5 @@
 // A running pair of Heartbeat 3.0.6 is replaced by ha-suite, a node after the other, with the same
-// three files: as docs/coming-from-heartbeat.md tells it.
+// three files: as docs/guide/coming-from-heartbeat.md tells it.
 #include <fmt/format.h>
 
 #include <cstdio>

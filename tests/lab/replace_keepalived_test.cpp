@@ -1,4 +1,4 @@
-// A running pair of keepalived is changed over, as docs/coming-from-keepalived.md says.
+// A running pair of keepalived is changed over, as docs/guide/coming-from-keepalived.md says.
 #include "tests/lab/cluster_test.hpp"
 #include "tools/ha-lab/keepalived.hpp"
 

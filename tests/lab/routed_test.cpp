@@ -1,5 +1,5 @@
-// Routed addresses with the real BIRD and FRR, set up by the recipes of docs/routed.md. After each
-// fault the client behind the router has to reach the one node that owns the group.
+// Routed addresses with the real BIRD and FRR, set up by the recipes of docs/guide/routed.md. After
+// each fault the client behind the router has to reach the one node that owns the group.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 

@@ -13,7 +13,7 @@
 namespace hb::lab {
 namespace {
 
-// These limits are promised in docs/testing.md, and the bench checks them.
+// These limits are promised in docs/internals/testing.md, and the bench checks them.
 constexpr Duration kBeyondDeadtime = 20ms;
 constexpr Duration kVote = 30ms;  // a round trip and two writes to disks
 constexpr Duration kCarrierLost = 30ms;

@@ -23,7 +23,7 @@ struct Scenario {
 
 [[nodiscard]] const std::vector<Scenario>& scenarios();
 
-// docs/testing.md promises this limit for a planned move.
+// docs/internals/testing.md promises this limit for a planned move.
 inline constexpr Duration kPlanned = 10ms;
 
 // One node after the other (scenarios_rolling.cpp).

@@ -1,5 +1,5 @@
-// Work on both nodes, one after the other, under a client: docs/service.md, "One node after the
-// other".
+// Work on both nodes, one after the other, under a client: docs/reference/service.md, "One node
+// after the other".
 #include <fmt/format.h>
 
 #include <algorithm>

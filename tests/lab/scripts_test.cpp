@@ -1,5 +1,5 @@
 // The table of bad scripts: each in a group of its own, all in one cluster, so that none of them
-// disturbs another, and each comes to the end that docs/resources.md says.
+// disturbs another, and each comes to the end that docs/reference/resources.md says.
 #include <fmt/format.h>
 
 #include "tests/lab/cluster_test.hpp"

@@ -1,5 +1,5 @@
 // The words of `health` and `notify` lines arrive as they were written, and no secret among them is
-// shown anywhere (docs/security.md).
+// shown anywhere (docs/reference/security.md).
 #include <fmt/format.h>
 
 #include "tests/lab/cluster_test.hpp"

@@ -7,7 +7,7 @@ namespace {
 class Split : public ClusterTest {};
 
 // All networks, without ping nodes, fencing or quorum: the one case in which both own, as
-// docs/protocol.md says in advance. The heal ends it.
+// docs/internals/protocol.md says in advance. The heal ends it.
 TEST_F(Split, of_everything_ends_with_one_owner_that_announces_itself) {
     two_owners_are_allowed();
     run_cluster();

@@ -1,4 +1,4 @@
-// People and programs that are on no node see the cluster over HTTP (docs/monitoring.md).
+// People and programs that are on no node see the cluster over HTTP (docs/guide/monitoring.md).
 #include "tests/lab/cluster_test.hpp"
 
 namespace hb::lab {

@@ -1,5 +1,5 @@
 // The troubles of a host are named on every node until they are over, and the restart of a part of
-// the suite is no news to scripts and load balancers (docs/monitoring.md).
+// the suite is no news to scripts and load balancers (docs/guide/monitoring.md).
 #include <fmt/format.h>
 
 #include "common/config/file_set.hpp"

@@ -32,7 +32,7 @@ class WitnessHost {
 
     [[nodiscard]] static const char* address() { return Lab::kFarAddress; }
 
-    // As docs/witness.md has it: the line that node1 prints sets this host and node2 up.
+    // As docs/guide/witness.md has it: the line that node1 prints sets this host and node2 up.
     void serve(Cluster& cluster, const std::string& host = address());
     // Runs the line `hb-witness add ...` that is in the output of a command, and returns it.
     std::string add_from(const std::string& said);

@@ -1,5 +1,6 @@
-// Two nodes and a witness behind a router (docs/witness.md). One group has an address; the other
-// has none, so that no network can tell who has it: only the vote keeps it from running twice.
+// Two nodes and a witness behind a router (docs/guide/witness.md). One group has an address; the
+// other has none, so that no network can tell who has it: only the vote keeps it from running
+// twice.
 #include <fmt/format.h>
 
 #include "tests/lab/cluster_test.hpp"

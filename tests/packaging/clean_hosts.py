@@ -12,7 +12,7 @@ sys.path.insert(0, str(TREE / 'tests/systemd'))
 import cluster as c  # noqa: E402
 import machine  # noqa: E402
 
-PACKAGES = '/srv/ha-suite'  # as in docs/installing.md
+PACKAGES = '/srv/ha-suite'  # as in docs/guide/installing.md
 
 
 def prepare_root(root, suite, debs, others):

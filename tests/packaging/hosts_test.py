@@ -29,7 +29,7 @@ def is_release(packages):
 
 def apt_install(cluster, host, name, *others):
     if is_release(cluster.packages):
-        host.run('sh', '-ec', recipes.Recipe('With apt', 'docs/installing.md').shows('install'))
+        host.run('sh', '-ec', recipes.Recipe('With apt', 'docs/guide/installing.md').shows('install'))
     else:
         name = f'{PACKAGES}/{name}_*.deb'
     host.run('sh', '-c', ' '.join(['apt install', name, *others]))

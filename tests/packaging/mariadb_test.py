@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The Galera recipe of docs/mariadb.md, on hosts with systemd and Debian's packages, while a client writes.
+"""The Galera recipe of docs/guide/mariadb.md, on hosts with systemd and Debian's packages, while a client writes.
 
     mariadb_test.py ROOTS PACKAGES SUITE [CASE]...
 
@@ -21,7 +21,7 @@ import recipes
 from cases import check
 from hosts_test import debs_in, printed
 
-PAGE = 'docs/mariadb.md'
+PAGE = 'docs/guide/mariadb.md'
 GALERA, RESTART = 'An address in front of Galera', 'Starting Galera after both servers were off'
 PATIENCE = 180
 SCHEMA = """create database shop; create table shop.orders (n int primary key);

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Stands in for the parts of Hetzner's and AWS's APIs that docs/providers.md uses.
+"""Stands in for the parts of Hetzner's and AWS's APIs that docs/guide/providers.md uses.
 
     provider_stand_in.py PORT DIRECTORY
 

@@ -36,7 +36,7 @@ def the_checksums_are_signed_and_cover_every_package(scratch):
 
 def dnf_accepts_the_repository_only_as_it_was_signed(scratch):
     copy = shutil.copytree(RELEASE, scratch / 'copy')
-    lines = recipes.Recipe('With dnf', 'docs/installing.md').shows('[ha-suite]')
+    lines = recipes.Recipe('With dnf', 'docs/guide/installing.md').shows('[ha-suite]')
     machine.write(scratch / 'repos/ha-suite.repo', lines.replace(PACKAGES, str(copy)))
 
     def query(root):

@@ -252,14 +252,14 @@ def a_single_container_runs_with_either_engine(cluster):
 def play_with_provider(cluster, title):
     first, second = cluster.nodes.values()
     routed, down = cluster.shared / 'routed', cluster.shared / 'down'
-    recipe = recipes.Recipe(title, 'docs/providers.md')
+    recipe = recipes.Recipe(title, 'docs/guide/providers.md')
     routed.write_text('')
     for node in first, second:
         for name, line in CLIENTS.items():
             node.write(f'/usr/local/bin/{name}', f'#!/bin/sh\n{line}\n', 0o755)
         for text, path in re.findall(r'```\n(#!/bin/sh.*\n# (\S+)\n[^`]*)```', recipe.text):
             node.write(path, text, 0o755)
-    create_pair(cluster, recipes.Recipe('Hetzner Cloud', 'docs/providers.md').shows('hactl init'),
+    create_pair(cluster, recipes.Recipe('Hetzner Cloud', 'docs/guide/providers.md').shows('hactl init'),
                 recipe.shows('node1 nginx') if title == 'AWS' else None)
     check(routed.read_text() == 'node1', 'the address does not point to the owner')
     first.run('hactl', 'move', 'nginx', 'node2')

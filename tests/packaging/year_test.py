@@ -4,7 +4,7 @@
     year_test.py ROOTS PACKAGES [CASE]...
 
 The hosts run Debian 13, and begin with the PostgreSQL of Debian 12, because no Debian has two major
-versions. The commands come from docs/replication.md. Each case goes on from the one before it. The last line
+versions. The commands come from docs/guide/replication.md. Each case goes on from the one before it. The last line
 is "N passed, N failed"; exit code 77, with the reason, where this machine cannot do it.
 """
 import concurrent.futures
@@ -54,7 +54,7 @@ done 2>/dev/null'''
 
 
 def manual(title, begins):
-    return recipes.Recipe(title, 'docs/replication.md').shows(begins)
+    return recipes.Recipe(title, 'docs/guide/replication.md').shows(begins)
 
 
 def shell(node, text):

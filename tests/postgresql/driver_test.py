@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""hb-postgresql keeps the contract of docs/drivers.md, with real servers on two hosts.
+"""hb-postgresql keeps the contract of docs/reference/drivers.md, with real servers on two hosts.
 
     driver_test.py PROGRAM [CASE]...
 """

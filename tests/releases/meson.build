@@ -1,4 +1,4 @@
-# Today's programs beside the samples of what the releases wrote (docs/testing.md).
+# Today's programs beside the samples of what the releases wrote (docs/internals/testing.md).
 foreach story : ['pair', 'quorum', 'fencing', 'witness', 'phrases', 'postgresql', 'driver', 'change']
   test('samples of ' + story, find_program('python3'),
     args: [files('samples.py'), meson.project_build_root(), 'compare', story],

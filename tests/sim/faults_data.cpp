@@ -13,7 +13,7 @@ const DataReport* report_on(Node& node, const SimData& data) {
     return find_report(resource->published()->data, data.name());
 }
 
-// The table in docs/replication.md: only these two losses and a rollback need an admin.
+// The table in docs/guide/replication.md: only these two losses and a rollback need an admin.
 bool has_lost_something(Cluster& cluster, const SimData& data) {
     bool has_lost = data.has_lost_a_copy() || data.has_gone_back();
     for (std::size_t r = 0; r < cluster.size(); r++)

@@ -250,7 +250,8 @@ int main(int argc, char** argv) {
     for (const Rule& rule : rules())
         names.push_back(rule.name);
     app.add_flag("--rules", args.rules, "list what --drop can drop, and what happens then");
-    app.add_option("--drop", args.drop, "drop a rule of docs/protocol.md, under its own faults")
+    app.add_option("--drop", args.drop,
+                   "drop a rule of docs/internals/protocol.md, under its own faults")
         ->check(CLI::IsMember(names));
     for (const auto& [name, profile] : kProfiles)
         names.emplace_back(name);

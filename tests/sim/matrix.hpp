@@ -1,6 +1,6 @@
-// The matrix: every single fault that docs/promises.md speaks of, healed early and late, with two,
-// three and five nodes and every kind of evidence. A seed is one cell of it, with its own delays,
-// victim and instant; the checkers are those of every run.
+// The matrix: every single fault that docs/reference/promises.md speaks of, healed early and late,
+// with two, three and five nodes and every kind of evidence. A seed is one cell of it, with its own
+// delays, victim and instant; the checkers are those of every run.
 //
 // NOT here: faults upon faults (the random runs have them), and wishes of admins.
 #pragma once

@@ -1,4 +1,5 @@
-// Changes of the configuration with a restart of all nodes (docs/protocol.md, section 15).
+// Changes of the configuration with a restart of all nodes (docs/internals/protocol.md, section
+// 15).
 #pragma once
 
 #include "tests/sim/scenario.hpp"

@@ -7,7 +7,7 @@
 namespace hb::sim::profiles {
 namespace {
 
-constexpr Duration kPromisedWindow = 10s;  // docs/promises.md
+constexpr Duration kPromisedWindow = 10s;  // docs/reference/promises.md
 
 // One node as it was at some moment.
 class Snapshot {

@@ -1,5 +1,5 @@
 // The profiles in which replicated data, its records or the witness go back to an earlier state
-// (docs/protocol.md, D20 to D24).
+// (docs/internals/protocol.md, D20 to D24).
 #pragma once
 
 #include "tests/sim/scenario.hpp"

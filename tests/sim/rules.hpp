@@ -1,5 +1,5 @@
-// Every rule of docs/protocol.md that can be dropped, and under which faults its absence shows.
-// `ha-sim --drop NAME`; a standing test finds each within a bounded number of seeds.
+// Every rule of docs/internals/protocol.md that can be dropped, and under which faults its absence
+// shows. `ha-sim --drop NAME`; a standing test finds each within a bounded number of seeds.
 #pragma once
 
 #include <functional>

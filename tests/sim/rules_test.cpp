@@ -1,4 +1,4 @@
-// Standing proof that the simulator can see: each rule of docs/protocol.md, dropped, is
+// Standing proof that the simulator can see: each rule of docs/internals/protocol.md, dropped, is
 // found within a bounded number of seeds, as what its absence does; and under the same faults
 // nothing is found while it holds.
 #include "tests/sim/rules.hpp"

@@ -1,5 +1,5 @@
-// The worked examples of docs/protocol.md section 10 and the figures of section 12, as scenes:
-// starts, handovers and deaths.
+// The worked examples of docs/internals/protocol.md section 10 and the figures of section 12, as
+// scenes: starts, handovers and deaths.
 #include <gtest/gtest.h>
 
 #include "tests/sim/scene.hpp"

@@ -1,5 +1,5 @@
-// Scenes of two nodes with a witness: the table of docs/witness.md. The group has no address, so
-// only the vote keeps it from running twice.
+// Scenes of two nodes with a witness: the table of docs/guide/witness.md. The group has no address,
+// so only the vote keeps it from running twice.
 #include <gtest/gtest.h>
 
 #include "tests/sim/scene.hpp"

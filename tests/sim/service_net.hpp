@@ -5,7 +5,7 @@
 // another interface, whose cable nobody touches. Kernels answer for what they hold whether or not
 // any process lives; hb-comm sees every packet that its host gets. Delays stay below the bound that
 // the probe window tolerates, and packets are lost one at a time, unless a run asks for worse: that
-// is what docs/protocol.md section 7 assumes.
+// is what docs/internals/protocol.md section 7 assumes.
 #pragma once
 
 #include <functional>

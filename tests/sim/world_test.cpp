@@ -198,7 +198,7 @@ TEST(SimKernel, AFailedStopLeavesItUp) {
     EXPECT_TRUE(kernel.address_up(0));
 }
 
-// The rows of docs/promises.md.
+// The rows of docs/reference/promises.md.
 TEST(Promise, Table) {
     PromiseFacts healthy;
     healthy.holder_kernel_speaks = healthy.holder_claim_speaks = true;

@@ -11,7 +11,7 @@ import cluster as c
 from cases import check
 from machine import run
 
-MANUAL = pathlib.Path(__file__).resolve().parents[2] / 'docs'
+MANUAL = pathlib.Path(__file__).resolve().parents[2] / 'docs/guide'
 FILES = ('authkeys', 'ha.cf', 'haresources')
 WAIT_UNTIL_WELL = ('hactl', 'status', '--check', '--wait')
 

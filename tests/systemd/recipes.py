@@ -14,7 +14,7 @@ SECOND_ADDRESS = '10.77.0.101'
 class Recipe:
     """One section of a page, with the addresses of the test's network."""
 
-    def __init__(self, title, page='docs/recipes.md'):
+    def __init__(self, title, page='docs/guide/recipes.md'):
         section = (TREE / page).read_text(encoding='utf-8').split(f'\n## {title}\n')[1].split('\n## ')[0]
         self.text = section.replace('10.0.0.5', c.ADDRESS).replace('10.0.0.6', SECOND_ADDRESS)
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The polite reviewer: what a machine can see of docs/hacking.md. Run as `meson test --suite unit tidy`.
+"""The polite reviewer: what a machine can see of docs/internals/hacking.md. Run as `meson test --suite unit tidy`.
 
 Each finding names the file, what is wrong, and what would be right.
 """
@@ -94,7 +94,7 @@ def check_includes(name, text, complain):
         complain(name, 'asks the clock: time is an argument (common/runtime/system_clock)')
 
 
-# Every event has its row in docs/log-messages.md, of which the journal's catalogue is made.
+# Every event has its row in docs/reference/log-messages.md, of which the journal's catalogue is made.
 EVENTS = [
     re.compile(r'Level::k[A-Z]\w+,\s*"([a-z][a-z0-9]*(?:-[a-z0-9]+)*)"\s*,'),
     re.compile(r'"([a-z][a-z0-9]*(?:-[a-z0-9]+)*)"(?:\s*:\s*"([a-z][a-z0-9-]*)")?\s*,\s*(?:\w[^,;]*\?\s*)?Level::k'),
@@ -107,7 +107,7 @@ NOT_LOGGED = {'group-state', 'group-failed', 'group-reason', 'group-removed', 'g
 
 
 def check_event_ids(sources, complain):
-    page = (ROOT / 'docs/log-messages.md').read_text()
+    page = (ROOT / 'docs/reference/log-messages.md').read_text()
     rows = {event for row in re.findall(r'^\| (`[^|]*)\|', page, re.M)
             for event in re.findall(r'`([a-z][a-z0-9-]*)`', row)}
     seen = 0
@@ -117,18 +117,18 @@ def check_event_ids(sources, complain):
         for event in {e for p in EVENTS for found in p.finditer(text) for e in found.groups() if e}:
             seen += 1
             if event not in rows | NOT_LOGGED:
-                complain(name, f'event "{event}" has no row in docs/log-messages.md, and so no entry in the catalogue')
+                complain(name, f'event "{event}" has no row in docs/reference/log-messages.md, and so no entry in the catalogue')
     if seen < len(rows) / 2:
         complain('tests/tidy/tidy.py', f'finds {seen} events only: are they said in another way now?')
 
 
-# Lines of Heartbeat's log that docs/heartbeat-log-lines.md calls the same are said by a program, with
+# Lines of Heartbeat's log that docs/reference/heartbeat-log-lines.md calls the same are said by a program, with
 # that event; what stands between two capitalised words has to be in its texts.
 def check_kept_lines(sources, complain):
     texts = {name: re.sub(r'"\s*"', '', text) for name, text in sources.items()
              if name.startswith(('daemons/', 'common/'))}
     whole = '\n'.join(texts.values())
-    page = 'docs/heartbeat-log-lines.md'
+    page = 'docs/reference/heartbeat-log-lines.md'
     for row in re.findall(r'^\| (`.*) \| (same|like) \| (.*) \|$', (ROOT / page).read_text(), re.M):
         lines, verdict, events = row
         for event in re.findall(r'`([a-z]+(?:-[a-z]+)*)`', events):
@@ -142,10 +142,10 @@ def check_kept_lines(sources, complain):
                     complain(page, f'nobody says "{part.strip()}" any more, of "{line}"')
 
 
-# Logs that people know by heart: each line has its row in the tables of docs/heartbeat-log-lines.md,
+# Logs that people know by heart: each line has its row in the tables of docs/reference/heartbeat-log-lines.md,
 # with a verdict; what is the same is among the lines that check_kept_lines holds programs to.
 def check_logs_line_by_line(complain):
-    page = 'docs/heartbeat-log-lines.md'
+    page = 'docs/reference/heartbeat-log-lines.md'
     catalogue, _, tables = (ROOT / page).read_text().partition('## Two logs, line by line')
     same = []
     for row in re.findall(r'^\| (`.*) \| same \| .* \|$', catalogue, re.M):
@@ -192,7 +192,7 @@ def check_manual(complain):
 # The pages for newcomers name code: functions on the way of a heartbeat, and rules by their numbers.
 def check_pages_name_code(sources, complain):
     product = '\n'.join(text for name, text in sources.items() if name.startswith(('common/', 'daemons/')))
-    page = 'docs/architecture.md'
+    page = 'docs/internals/architecture.md'
     way = (ROOT / page).read_text().partition('## From a heartbeat to an address')[2].partition('\n## ')[0]
     functions = re.findall(r'`([A-Za-z_:]{4,})`', way)
     if len(functions) < 10:
@@ -200,7 +200,7 @@ def check_pages_name_code(sources, complain):
     for function in functions:
         if not re.search(rf'\b{function}\b', product):
             complain(page, f'names `{function}`, which is gone: what does its work now?')
-    page = 'docs/protocol.md'
+    page = 'docs/internals/protocol.md'
     protocol = (ROOT / page).read_text()
     for rule in sorted(set(re.findall(r'\b[GILMTVX][1-9][0-9]?\b', product))):
         if not re.search(rf'^(\* )?(\*\*|\| ){rule}\b', protocol, re.M):
@@ -209,7 +209,7 @@ def check_pages_name_code(sources, complain):
 
 # Tables and examples cannot be wrapped.
 def check_security_page(sources, complain):
-    page = 'docs/security.md'
+    page = 'docs/reference/security.md'
     text = (ROOT / page).read_text()
     tests = '\n'.join(source for name, source in sources.items() if name.startswith('tests/'))
     index = 'tests/promises.md'

@@ -246,7 +246,7 @@ def start_from_heartbeat(pair):
 
 
 def start_from_recipe(pair):
-    """These are the commands of docs/drbd.md. The first resync is slow, so that the suite starts during it."""
+    """These are the commands of docs/guide/drbd.md. The first resync is slow, so that the suite starts during it."""
     yield 'both hosts boot with empty disks', pair.on(*NODES)
     for name in NODES:
         yield f'{name} brings r0 up', pair.does(name, 'drbdadm create-md r0 && drbdadm up r0')

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The recipe for LVS (docs/load-balancers.md): two directors with Debian, two real servers and a client.
+"""The recipe for LVS (docs/guide/load-balancers.md): two directors with Debian, two real servers and a client.
 
     lvs_vm.py BUILD_DIRECTORY KERNEL_DIRECTORY
 
@@ -69,7 +69,7 @@ exec sh
 
 def recipe(begins):
     """The block of the recipe that begins with these words."""
-    text = (TREE / 'docs/load-balancers.md').read_text(encoding='utf-8').split('## A pair of LVS directors')[1]
+    text = (TREE / 'docs/guide/load-balancers.md').read_text(encoding='utf-8').split('## A pair of LVS directors')[1]
     return next(block for block in re.findall(r'```\n(.*?)```', text, re.S) if block.startswith(begins))
 
 

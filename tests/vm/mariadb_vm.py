@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""The recipe for MariaDB on DRBD (docs/mariadb.md), on two hosts with Debian and systemd, while a client writes.
+"""The recipe for MariaDB on DRBD (docs/guide/mariadb.md), on two hosts with Debian and systemd, while a client writes.
 
     mariadb_vm.py BUILD_DIRECTORY KERNEL_DIRECTORY [SUITE]
 
 The suite's packages are in BUILD_DIRECTORY/debs. SUITE names the Debian of the hosts, by default trixie. The
-commands come from docs/drbd.md and docs/mariadb.md. Because the hosts are emulated, they begin with all packages
+commands come from docs/guide/drbd.md and docs/guide/mariadb.md. Because the hosts are emulated, they begin with all packages
 installed, and as a pair with long timers. The last line is "N passed, N failed".
 """
 import base64
@@ -77,7 +77,7 @@ HOST_FILES = {
 
 def manual(page, title, begins):
     """The block of that section that begins with these words."""
-    text = (TREE / 'docs' / page).read_text(encoding='utf-8').split(f'\n## {title}\n')[1].split('\n## ')[0]
+    text = (TREE / 'docs/guide' / page).read_text(encoding='utf-8').split(f'\n## {title}\n')[1].split('\n## ')[0]
     return next(block for block in re.findall(r'```\n(.*?)```', text, re.S) if block.startswith(begins))
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The recipe for NFS (docs/recipes.md), on two hosts with Debian and systemd, and a client.
+"""The recipe for NFS (docs/guide/recipes.md), on two hosts with Debian and systemd, and a client.
 
     nfs_vm.py BUILD_DIRECTORY KERNEL_DIRECTORY
 
@@ -69,7 +69,7 @@ done
 
 def recipe(begins):
     """The block of the recipe that begins so."""
-    text = (TREE / 'docs/recipes.md').read_text(encoding='utf-8').split('## Files over NFS')[1]
+    text = (TREE / 'docs/guide/recipes.md').read_text(encoding='utf-8').split('## Files over NFS')[1]
     return next(block for block in re.findall(r'```\n(.*?)```', text, re.S) if block.startswith(begins))
 
 

@@ -22,8 +22,8 @@ class Bench {
         planned_moves();
         power_off("power-off, deadtime 1 s", 2, "250ms", "1s", 1020);
         power_off("power-off, deadtime 100 ms", 2, "25ms", "100ms", 120);
-        // A view of the two that are left (docs/protocol.md, 12), that is frames, not time. With a
-        // majority to lose, deadtime has to be five keepalives.
+        // A view of the two that are left (docs/internals/protocol.md, 12), that is frames, not
+        // time. With a majority to lose, deadtime has to be five keepalives.
         power_off("power-off, deadtime 1 s, 3 nodes", 3, "200ms", "1s", 1020);
         for (const char* daemon : {"hb-comm", "hb-membership", "hb-resource", "hb-ipfail"})
             kill_daemon(daemon);
@@ -157,10 +157,10 @@ class Bench {
     }
 
     // Not an outage: from the healing of all networks, both nodes having the address, until one has
-    // it alone and has announced that. By docs/protocol.md, 12: at most a keepalive until a frame
-    // comes through, then heard, propose, accept, the table, and a stop: a few frames, for which
-    // there is a keepalive more. The runs are spread over the second after the takeover: what one
-    // takes depends on how soon the next heartbeat or announcement is due.
+    // it alone and has announced that. By docs/internals/protocol.md, 12: at most a keepalive until
+    // a frame comes through, then heard, propose, accept, the table, and a stop: a few frames, for
+    // which there is a keepalive more. The runs are spread over the second after the takeover: what
+    // one takes depends on how soon the next heartbeat or announcement is due.
     void split_healed() {
         Measurement row{"split of all networks healed: one owner", 520, {}, 0, {}};
         series({&row}, {}, [&](Cluster& cluster) {

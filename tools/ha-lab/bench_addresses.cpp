@@ -3,9 +3,9 @@
 // bench.cpp.
 //
 // Nobody in the lab speaks to these addresses, so no neighbour table fills: it is the machine's
-// own, whatever the namespace, and docs/resources.md says how to size it. Nothing is promised of
-// IPv6: to add an address costs the kernel as much as the interface has multicast groups, to remove
-// one as much as there are routes.
+// own, whatever the namespace, and docs/reference/resources.md says how to size it. Nothing is
+// promised of IPv6: to add an address costs the kernel as much as the interface has multicast
+// groups, to remove one as much as there are routes.
 #include <fmt/format.h>
 
 #include <algorithm>

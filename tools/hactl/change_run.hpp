@@ -1,5 +1,6 @@
-// hactl's part in a change that needs a restart of all nodes (docs/protocol.md, N1 to N6). It only
-// proposes the change and waits. The nodes carry it through or take it back, also if hactl dies.
+// hactl's part in a change that needs a restart of all nodes (docs/internals/protocol.md, N1 to
+// N6). It only proposes the change and waits. The nodes carry it through or take it back, also if
+// hactl dies.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // hactl's part in the files of groups: `hactl apply` sends them, and `hactl diff` shows where they
-// differ (docs/files.md).
+// differ (docs/guide/files.md).
 #pragma once
 
 #include <optional>

@@ -193,8 +193,7 @@ void add_rehearse(CLI::App& app, rehearsal::Options& o) {
                                             "failures, the witness, fencing and notifications");
     rehearse->add_flag("--dry-run", o.dry_run, "only print the plan");
     rehearse->add_flag("--yes", o.is_sure, "do not ask for confirmation");
-    CLI::Option* json =
-        rehearse->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)");
+    CLI::Option* json = rehearse->add_flag("--json", o.json, "print JSON");
     rehearse
         ->add_flag("--hands", o.has_hands,
                    "include the manual tests, in which you pull a cable and cut a node's power")
@@ -224,7 +223,7 @@ void add_timeline(CLI::App& app, TimelineOptions& o) {
     timeline->add_option("--log-file", o.log_file,
                          "read this log file instead of the systemd journal");
     CLI::Option* html = timeline->add_option("--html", o.html, "write an HTML report to this file");
-    timeline->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)")->excludes(html);
+    timeline->add_flag("--json", o.json, "print JSON")->excludes(html);
 }
 
 void add_files_of_all(CLI::App& app, Arguments& arguments) {
@@ -240,7 +239,7 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
     apply->add_flag("--force", arguments.apply.force,
                     "overwrite files that were edited on other nodes, and do not check whether new "
                     "addresses are valid and unused");
-    apply->add_flag("--json", arguments.apply.json, "print JSON (docs/hactl-status-json.md)");
+    apply->add_flag("--json", arguments.apply.json, "print JSON");
     CLI::Option* restart = apply->add_flag("--restart", arguments.apply.restart,
                                            "restart ha-suite on all nodes if a changed setting "
                                            "requires a restart; the groups keep running");
@@ -269,7 +268,7 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
         "diff", "show how the other nodes' configuration files differ from this node's");
     diff->add_option("node", arguments.diff.node,
                      "the node to compare with (default: all other nodes)");
-    diff->add_flag("--json", arguments.diff.json, "print JSON (docs/hactl-status-json.md)");
+    diff->add_flag("--json", arguments.diff.json, "print JSON");
     diff->add_option("--config-dir", arguments.diff.config_dir,
                      "the directory that contains ha.cf, haresources and authkeys")
         ->capture_default_str();
@@ -286,7 +285,7 @@ void add_data(CLI::App& app, DataOptions& o) {
     CLI::App* data = app.add_subcommand(
         "data", "show whether each node's copy of the replicated data is in sync");
     data->require_subcommand(0, 1);
-    data->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)");
+    data->add_flag("--json", o.json, "print JSON");
     const auto add = [&](const char* name, const char* purpose, const char* dry_run) {
         CLI::App* command = data->add_subcommand(name, purpose);
         command->add_option("group", o.group, "the group that contains the replicated data")
@@ -349,8 +348,7 @@ void add_notify(CLI::App& app, NotifyOptions& o) {
 
 void add_wait(CLI::App& command, Arguments& arguments) {
     if (command.get_name() != "fence")
-        command.add_flag("--json", arguments.request.json,
-                         "print JSON (docs/hactl-status-json.md)");
+        command.add_flag("--json", arguments.request.json, "print JSON");
     command.add_flag("--wait,!--no-wait", arguments.request.wait,
                      "wait until the request has been carried out (default). With --no-wait, "
                      "return as soon as the request is accepted");
@@ -378,7 +376,7 @@ int run(int argc, char** argv) {
     add_notify(app, arguments.notify);
     add_data(app, arguments.data);
     CLI::App* status = app.add_subcommand("status", "show the state of nodes, links and groups");
-    status->add_flag("--json", arguments.status.json, "print JSON (docs/hactl-status-json.md)");
+    status->add_flag("--json", arguments.status.json, "print JSON");
     CLI::Option* watch =
         status->add_flag("--watch", arguments.status.watch,
                          "print the status again after every change, until interrupted");
@@ -403,7 +401,7 @@ int run(int argc, char** argv) {
 
     CLI::App* why = app.add_subcommand("why", "explain where a group runs, since when, and why");
     why->add_option("group", arguments.why.group, "the group (optional if there is only one)");
-    why->add_flag("--json", arguments.why.json, "print JSON (docs/hactl-why-json.md)");
+    why->add_flag("--json", arguments.why.json, "print JSON");
 
     CLI::App* standby =
         app.add_subcommand("standby", "move the groups that run on this node to other nodes");
@@ -530,7 +528,7 @@ int run(int argc, char** argv) {
     check->add_option("--peer", arguments.check.peer,
                       "compare the local configuration with a copy of another node's files, given "
                       "as NODE=DIRECTORY (such as node2=/tmp/node2)");
-    check->add_flag("--json", arguments.check.json, "print JSON (docs/hactl-status-json.md)")
+    check->add_flag("--json", arguments.check.json, "print JSON")
         ->excludes("--print")
         ->excludes("--peer");
 
@@ -566,7 +564,7 @@ int run(int argc, char** argv) {
     CLI::App* health =
         app.add_subcommand("health", "show the results of the health checks on each node");
     health->require_subcommand(0, 1);
-    health->add_flag("--json", arguments.health_json, "print JSON (docs/hactl-status-json.md)");
+    health->add_flag("--json", arguments.health_json, "print JSON");
     CLI::App* health_test = health->add_subcommand(
         "test", "run this node's health checks once and show the results; changes nothing");
     health_test->add_option("group", arguments.health.group,
@@ -648,7 +646,7 @@ int run(int argc, char** argv) {
         app.add_subcommand("reload", "reload ha.cf, haresources and authkeys on this node");
     reload->add_flag("--dry-run", arguments.reload.dry_run,
                      "only show what would change, and which changes need a restart");
-    reload->add_flag("--json", arguments.reload.json, "print JSON (docs/hactl-status-json.md)");
+    reload->add_flag("--json", arguments.reload.json, "print JSON");
 
     CLI::App* events = app.add_subcommand("events", "print cluster events as they happen");
     events->add_flag("--json", arguments.events.json, "print one JSON object per line");

@@ -1,4 +1,4 @@
-# Heartbeat's commands, at the places where Heartbeat has them (docs/coming-from-heartbeat.md).
+# Heartbeat's commands, at the places where Heartbeat has them (docs/guide/coming-from-heartbeat.md).
 heartbeat_commands = []
 hactl_there = get_option('prefix') / get_option('bindir') / 'hactl'
 foreach name, directory : {

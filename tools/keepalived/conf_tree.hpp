@@ -1,6 +1,6 @@
 // keepalived.conf as a tree of statements, after what its own reader does first: comments, quotes,
 // `include`, lines for one host (@NAME), and definitions ($NAME=...). Reading stops with an error
-// at the first limit that the input passes (docs/coming-from-keepalived.md). Pure.
+// at the first limit that the input passes (docs/guide/coming-from-keepalived.md). Pure.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,6 @@
 // DriverRow: all that the suite knows about a driver of replicated data beyond the contract in
-// docs/drivers.md. A built-in driver has a row in this folder, and its program in daemons/hb-NAME.
+// docs/reference/drivers.md. A built-in driver has a row in this folder, and its program in
+// daemons/hb-NAME.
 #pragma once
 
 #include <string>
@@ -32,8 +33,8 @@ struct DriverRow {
     // by.
     Result<std::string> (*only_instance)() = nullptr;
     std::string (*unit)(const std::string& instance) = nullptr;
-    // The paths of the instance's settings and access rules, for a `files` line (docs/files.md),
-    // and the options that such a line has without saying so. Both are pure.
+    // The paths of the instance's settings and access rules, for a `files` line
+    // (docs/guide/files.md), and the options that such a line has without saying so. Both are pure.
     std::vector<std::string> (*files)(const std::string& instance) = nullptr;
     void (*complete_files_line)(const DataSpec& spec, FilesLine& line) = nullptr;
 

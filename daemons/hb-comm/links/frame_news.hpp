@@ -7,8 +7,9 @@
 // - What is told is never older than Pace::received_within, and its acknowledgement than
 //   acknowledged_within: a frame that waits is told by then, whether or not another comes.
 // - A frame with news is told at once, and so is every one behind it until one acknowledged a frame
-//   of ours that left after the news: leases that count behind it (docs/protocol.md, T9.3) come as
-//   soon as they can. The same after expect(): our own state changed, or a neighbour is another.
+//   of ours that left after the news: leases that count behind it (docs/internals/protocol.md,
+//   T9.3) come as soon as they can. The same after expect(): our own state changed, or a neighbour
+//   is another.
 #pragma once
 
 #include <optional>

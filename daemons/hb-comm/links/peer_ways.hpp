@@ -1,6 +1,6 @@
 // PeerWays: remembers on which links each peer is heard, and from which address. A reload is
-// refused if its media would leave no way to a peer that is heard now (F8 of docs/protocol.md).
-// Pure.
+// refused if its media would leave no way to a peer that is heard now (F8 of
+// docs/internals/protocol.md). Pure.
 #pragma once
 
 #include <map>

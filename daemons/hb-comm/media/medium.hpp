@@ -1,7 +1,7 @@
 // A medium: carries frames to the other nodes on one link, and brings theirs.
 //
-// A new one: docs/hacking.md. A medium never blocks. Errors are counted and logged at a bounded
-// rate; they never stop it.
+// A new one: docs/internals/hacking.md. A medium never blocks. Errors are counted and logged at a
+// bounded rate; they never stop it.
 #pragma once
 
 #include <functional>

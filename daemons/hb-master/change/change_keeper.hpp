@@ -1,6 +1,6 @@
-// ChangeKeeper: this node's part in a change of all nodes (docs/protocol.md, section 15). It alone
-// writes the record while the suite runs, and it brings the files of each phase into effect before
-// it publishes the phase. It makes no system call.
+// ChangeKeeper: this node's part in a change of all nodes (docs/internals/protocol.md, section 15).
+// It alone writes the record while the suite runs, and it brings the files of each phase into
+// effect before it publishes the phase. It makes no system call.
 //
 // hb-membership proposes the steps, and only a step that the rules have is taken. A cancellation,
 // and the way back from daemons that do not start, need no hb-membership.

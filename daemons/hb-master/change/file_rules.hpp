@@ -1,5 +1,5 @@
 // What root does with configuration files that another node sends: rules F6 to F8 of
-// docs/protocol.md. Pure.
+// docs/internals/protocol.md. Pure.
 #pragma once
 
 #include <cstdint>

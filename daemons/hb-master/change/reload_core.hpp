@@ -2,10 +2,10 @@
 //
 // First every daemon is asked whether it could have them, and changes nothing. When all can,
 // hb-resource has them before all others: what it promises by a shorter deadtime holds before
-// hb-comm announces that (docs/protocol.md, L8). Then all others at once. Who dies before that is
-// reached ends the attempt: nothing has changed. Who dies later is respawned with the new settings.
-// No daemon is waited for without bound: before, that ends the attempt; later, the daemon is
-// killed, and its successor has the new settings.
+// hb-comm announces that (docs/internals/protocol.md, L8). Then all others at once. Who dies before
+// that is reached ends the attempt: nothing has changed. Who dies later is respawned with the new
+// settings. No daemon is waited for without bound: before, that ends the attempt; later, the daemon
+// is killed, and its successor has the new settings.
 //
 // It owns no process and no clock: inputs with the present time in, actions as data out, carried
 // out in order.

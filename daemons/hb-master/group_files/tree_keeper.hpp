@@ -1,6 +1,6 @@
 // TreeKeeper: the files of one group on this node. It decides when they are read, tested, compared,
-// sent and replaced (docs/protocol.md, section 18). It makes no system call: TreeHost does the
-// jobs.
+// sent and replaced (docs/internals/protocol.md, section 18). It makes no system call: TreeHost
+// does the jobs.
 //
 // It does one thing at a time. Only the questions of peers are answered beside that, because two
 // nodes may ask each other at once.

@@ -1,5 +1,5 @@
 // What root does with the files of a group that another node sends: rules S1 to S3 and S6 of
-// docs/protocol.md. Pure. The other node knows authkeys, and is believed in nothing else.
+// docs/internals/protocol.md. Pure. The other node knows authkeys, and is believed in nothing else.
 #pragma once
 
 #include <cstdint>

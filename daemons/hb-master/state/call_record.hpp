@@ -1,7 +1,7 @@
 // CallRecord: the agent calls that are running, in a file of the run-time directory, for the case
 // that everything is killed at once: the next master ends what is left of them before it starts
-// anything (docs/protocol.md, section 8: a call of a dead hb-resource must not go on beside a new
-// one). The file is for processes that died, not for disks: it is never synced.
+// anything (docs/internals/protocol.md, section 8: a call of a dead hb-resource must not go on
+// beside a new one). The file is for processes that died, not for disks: it is never synced.
 //
 // A process group is known again by the start time of its leader, so a number that was used again
 // meanwhile is left alone. A call's cgroup is its own by name, and what a finished call left

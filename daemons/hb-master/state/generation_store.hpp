@@ -1,6 +1,6 @@
-// The node's memory across restarts (docs/protocol.md, section 8): its own generation, and the
-// highest generation seen of each peer. One small text file, by node name, written whole: to a new
-// file, synced, renamed.
+// The node's memory across restarts (docs/internals/protocol.md, section 8): its own generation,
+// and the highest generation seen of each peer. One small text file, by node name, written whole:
+// to a new file, synced, renamed.
 //
 // A file that is missing, or cannot be understood, is a node that lost its disk: the generation is
 // then the time, and nothing is known of peers. Why is said in `note`; it is never fatal. A file

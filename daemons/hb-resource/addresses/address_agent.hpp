@@ -15,9 +15,9 @@
 //
 // An IPv6 address is added without duplicate address detection (the cluster settled its owner,
 // and a second of waiting would be an outage) and deprecated, so that no outgoing traffic
-// begins with it unasked (docs/resources.md). One whose detection is under way or failed was not
-// added by us: it is replaced. The kernel takes IPv6 addresses off a link that is set down; they
-// are put back when it is up.
+// begins with it unasked (docs/reference/resources.md). One whose detection is under way or failed
+// was not added by us: it is replaced. The kernel takes IPv6 addresses off a link that is set down;
+// they are put back when it is up.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // DataSet: one set of replicated data on this node. The group's start and stop are a promotion and
 // a demotion; at all other times the copy runs as a replica, outside the group's state. It owns no
-// process and no clock: facts come in, and calls of the driver go out (docs/protocol.md, section
-// 14).
+// process and no clock: facts come in, and calls of the driver go out (docs/internals/protocol.md,
+// section 14).
 //
 // The records, and the wishes for their steps, are the same for all data. A database has to be told
 // whom to follow and for whom to wait (DatabaseSet); a mirror does that by itself (MirrorSet).

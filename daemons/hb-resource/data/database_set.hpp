@@ -1,5 +1,5 @@
 // DatabaseSet: a set of data whose driver is told whom to follow and for whom to wait
-// (docs/drivers.md; docs/protocol.md, D1 to D12 and D20 to D27).
+// (docs/reference/drivers.md; docs/internals/protocol.md, D1 to D12 and D20 to D27).
 #pragma once
 
 #include <cstdint>

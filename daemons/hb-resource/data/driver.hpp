@@ -1,4 +1,5 @@
-// The calls of a driver for replicated data, and its answers, as values (docs/drivers.md). Pure.
+// The calls of a driver for replicated data, and its answers, as values
+// (docs/reference/drivers.md). Pure.
 #pragma once
 
 #include <cstdint>

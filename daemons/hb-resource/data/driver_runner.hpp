@@ -1,6 +1,6 @@
-// DriverRunner: runs the drivers of replicated data as docs/drivers.md describes, each call in a
-// process group and a control group of its own. Every call is answered once, never inside run(),
-// and only when nothing that had to be killed is left.
+// DriverRunner: runs the drivers of replicated data as docs/reference/drivers.md describes, each
+// call in a process group and a control group of its own. Every call is answered once, never inside
+// run(), and only when nothing that had to be killed is left.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// The rules for a mirror, as functions of what is known (docs/protocol.md, D13 to D19). MirrorSet
-// keeps that knowledge, and carries the conclusions out.
+// The rules for a mirror, as functions of what is known (docs/internals/protocol.md, D13 to D19).
+// MirrorSet keeps that knowledge, and carries the conclusions out.
 #pragma once
 
 #include <optional>

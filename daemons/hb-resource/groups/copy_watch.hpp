@@ -1,6 +1,6 @@
 // CopyWatch: finds resources that run here although their group is stopped here, and stops them (C1
-// to C3 of docs/protocol.md). A package upgrade or an admin has started such a *copy*. Pure: it
-// says which calls to make, and GroupAgents makes them.
+// to C3 of docs/internals/protocol.md). A package upgrade or an admin has started such a *copy*.
+// Pure: it says which calls to make, and GroupAgents makes them.
 //
 // It never changes the state of a group, so a copy neither moves nor blocks the group where it
 // belongs. It stops nothing on a doubt: only the answer "running" counts, and only of a status that

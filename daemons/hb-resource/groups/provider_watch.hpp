@@ -1,5 +1,5 @@
 // ProviderWatch: keeps the addresses that a provider's API moves pointed at this node, while their
-// groups run here (P1 to P4 of docs/protocol.md). Pure: it says which calls to make, and
+// groups run here (P1 to P4 of docs/internals/protocol.md). Pure: it says which calls to make, and
 // GroupAgents makes them.
 //
 // The runner's start and stop of such a resource come here, and always succeed. A failure of the

@@ -1,4 +1,5 @@
-// What OwnershipCore has tried on this host, and what comes of that (docs/protocol.md, H1 to H7).
+// What OwnershipCore has tried on this host, and what comes of that (docs/internals/protocol.md, H1
+// to H7).
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // The takeover gate: may a group be started although some nodes are outside the view? Rules G1 to
-// G12 of docs/protocol.md, as a pure function of what is known. The first rule that fails is the
-// reason.
+// G12 of docs/internals/protocol.md, as a pure function of what is known. The first rule that fails
+// is the reason.
 #pragma once
 
 #include <cstdint>

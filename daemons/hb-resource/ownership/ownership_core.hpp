@@ -1,5 +1,5 @@
 // OwnershipCore: which node runs a group. Tables, reports, leases and the takeover gate: rules T1
-// to T13, G1 to G11, L1 to L7 of docs/protocol.md.
+// to T13, G1 to G11, L1 to L7 of docs/internals/protocol.md.
 //
 // It knows groups, not resources: it says StartGroup, StopGroup, AskGroup and hears GroupDone. It
 // owns no socket and no clock; inputs are handled one by one, in order; actions are carried out in

@@ -1,6 +1,6 @@
 // Which node should own a group: a plain function of the reports of all nodes (rules T3, T4, T5 of
-// docs/protocol.md). It knows no time: what depends on time (hold times, back-off) comes in as
-// flags.
+// docs/internals/protocol.md). It knows no time: what depends on time (hold times, back-off) comes
+// in as flags.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Switches that drop one rule of docs/protocol.md each, so that the simulator can show that it
-// would see the fault. Nothing but tests sets them.
+// Switches that drop one rule of docs/internals/protocol.md each, so that the simulator can show
+// that it would see the fault. Nothing but tests sets them.
 #pragma once
 
 #include "common/base/data_record.hpp"

@@ -1,4 +1,4 @@
-// What the rules promise (docs/promises.md), as a function of the configuration and of
+// What the rules promise (docs/reference/promises.md), as a function of the configuration and of
 // what happened: may this node begin to start a group now, although that one still holds it?
 //
 // NOT promised, and so not checked here:

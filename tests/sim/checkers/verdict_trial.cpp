@@ -32,7 +32,7 @@ constexpr std::size_t kLastingKinds = static_cast<std::size_t>(Lasting::kWitness
 
 void VerdictTrial::run() {
     const ClusterConfig& c = cluster_.config();
-    if (c.service.proxy) return;  // docs/promises.md: such a host blocks takeovers
+    if (c.service.proxy) return;  // docs/reference/promises.md: such a host blocks takeovers
     const WorldTime begun = world_.now();
     const Duration settled =
         c.deadtime * 5 + (c.longest_start() + c.longest_stop()) * 2 + c.handover + kStepTime;
@@ -60,7 +60,8 @@ void VerdictTrial::add_lasting_fault() {
         case Lasting::kOff:
             return node.power_off();
         case Lasting::kStopped:
-            // docs/promises.md: a service that does not stop with its suite may run twice.
+            // docs/reference/promises.md: a service that does not stop with its suite may run
+            // twice.
             if (c.always_one_owner && node.kernel().any_fault()) return;
             return node.stop_suite();
         case Lasting::kStandby:

@@ -27,7 +27,8 @@ bool stopped_too_slowly(const Record& record, const Run& first, Time second_bega
     });
 }
 
-// The tables of docs/promises.md, for a group that one node has when a second one begins it.
+// The tables of docs/reference/promises.md, for a group that one node has when a second one begins
+// it.
 bool never_is_promised(const Record& record, const Run& first, const Run& second) {
     const Circumstances so_far(record, second.span.from);
     // A stall matters only between the loss of contact and the takeover, or just before.

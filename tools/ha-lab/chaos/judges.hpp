@@ -34,7 +34,7 @@ struct Tally {
 };
 [[nodiscard]] Tally tally_rounds(const Record& record, const Violations& violations);
 
-// Two nodes never have a group at once, where docs/promises.md says "never".
+// Two nodes never have a group at once, where docs/reference/promises.md says "never".
 [[nodiscard]] Violations judge_two_runs(const Record& record);
 // The groups of a node that is lost, with nothing else amiss, are taken over.
 [[nodiscard]] Violations judge_takeovers(const Record& record);

@@ -58,7 +58,7 @@ inline constexpr std::string_view kDataGroup = kGroups.front().name;
 // These are long for a lab, because several histories share a machine with other work.
 inline constexpr Time kDeadtime = 2s;
 inline constexpr Time kHandover = 2s;
-// The longest stop for which docs/promises.md says "never" of a node that is cut off.
+// The longest stop for which docs/reference/promises.md says "never" of a node that is cut off.
 inline constexpr Time kLongestSafeStop = kDeadtime / 4 + kHandover;
 // The groups of a lost node run elsewhere after this time. Half of it is for a busy machine. A
 // database has to be promoted besides, and to be found by its clients.

@@ -329,10 +329,10 @@ TEST(Directives, HaveEveryOneOfHeartbeat) {
 
 // What else a row needs the compiler asks for.
 TEST(Directives, StandInTheDocumentation) {
-    const std::string manual = read("docs/configuration.md");
+    const std::string manual = read("docs/reference/configuration.md");
     for (const Directive& d : directives())
         EXPECT_NE(manual.find("`" + std::string(d.name) + "`"), std::string::npos)
-            << d.name << " is missing in docs/configuration.md";
+            << d.name << " is missing in docs/reference/configuration.md";
 }
 
 // A value that is not the default, in canonical form; empty: a row whose lines are tested by cases.

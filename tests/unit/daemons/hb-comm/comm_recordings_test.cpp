@@ -1,4 +1,5 @@
-// Frames that are old, repeated, forged or of somebody else (section 8 of docs/protocol.md).
+// Frames that are old, repeated, forged or of somebody else (section 8 of
+// docs/internals/protocol.md).
 #include "tests/unit/daemons/hb-comm/comm_net.hpp"
 
 namespace hb::comm {

@@ -1,6 +1,6 @@
 // The files of a group on two and three nodes, in random histories with every kind of fault
-// (docs/protocol.md, section 18). GroupFiles and FilesAgreement are the real ones. The disk, the
-// network, hb-resource and the passing of orders are models.
+// (docs/internals/protocol.md, section 18). GroupFiles and FilesAgreement are the real ones. The
+// disk, the network, hb-resource and the passing of orders are models.
 //
 // HB_FILES_SEEDS=N plays more histories, and HB_FILES_SEED=N tells the story of one.
 #include <fmt/format.h>

@@ -195,7 +195,7 @@ TEST_F(Supervisor, AnUnlistedSystemCallIsNamedAsTheCause) {
               std::string::npos);
 }
 
-// docs/protocol.md, section 8: agents of the dead are gone first.
+// docs/internals/protocol.md, section 8: agents of the dead are gone first.
 TEST_F(Supervisor, NoNewResourceBeforeUnfinishedCallsAreGone) {
     all_ready();
     feed(CallStarted{500});

@@ -20,7 +20,8 @@ class Routed : public ClusterTest, public testing::WithParamInterface<std::strin
   protected:
     void SetUp() override {
         ClusterConfig config = BgpNetwork::cluster_config();
-        config.ha_cf_text = routed_block("Two nodes in different subnets", "node ");
+        config.ha_cf_text = routed_block("Two nodes in different subnets", "node ") +
+                            "initdead 5s\n";  // one story boots a node alone
         config.haresources_text = routed_block("Two nodes in different subnets", "node1 web");
         prepare_cluster(config);
         bgp_ = std::make_unique<BgpNetwork>(lab(), BgpOptions{GetParam()});

@@ -1,5 +1,4 @@
-// Work on both nodes, one after the other, under a client: docs/reference/service.md, "One node
-// after the other".
+// Work on both nodes, one after the other, under a client: docs/guide/upgrading.md.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -39,6 +39,8 @@ def play_the_playbook(cluster):
     with concurrent.futures.ThreadPoolExecutor() as pool:
         check(all(pool.map(changes_by_playbook, nodes)), 'the first run has changed nothing')
         check(not any(pool.map(changes_by_playbook, nodes)), 'the second run has changed something')
+    for node in nodes:
+        node.run('chmod', '644', '/etc/ha.d/ha.cf', '/etc/ha.d/haresources')  # as the other cases have them
     nodes[0].write('/root/source', texts['ha.cf'] + 'deadtimer 5\n')
     code, said = nodes[0].call('hactl', 'check', '/root/source')
     check(code == 6 and 'deadtimer' in said, f'a wrong candidate: {code}: {said}')

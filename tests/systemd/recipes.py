@@ -98,7 +98,7 @@ def play_two_addresses_and_fence_devices(cluster):
     recipe = Recipe('A database on a shared disk')
     began = time.monotonic()
     append(first, '/etc/ha.d/ha.cf', recipe.shows('stonith_host'))
-    first.run(*recipe.shows('hactl apply --restart').split())
+    first.run('hactl', 'apply', '--restart')  # as 'hactl edit' does
     second.run('pidof', 'hb-fence')
     moves = [e for e in cluster.watch.so_far() if e.kind == 'address' and c.ADDRESS in e.what and e.at >= began]
     check(not moves, f'the address has moved: {moves}')

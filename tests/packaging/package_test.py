@@ -114,7 +114,7 @@ def the_witness_needs_no_suite(root):
     root.install('ha-suite-witness.deb')
     check(not root.has('/usr/lib/ha-suite/hb-master'), 'the suite is installed too')
     for name in ('/usr/sbin/hb-witness', '/usr/lib/systemd/system/hb-witness.service',
-                 '/usr/share/man/man8/hb-witness.8.gz', '/usr/share/doc/ha-suite-witness/witness.md.gz',
+                 '/usr/share/man/man8/hb-witness.8.gz', '/usr/share/doc/ha-suite-witness/witness.md',
                  '/etc/systemd/system/multi-user.target.wants/hb-witness.service'):
         check(root.has(name), f'{name} is not there')
     root.image.chroot('hb-witness', 'add', 'host', 'a,b', 'ab' * 32)

@@ -175,7 +175,7 @@ def check_logs_line_by_line(complain):
 # What people may type has its place in the manual.
 def check_manual(complain):
     page = (ROOT / 'docs/man/hactl.8').read_text().replace('\\-', '-')
-    main = (ROOT / 'tools/hactl/main.cpp').read_text()
+    main = '\n'.join(path.read_text() for path in sorted(ROOT.glob('tools/hactl/*.cpp')))
     for found in re.finditer(r'add_(?:option|flag)\(\s*"((?:--[a-z-]+,?!?)+)', main):
         for option in re.findall(r'--[a-z-]+', found[1]):
             if not re.search(re.escape(option) + r'(?![a-z-])', page):
@@ -207,7 +207,6 @@ def check_pages_name_code(sources, complain):
             complain(page, f'does not say what {rule} is, which the code quotes')
 
 
-# Tables and examples cannot be wrapped.
 def check_security_page(sources, complain):
     page = 'docs/reference/security.md'
     text = (ROOT / page).read_text()
@@ -230,6 +229,38 @@ def check_security_page(sources, complain):
             complain(page, f'has no row for {program}')
 
 
+def without_examples(text):
+    return re.sub(r'^ *```.*?^ *```', '', text, flags=re.M | re.S)
+
+
+# These are the anchors that GitHub gives to headings.
+def anchors(page):
+    headings = re.findall(r'^#+ (.*)', without_examples(page.read_text()), re.M)
+    return {re.sub(r'[^\w -]', '', heading.lower()).replace(' ', '-') for heading in headings}
+
+
+def check_links(name, text, complain):
+    page = ROOT / name
+    links = []
+    if page.suffix == '.md':
+        links += [(page.parent, link) for link in re.findall(r'\]\(([^):\s]+)\)', without_examples(text))]
+    # Manual pages and installed scripts name a page as the package has it, without "docs/".
+    shipped = re.findall(r'(?:guide|reference)/[\w-]+\.md(?:#[\w-]+)?', text.replace('\\-', '-'))
+    links += [(ROOT / 'docs', link) for link in shipped if page.suffix != '.md']
+    links += [(ROOT, link) for link in re.findall(r'(?<![\w/])docs/[\w/.#-]*\w', text)]
+    broken = {}
+    for base, link in links:
+        file, _, anchor = link.partition('#')
+        target = base / file if file else page
+        if not target.exists():
+            broken[target, anchor] = f'points to {link}, which does not exist'
+        elif anchor and anchor not in anchors(target):
+            broken[target, anchor] = f'points to {link}, but that page has no such heading'
+    for finding in broken.values():
+        complain(name, finding)
+
+
+# Tables and examples cannot be wrapped.
 def check_wrapped(name, text, complain):
     in_example = False
     for number, line in enumerate(text.split('\n'), 1):
@@ -250,6 +281,8 @@ def main():
             continue
         if path.suffix == '.md' and name.startswith(('docs/', 'README')):
             check_wrapped(name, text, complain)
+        if not re.match(r'tests/releases/\w+/', name):  # the samples of a release never change
+            check_links(name, text, complain)
         if path.suffix in CODE:
             sources[name] = text
             check_text(name, text, complain)

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "common/base/watchdog_times.hpp"
 
 namespace hb::master {
@@ -34,6 +36,14 @@ bool may_disarm(ResourcesEnded::Rest rest, bool after_a_death) {
            (rest == ResourcesEnded::Rest::kNeverRan && !after_a_death);
 }
 
+std::optional<Duration> time_after_death(std::optional<MonoTime> due, Duration deadtime,
+                                         MonoTime now) {
+    const Duration whole = watchdog_restart_limit(deadtime);
+    if (!due || *due < now - watchdog_surely_fired(deadtime)) return whole;
+    if (*due <= now) return std::nullopt;
+    return std::min(whole, *due - now);
+}
+
 WatchdogCore::WatchdogCore(Duration limit, Duration start_limit, MonoTime now) : limit_(limit) {
     for (const Program program : kWatchedDaemons)
         health_[program].until = now + start_limit;
@@ -43,7 +53,13 @@ void WatchdogCore::report(Program program, bool well, MonoTime now) {
     const auto at = health_.find(program);
     if (at == health_.end()) return;
     at->second.well = well;
+    at->second.has_reported = true;
     if (well) at->second.until = now + limit_;
+}
+
+bool WatchdogCore::all_said_well() const {
+    return std::ranges::all_of(
+        health_, [](const auto& each) { return each.second.has_reported && each.second.well; });
 }
 
 std::string WatchdogCore::what_is_wrong(MonoTime now) const {

@@ -40,6 +40,13 @@ struct DeviceFacts {
 // one died with the device armed, and may have left resources behind.
 [[nodiscard]] bool may_disarm(ResourcesEnded::Rest rest, bool after_a_death);
 
+// How long a suite that comes after a death may wait for the first reports. `due` is when they were
+// due in the suite before, if it died without them: a crash loop gets the time only once. None: the
+// device must run off, and must not even be opened, since that feeds it. A host that outlives its
+// reset gets the time anew.
+[[nodiscard]] std::optional<Duration> time_after_death(std::optional<MonoTime> due,
+                                                       Duration deadtime, MonoTime now);
+
 class WatchdogCore {
   public:
     // A report holds for `limit`. From `now` on the daemons are being started: their first reports
@@ -53,10 +60,14 @@ class WatchdogCore {
     // Feed it now? Says why not, once, and when it is fed again.
     [[nodiscard]] bool may_feed(MonoTime now, std::vector<Event>& events);
 
+    // Whether the last report of every daemon said that it is well.
+    [[nodiscard]] bool all_said_well() const;
+
   private:
     struct Health {
         MonoTime until{};  // well, as far as we know, until then
         bool well = true;
+        bool has_reported = false;
     };
     [[nodiscard]] std::string what_is_wrong(MonoTime now) const;
 

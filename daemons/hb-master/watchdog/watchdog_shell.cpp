@@ -6,12 +6,25 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <tuple>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/base/watchdog_times.hpp"
+#include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 
 namespace hb::master {
+
+namespace {
+
+std::optional<MonoTime> reports_due(const std::string& mark) {
+    const auto count = whole_number<Duration::rep>(
+        runtime::read_state_file(mark).value_or(std::nullopt).value_or(""));
+    return count ? std::optional(MonoTime(Duration(*count))) : std::nullopt;
+}
+
+}  // namespace
 
 // A start without the watchdog that was asked for would be a promise broken in silence.
 std::optional<ArmedWatchdog> arm_watchdog(const config::Settings& settings,
@@ -25,9 +38,20 @@ std::optional<ArmedWatchdog> arm_watchdog(const config::Settings& settings,
     };
     if (!runtime::UniqueFd(::open(mark.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600)))
         return refuse(fmt::format("cannot create {}: {}", mark, ::strerror(errno)));
+    const MonoTime now = runtime::now();
+    const std::optional<Duration> limit =
+        after_a_death ? time_after_death(reports_due(mark), settings.deadtime, now)
+                      : watchdog_start_limit(settings.deadtime);
+    if (!limit)
+        return refuse(
+            "ha-suite keeps dying before its daemons are up, so it lets the watchdog reset this "
+            "host");
     Result<WatchdogDevice> device =
         WatchdogDevice::open(settings.watchdog, watchdog_timeout(settings.deadtime));
     if (!device) return refuse(device.error().text);
+    if (after_a_death)
+        std::ignore = runtime::replace_state_file(
+            mark, std::to_string((now + *limit).time_since_epoch().count()));
     const DeviceFacts& facts = device->facts();
     log.log(Level::kNotice, "watchdog-armed",
             fmt::format("Using watchdog device: {}{}, timeout {}", settings.watchdog,
@@ -44,7 +68,7 @@ std::optional<ArmedWatchdog> arm_watchdog(const config::Settings& settings,
                       ". ha-suite refuses to use this watchdog, because 'watchdog_evidence on' "
                       "requires a reliable one");
     }
-    return ArmedWatchdog{std::move(*device), mark, after_a_death};
+    return ArmedWatchdog{std::move(*device), mark, after_a_death, *limit};
 }
 
 Watchdog::Watchdog(runtime::EventLoop& loop, log::Logger& log, ArmedWatchdog armed,
@@ -52,10 +76,7 @@ Watchdog::Watchdog(runtime::EventLoop& loop, log::Logger& log, ArmedWatchdog arm
     : log_(log),
       armed_(std::move(armed)),
       every_(watchdog_report_interval(deadtime)),
-      core_(
-          watchdog_report_limit(deadtime),
-          armed_.after_a_death ? watchdog_restart_limit(deadtime) : watchdog_start_limit(deadtime),
-          runtime::now()),
+      core_(watchdog_report_limit(deadtime), armed_.start_limit, runtime::now()),
       timer_(loop, [this]() noexcept { turn(); }) {
     turn();
 }
@@ -69,6 +90,8 @@ Watchdog::~Watchdog() {
 
 void Watchdog::report(Program program, bool well) {
     core_.report(program, well, runtime::now());
+    if (!has_come_up_ && core_.all_said_well())
+        has_come_up_ = ::truncate(armed_.mark.c_str(), 0) == 0;
 }
 
 void Watchdog::turn() noexcept {

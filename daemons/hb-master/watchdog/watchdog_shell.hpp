@@ -3,7 +3,7 @@
 //
 // A file in the run directory, the mark, is there as long as the device is armed: who finds it at a
 // start comes after a suite that died. What that suite armed is never disarmed by a start that
-// fails.
+// fails. After a death, the mark says when the first reports are due, until they have come.
 #pragma once
 
 #include <optional>
@@ -23,6 +23,7 @@ struct ArmedWatchdog {
     WatchdogDevice device;
     std::string mark;
     bool after_a_death = false;  // of the suite before
+    Duration start_limit{};      // for the first reports
 };
 
 // Opens and arms the device; none: it was said why, and nothing is armed that was not before.
@@ -52,6 +53,7 @@ class Watchdog {
     Duration every_;
     WatchdogCore core_;
     bool has_said_refused_ = false;
+    bool has_come_up_ = false;
     runtime::Timer timer_;
 };
 

@@ -145,5 +145,25 @@ TEST(WatchdogEnd, TheDeviceIsDisarmedOnlyIfNoResourceCanBeLeft) {
     EXPECT_FALSE(may_disarm(kPerhaps, false));
 }
 
+TEST_F(WatchdogTest, ACrashLoopGetsTheTimeForAStartOnlyOnce) {
+    const MonoTime due = kStart + 5s;
+    EXPECT_EQ(time_after_death(std::nullopt, 1s, kStart), 5s);
+    EXPECT_EQ(time_after_death(due, 1s, kStart + 2s), 3s);
+    EXPECT_EQ(time_after_death(due, 1s, due), std::nullopt);
+    EXPECT_EQ(time_after_death(due, 1s, due + watchdog_surely_fired(1s)), std::nullopt);
+    EXPECT_EQ(time_after_death(due, 1s, due + watchdog_surely_fired(1s) + 1s), 5s);
+    EXPECT_EQ(time_after_death(kForever, 1s, kStart), 5s);
+}
+
+TEST_F(WatchdogTest, AStartIsOverWhenAllDaemonsHaveSaidThatTheyAreWell) {
+    core_.report(Program::kComm, true, now_);
+    core_.report(Program::kMembership, true, now_);
+    EXPECT_FALSE(core_.all_said_well());
+    core_.report(Program::kResource, false, now_);
+    EXPECT_FALSE(core_.all_said_well());
+    all_report();
+    EXPECT_TRUE(core_.all_said_well());
+}
+
 }  // namespace
 }  // namespace hb::master

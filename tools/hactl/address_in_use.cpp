@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <tuple>
 
 #include "common/config/check_addresses.hpp"
+#include "common/config/load.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/hactl/net_listen.hpp"
 #include "tools/hactl/set_up.hpp"
@@ -82,6 +84,25 @@ std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& cha
             problems.push_back(std::move(problem.text));
     }
     return problems;
+}
+
+std::vector<std::string> conflicts_of_own_groups(const std::set<IpAddress>& gained,
+                                                 const ClusterStatus& status,
+                                                 const std::string& config_dir) {
+    const auto here = facts_of_this_host(config_dir);
+    if (!here) return {};
+    config::Settings fresh =
+        config::load_directory(config_dir, status.nodes.at(rank(status.self)).name).settings;
+    std::erase_if(fresh.groups, [&](const config::Group& group) {
+        const auto now = std::ranges::find(status.groups, group.name, &GroupSummary::name);
+        return now == status.groups.end() || now->owner != status.self ||
+               now->state == GroupState::kStopped;
+    });
+    auto specs = config::group_addresses(fresh);
+    std::erase_if(specs, [&](const config::AddressSpec& spec) {
+        return !gained.contains(spec.address) || config::holder_of(spec.address, *here) != nullptr;
+    });
+    return addresses_in_use(specs, *here);
 }
 
 }  // namespace hb::hactl

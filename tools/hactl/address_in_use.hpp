@@ -2,9 +2,11 @@
 // blocks for less than a second.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
+#include "common/base/cluster_status.hpp"
 #include "common/base/reload_outcome.hpp"
 #include "common/config/address_spec.hpp"
 #include "tools/hactl/first_files.hpp"
@@ -20,5 +22,10 @@ namespace hb::hactl {
 [[nodiscard]] std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& changes,
                                                           const config::Settings& fresh,
                                                           const std::string& config_dir);
+
+// Asks for those of `gained` that the files give to groups which run on this node.
+[[nodiscard]] std::vector<std::string> conflicts_of_own_groups(const std::set<IpAddress>& gained,
+                                                               const ClusterStatus& status,
+                                                               const std::string& config_dir);
 
 }  // namespace hb::hactl

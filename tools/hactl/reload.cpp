@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "common/base/version.hpp"
 #include "daemons/control/client.hpp"
+#include "tools/hactl/address_in_use.hpp"
 #include "tools/hactl/apply.hpp"
 #include "tools/hactl/change_run.hpp"
 #include "tools/hactl/commands.hpp"
@@ -34,6 +36,26 @@ ExitCode run_cancel(const ApplyOptions& options) {
     return said ? ExitCode::kDone : said.error().code;
 }
 
+// Only the owner asks the network: on any other node, the answer may come from an owner that has
+// reloaded first. A group that does not run yet asks for itself when it starts.
+control::Outcome<ReloadOutcome> reload_unless_in_use(control::Client& client, bool dry_run) {
+    auto trial = client.reload(/*dry_run=*/true);
+    if (!trial) return trial;
+    std::set<IpAddress> gained;
+    for (const ReloadChange& change : trial->changes)
+        gained.insert(change.gained.begin(), change.gained.end());
+    ReloadOutcome refusal{
+        .text =
+            "a new address of a running group is already in use. 'hactl apply --force' adds "
+            "it anyway"};
+    if (trial->ok && !gained.empty())
+        if (const auto status = client.status())
+            for (std::string& problem : conflicts_of_own_groups(gained, *status, kConfigDir))
+                refusal.findings.push_back({Severity::kError, "haresources", std::move(problem)});
+    if (!refusal.findings.empty()) return refusal;
+    return dry_run ? trial : client.reload(/*dry_run=*/false);
+}
+
 }  // namespace
 
 // Warnings and notes are hactl check's affair: a reload says what stands in its way.
@@ -58,7 +80,7 @@ ExitCode run_reload(const ReloadOptions& options) {
         fmt::print(stderr, "hactl: {}\n", client.error().text);
         return client.error().code;
     }
-    const auto outcome = client->reload(options.dry_run);
+    const auto outcome = reload_unless_in_use(*client, options.dry_run);
     if (!outcome) {
         fmt::print(stderr, "hactl: {}\n", outcome.error().text);
         return outcome.error().code;

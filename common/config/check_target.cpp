@@ -12,9 +12,14 @@ namespace {
 
 constexpr std::uint16_t kDnsPort = 53, kHttpPort = 80, kHttpsPort = 443;
 
+// No other name is known without DNS.
+std::optional<IpAddress> address_or_localhost(std::string_view host) {
+    return IpAddress::parse(host == "localhost" ? "127.0.0.1" : host);
+}
+
 std::optional<IpAddress> address_in_brackets(std::string_view host) {
     if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-    return IpAddress::parse(std::string(host));
+    return address_or_localhost(host);
 }
 
 std::string_view scheme_of(const HealthCheck& check) {
@@ -35,7 +40,7 @@ std::optional<CheckedServer> name_server_of(const HealthCheck& check) {
     std::string_view name = check.target;
     const std::string_view written = take_until(name, ' ');
     // "fd00::1:53" is an address, not one with a port.
-    const auto plain = IpAddress::parse(std::string(written));
+    const auto plain = address_or_localhost(written);
     auto server = plain ? CheckedServer{*plain, kDnsPort} : parse_server(written);
     if (server) server->rest = name;
     return server;

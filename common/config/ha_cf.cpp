@@ -61,6 +61,7 @@ Parsed HaCfParser::parse(std::string_view bytes) {
 void HaCfParser::take_line(Line line) {
     Statement s;
     s.name = take_word(line, kBlanksAndCommas);
+    const bool is_word_cut = line.has_comment && line.text == trim_end(line.text);
     line.text = trim_end(line.text);
     s.rest = line;
     s.words = split_words(line, kBlanksAndCommas);
@@ -74,6 +75,12 @@ void HaCfParser::take_line(Line line) {
                            s.directive->syntax));
         return;
     }
+    // Half a password would show only when a node has to be fenced.
+    if (is_word_cut && name == "stonith_host")
+        diagnostics_.warning(s.words.back().at,
+                             "stonith_host: '#' starts a comment even in the middle of this word. "
+                             "To use a value that contains '#', define the device with "
+                             "'stonith TYPE FILE'. Otherwise, put a space before the comment");
     if (!check_repetition(s)) return;
     const bool adds = s.directive->repeat == Repeat::kOften;
     if (adds)

@@ -152,6 +152,14 @@ std::string_view wrong_target(const HealthCheck& check) {
     return "";
 }
 
+std::string_view why_no_host_name(const HealthCheck& check) {
+    const bool has_server =
+        check.asks_http() || check.kind == CheckKind::kTcp || check.kind == CheckKind::kDns;
+    return has_server && !server_of(check)
+               ? ". ADDRESS is an IP address or localhost, so that no check depends on DNS"
+               : "";
+}
+
 // Names and addresses have no quotes of their own, so their canonical form has none.
 std::string target_of(CheckKind kind, std::string_view written) {
     if (kind != CheckKind::kTcp && kind != CheckKind::kDns && kind != CheckKind::kUnit &&
@@ -323,9 +331,10 @@ void HaCfParser::take_health(const Statement& s) {
     explain_words(s, rest, check.runs_program());
     if (const std::string_view wanted = wrong_target(check);
         check.target.empty() || !wanted.empty())
-        return broken(s, rest.text.empty() ? word.at : rest.at,
-                      fmt::format("a health check of the kind '{}' needs {}", word.text,
-                                  wanted.empty() ? "a target to check" : wanted));
+        return broken(
+            s, rest.text.empty() ? word.at : rest.at,
+            fmt::format("a health check of the kind '{}' needs {}{}", word.text,
+                        wanted.empty() ? "a target to check" : wanted, why_no_host_name(check)));
     if (check.kind == CheckKind::kUnit) check.target = unit_name(check.target);
     if (check.interval < kLeastCheckInterval)
         return broken(s, s.name.at,
@@ -395,7 +404,8 @@ void print_health(const Settings& s, CanonicalText& text) {
 void HaCfParser::take_status_page(const Statement& s) {
     const auto word = one_word(s);
     if (!word) return;
-    if (!is_endpoint(word->text))
+    // hb-web gets the word as it is written, and knows no names.
+    if (!is_endpoint(word->text) || word->text.contains("localhost"))
         return bad_value(
             s, word->at,
             fmt::format("'{}' is not a valid ADDRESS:PORT (examples: 127.0.0.1:9694, [::]:9694)",

@@ -117,7 +117,8 @@ void HaCfParser::settle_udpport() {
                 ? fmt::format("'udpport {}' applies only to the links that come after it in ha.cf. "
                               "The link {}",
                               port, above)
-                : fmt::format("'udpport {}' has no effect. The link {}. Remove this 'udpport' line",
+                : fmt::format("'udpport {}' has no effect. The link {}. Move this line above "
+                              "the links to change their port, or remove it",
                               port, above));
     }
     for (const Medium& m : media)

@@ -195,7 +195,9 @@ void read_secrets_of(std::string_view text, const Position& at, SecretTexts& to,
         if (!path.starts_with('/') || to.contains(path)) continue;
         Result<std::string> read = read_file(path, Links::kTrusted);
         if (!read) {
-            diagnostics.error(at, read.error().text);
+            diagnostics.error(at, read.error().text +
+                                      ". Every node needs its own copy of this file, which 'hactl "
+                                      "apply' does not send");
             continue;
         }
         std::string_view secret = *read;

@@ -112,8 +112,8 @@ std::string bird_lines(const BgpWishes& wishes) {
 std::string frr_lines(const BgpWishes& wishes) {
     std::string text = fmt::format(
         "! Announce ha-suite's routed addresses, using the route metric as the BGP MED.\n"
-        "! These lines are for FRR {}.\n",
-        wishes.frr_version);
+        "! These lines are for FRR {}. /etc/frr/daemons must have bgpd=yes{}.\n",
+        wishes.frr_version, wishes.bfd ? " and bfdd=yes" : "");
     for (const int version : ip_versions(wishes)) {
         const char* const ip = version == 4 ? "ip" : "ipv6";
         for (const IpAddress& address : wishes.addresses)

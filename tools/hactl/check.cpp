@@ -188,7 +188,7 @@ ExitCode run_check(const CheckOptions& given) {
         has_candidate
             ? "the file is consistent with the rest of the configuration in " + options.config_dir
             : "ha-suite would start with the node name " + loaded.own_node,
-        "ha-suite would not start with this configuration");
+        "correct the errors before you start ha-suite or apply this configuration");
     if (options.json) fmt::print("{}\n", report.json());
     if (!options.print.empty() && loaded.ok())
         fmt::print("{}", options.print == "ha.cf" ? config::print_ha_cf(loaded.settings)

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <stdexcept>
 #include <vector>
@@ -43,6 +44,10 @@ void check_pings(const config::Settings& settings, config::Diagnostics& diagnost
     for (const config::PingNode& ping : settings.pings)
         hosts += ping.members.size();
     if (hosts == 0) return;
+    if (std::ranges::none_of(settings.respawn, &config::RespawnLine::is_ipfail))
+        diagnostics.note(settings.pings.front().position,
+                         "groups do not move to a node that reaches more ping nodes, unless you "
+                         "add the line 'respawn hacluster /usr/lib/heartbeat/ipfail'");
     std::set<std::uint32_t> answered;
     try {
         answered = who_answers(settings.pings, hosts);

@@ -7,8 +7,11 @@
 #include <optional>
 #include <set>
 
+#include "common/config/agents/routing.hpp"
+#include "common/config/built_in.hpp"
 #include "common/config/check_addresses.hpp"
 #include "common/config/check_system.hpp"
+#include "common/config/check_traps.hpp"
 #include "common/config/data_guards.hpp"
 #include "common/config/groups_file.hpp"
 #include "common/config/regroup.hpp"
@@ -109,6 +112,47 @@ void assess_data(const Subject& subject, Diagnostics& to) {
         check_instances(subject.before, subject.fresh.settings, to);
 }
 
+void assess_traps(const Subject& subject, Diagnostics& to) {
+    if (!subject.fresh.ok()) return;
+    const Settings& fresh = subject.fresh.settings;
+    check_other_software(fresh, read_host_texts(), to);
+    check_outsiders(fresh, subject.before, subject.fresh.places, subject.host, to);
+    check_unfenced_disks(fresh, to);
+}
+
+void assess_order(const Subject& subject, Diagnostics& to) {
+    check_start_order(subject.fresh.settings, subject.before, to);
+}
+
+// A start finds this out by opening the device, and has an exit code of its own for it.
+void assess_watchdog(const Subject& subject, Diagnostics& to) {
+    const std::string& device = subject.fresh.settings.watchdog;
+    if (device.empty() || (subject.inquiry.running != nullptr && device == subject.before.watchdog))
+        return;
+    check_watchdog_device(device, subject.fresh.places.directives.at("watchdog"), to);
+}
+
+// An optional route that has never worked must not block another change.
+void assess_routes(const Subject& subject, Diagnostics& to) {
+    const AgentDirectories directories = agent_directories(subject.inquiry.config_dir);
+    for (const Group& group : subject.fresh.settings.groups)
+        for (const Resource& resource : group.resources) {
+            if (resource.type != "VirtualRoute" && resource.type != "VirtualRule") continue;
+            const Parameters given =
+                built_in_arguments(*find_built_in(resource.type), resource.args).given;
+            const std::string mistake = misspelt_keyword(
+                value_of(given, resource.type == "VirtualRoute" ? "route" : "rule"));
+            if (mistake.empty() || find_script(resource.type, directories)) continue;
+            const auto has_it = [&](const Group& old) {
+                return std::ranges::count(old.resources, resource.word, &Resource::word) > 0;
+            };
+            if (std::ranges::any_of(subject.before.groups, has_it))
+                to.warning(resource.position, mistake);
+            else
+                to.error(resource.position, mistake);
+        }
+}
+
 void assess_by_probe(const Subject& subject, Diagnostics& to) {
     if (subject.inquiry.probe) subject.inquiry.probe(subject.fresh, to);
 }
@@ -130,6 +174,10 @@ constexpr auto kCheckTable = [] {
         {assess_doubts, {kSkipped, kWarns, kWarns, kSkipped}},
         {assess_interfaces, {kWarns, kRefuses, kRefuses, kSkipped}},
         {assess_data, {kWarns, kRefuses, kRefuses, kSkipped}},
+        {assess_traps, {kWarns, kRefuses, kRefuses, kSkipped}},
+        {assess_order, {kSkipped, kWarns, kWarns, kSkipped}},
+        {assess_watchdog, {kSkipped, kRefuses, kRefuses, kSkipped}},
+        {assess_routes, {kWarns, kRefuses, kRefuses, kWarns}},
         {assess_by_probe, {kRefuses, kRefuses, kRefuses, kRefuses}},
     });
 }();

@@ -98,6 +98,11 @@ std::map<Thing, Uses> shared_things(const Settings& settings) {
 
 }  // namespace
 
+std::optional<std::string> exclusive_disk_of(const Resource& resource) {
+    const std::optional<Thing> thing = thing_of(resource);
+    return thing && thing->is_disk ? std::optional(thing->name) : std::nullopt;
+}
+
 void check_monitoring(const Settings& settings, Diagnostics& diagnostics) {
     std::vector<std::string_view> known;
     for (const Group& group : settings.groups)

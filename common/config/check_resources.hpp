@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "common/config/diagnostic.hpp"
@@ -20,5 +21,8 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics);
 void check_shared_resources(const Settings& settings, Diagnostics& diagnostics);
 // The same for people, by group: what of it another group has, too.
 [[nodiscard]] std::map<GroupName, std::string> shared_resources(const Settings& settings);
+
+// Returns the block device of a Filesystem resource, if only one host at a time may mount it.
+[[nodiscard]] std::optional<std::string> exclusive_disk_of(const Resource& resource);
 
 }  // namespace hb::config

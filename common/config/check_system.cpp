@@ -8,10 +8,12 @@
 #include <netdb.h>
 #include <pwd.h>
 #include <sys/stat.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <fstream>
 #include <set>
 #include <string>
 #include <string_view>
@@ -362,6 +364,20 @@ void check_port(const Settings& settings, Diagnostics& diagnostics) {
     }
 }
 
+// The unit loads softdog if the device is missing, and softdog takes the first free number.
+bool softdog_would_be(const std::string& device) {
+    unsigned number = 0;
+    while (::access(fmt::format("/dev/watchdog{}", number).c_str(), F_OK) == 0)
+        ++number;
+    if (device != "/dev/watchdog" && device != fmt::format("/dev/watchdog{}", number)) return false;
+    utsname kernel{};
+    if (::access("/sys/module/softdog", F_OK) == 0 || ::uname(&kernel) != 0) return false;
+    std::ifstream modules(fmt::format("/lib/modules/{}/modules.dep", kernel.release));
+    for (std::string line; std::getline(modules, line);)
+        if (line.contains("/softdog.ko")) return true;
+    return false;
+}
+
 }  // namespace
 
 void check_system(const Settings& settings, const AgentDirectories& directories,
@@ -379,17 +395,28 @@ void check_system(const Settings& settings, const AgentDirectories& directories,
     check_port(settings, diagnostics);
 }
 
+void check_watchdog_device(const std::string& device, const Position& at,
+                           Diagnostics& diagnostics) {
+    if (::access(device.c_str(), F_OK) == 0 || softdog_would_be(device)) return;
+    diagnostics.error(at, fmt::format("watchdog: the device {} does not exist, and ha-suite does "
+                                      "not start without it. Load its driver, or remove this line",
+                                      printable(device)));
+}
+
 void check_any_medium(const Settings& settings, Diagnostics& diagnostics) {
-    const std::set<std::string> here = interfaces_here();
-    const auto may_work = [&here](const Medium& medium) {
-        return medium.kind == MediumKind::kSerial || here.contains(medium.interface);
+    const auto may_work = [](const Medium& medium) {
+        return medium.kind == MediumKind::kSerial ||
+               (medium.interface != "lo" && ::if_nametoindex(medium.interface.c_str()) != 0);
     };
     if (settings.media.empty()) return;
     if (std::ranges::none_of(settings.media, may_work))
         return diagnostics.error(
             settings.media[0].position,
-            "none of the heartbeat links in ha.cf exists on this host. Without a link to its "
-            "peers, this node would start groups that already run elsewhere");
+            fmt::format("none of the heartbeat links in ha.cf exists on this host. Without a link "
+                        "to its peers, this node would start groups that already run elsewhere. If "
+                        "the interface has another name here, run 'ip link property add dev NAME "
+                        "altname {}', also at every boot",
+                        printable(settings.media[0].interface)));
     const std::vector<const Medium*> futile = lines_to_itself(settings, look_at_this_host());
     const bool reaches_a_peer = std::ranges::any_of(settings.media, [&](const Medium& medium) {
         return may_work(medium) && std::ranges::find(futile, &medium) == futile.end();

@@ -17,4 +17,7 @@ void check_system(const Settings& settings, const AgentDirectories& directories,
 // is alone, and runs what its peers run. So is one whose `ucast` lines name only itself.
 void check_any_medium(const Settings& settings, Diagnostics& diagnostics);
 
+// Never opens the device, because that would arm it.
+void check_watchdog_device(const std::string& device, const Position& at, Diagnostics& diagnostics);
+
 }  // namespace hb::config

@@ -13,6 +13,7 @@
 #include <fstream>
 
 #include "common/config/address_spec.hpp"
+#include "common/config/boot_links.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
@@ -316,6 +317,8 @@ std::string suggest_type(const std::string& type, const AgentDirectories& in) {
     if (std::ranges::find(kWrappers, type, &Wrapper::type) != kWrappers.end() &&
         !has_resource_agents(in))
         return fmt::format(". To use the OCF agent with this name, {}", kInstallResourceAgents);
+    if (type == "LVSSyncDaemonSwap")
+        return ". Remove it, and run both of ipvsadm's sync daemons on every node instead";
     std::vector<std::string> scripts;
     for (const std::string& directory : {in.resource_d, in.init_d}) {
         std::error_code none;  // a directory that is not there has no scripts
@@ -355,17 +358,16 @@ std::optional<UnitFile> find_unit(const std::string& type, const AgentDirectorie
         in.units, [&](const std::string& directory) { return exists(directory + "/" + file); });
     if (found == in.units.end()) return std::nullopt;
     const std::string path = *found + "/" + file;
-    UnitFile unit{.name = name, .is_masked = is_masked(path), .path = path};
-    for (const char* target : {"multi-user.target", "graphical.target", "default.target"})
-        if (exists(fmt::format("{}/{}.wants/{}", in.units.front(), target, name)))
-            unit.is_enabled = true;
-    return unit;
+    return UnitFile{.name = name,
+                    .is_masked = is_masked(path),
+                    .is_enabled = !boot_links(name, in).empty(),
+                    .path = path};
 }
 
 std::string boot_warning(const std::string& unit) {
     return fmt::format(
-        "unit {0} is enabled, so systemd starts it at boot on every node. Run 'systemctl disable "
-        "{0}'",
+        "unit {} is enabled, so systemd starts it at boot. Each node disables it when ha-suite "
+        "loads this configuration",
         unit);
 }
 

@@ -147,7 +147,12 @@ std::vector<std::string> script_warnings(const FoundAgent& script,
     if (is_init_script(script, directories))
         if (const auto unit = find_unit(name_of_script(script.path), directories);
             unit && unit->is_enabled)
-            warnings.push_back(boot_warning(unit->name));
+            warnings.push_back(
+                script.args.empty()
+                    ? boot_warning(unit->name)
+                    : fmt::format("unit {0} is enabled, so systemd starts it at boot on every "
+                                  "node. Run 'systemctl disable {0}'",
+                                  unit->name));
     return warnings;
 }
 

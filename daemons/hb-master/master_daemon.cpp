@@ -15,6 +15,7 @@
 
 #include "common/base/limits.hpp"
 #include "common/base/overloaded.hpp"
+#include "common/config/boot_links.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
@@ -117,6 +118,9 @@ int MasterDaemon::run() {
         if (!armed) return kExitFailed;
         watchdog_.emplace(suite_.loop, suite_.log, std::move(*armed), settings.deadtime);
     }
+    for (const Event& event : config::remove_boot_links(
+             settings, config::agent_directories(suite_.prepared.options.config_dir)))
+        suite_.log.log(event);
     suite_.service.status("starting");
     supervisor_.start();
     suite_.loop.run();

@@ -74,6 +74,38 @@ TEST_F(Edits, check_warns_of_an_address_that_only_a_forced_apply_takes) {
     hactl(1, {"apply", "--force", "--dry-run"});
 }
 
+TEST_F(Edits, a_reload_gives_a_running_group_no_address_of_another_host) {
+    run_members(2);
+    edit(1, kChangedGroups, "counted", "counted 10.77.0.254/24/eth0");
+    EXPECT_THAT(hactl(1, {"reload", "--dry-run"}, 6), HasSubstr("10.77.0.254"));
+    EXPECT_THAT(hactl(1, {"reload"}, 6), HasSubstr("10.77.0.254"));
+    EXPECT_FALSE(node(1).holds("10.77.0.254"));
+}
+
+TEST_F(Edits, a_service_that_is_added_starts_at_boot_on_no_node) {
+    run_members(2);
+    const std::string link = "/etc/systemd/system/multi-user.target.wants/added.service";
+    const auto enable = [&](unsigned n) {
+        node(n).run({"sh", "-ec",
+                     "mkdir -p /run/systemd/system /etc/init.d ${0%/*}; "
+                     "echo [Unit] >/etc/systemd/system/added.service; ln -s ../added.service $0; "
+                     "sed s/counted/added/g /etc/ha.d/resource.d/counted >/etc/init.d/added; "
+                     "chmod +x /etc/init.d/added",
+                     link});
+        EXPECT_TRUE(node(n).has_file(link));
+    };
+    enable(1);
+    enable(2);
+    edit(1, kChangedGroups, "counted", "counted added");
+    hactl(1, {"apply", "--dry-run"});
+    EXPECT_TRUE(node(1).has_file(link) && node(2).has_file(link));
+    hactl(1, {"apply"});
+    EXPECT_FALSE(node(1).has_file(link) || node(2).has_file(link));
+    enable(2);
+    restart(2);
+    cluster().wait("a start disables it too", [&] { return !node(2).has_file(link); });
+}
+
 TEST_F(Edits, a_start_leaves_the_address_of_the_host_alone) {
     run_members(2);
     node(2).network().ip("address add 192.168.9.2/24 dev eth0\n");

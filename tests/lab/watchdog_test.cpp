@@ -112,11 +112,30 @@ TEST_F(Watchdog, a_device_that_is_missing_stops_the_start) {
     ClusterConfig config;
     config.more = {"watchdog /dev/no-such-watchdog"};
     prepare_cluster(config);
+    EXPECT_TRUE(hactl(1, {"check"}, 6).contains("/dev/no-such-watchdog"));
     cluster().start(1);
     cluster().wait("it ends", [&] { return cluster().master(1).has_ended(); });
     EXPECT_EQ(cluster().master(1).exit_code(), 1);
     cluster().wait_log(1, "Cannot open watchdog device: /dev/no-such-watchdog");
     EXPECT_EQ(node(1).pid_of("hb-comm"), std::nullopt);
+}
+
+TEST_F(Watchdog, a_crash_loop_does_not_feed_it) {
+    ClusterConfig config;
+    config.deadtime = "60s";
+    config.initdead = "120s";
+    prepare_with_watchdogs(config);
+    const std::string mark = "/run/ha-suite/watchdog-armed";
+    // The suite before has died without the reports that were due just now.
+    node(1).run({"sh", "-ec",
+                 "mkdir -p ${0%/*}; printf %s000000000 $(cut -d. -f1 /proc/uptime) >$0", mark});
+    cluster().start(1);
+    cluster().wait("it ends", [&] { return cluster().master(1).has_ended(); });
+    EXPECT_FALSE(dog(1).armed());
+    node(1).write_file(mark, "");
+    cluster().start(1);
+    cluster().wait("a single death is forgotten when the daemons are up",
+                   [&] { return dog(1).armed() && node(1).read_file(mark).empty(); });
 }
 
 // G5: node1 is cut off and has to let go, but cannot stop. The others take its group, which has no

@@ -10,7 +10,7 @@ pure_tests = files(
   'common/config/address_spec_test.cpp', 'common/config/command_words_test.cpp', 'common/config/compare_test.cpp',
   'common/config/coverage_test.cpp', 'common/config/digest_test.cpp', 'common/config/encoding_test.cpp',
   'common/config/find_agent_test.cpp', 'common/config/lexer_test.cpp',
-  'common/config/load_test.cpp', 'common/config/ocf_call_test.cpp',
+  'common/config/check_traps_test.cpp', 'common/config/load_test.cpp', 'common/config/ocf_call_test.cpp',
   'common/config/parser_test.cpp',
   'common/config/regroup_test.cpp', 'common/config/reload_plan_test.cpp',
   'common/config/interpreter_test.cpp', 'common/config/ocf_times_test.cpp', 'common/config/script_facts_test.cpp', 'common/config/values_test.cpp',

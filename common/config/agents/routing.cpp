@@ -5,11 +5,13 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "common/base/ip_address.hpp"
 #include "common/base/text.hpp"
 #include "common/config/agents/descriptions.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/suggest.hpp"
 
 namespace hb::config {
 namespace {
@@ -137,6 +139,35 @@ constexpr AgentParameter kVirtualRuleParameters[] = {
 
 bool names_priority(std::string_view word) {
     return is_any_of(word, {"priority", "prio", "preference", "pref", "order"});
+}
+
+std::string misspelt_keyword(std::string_view text) {
+    static const std::vector<std::string_view> kWithValue = split(
+        "via dev src from to table lookup vrf metric priority preference order protocol scope tos "
+        "dsfield dscp weight mtu advmss rtt rttvar reordering window cwnd initcwnd initrwnd "
+        "ssthresh realms rto_min hoplimit features quickack congctl expires nhid as fwmark iif oif "
+        "uidrange ipproto sport dport goto type tun_id flowlabel suppress_prefixlength "
+        "suppress_ifgroup fastopen_no_cookie",
+        ' ');
+    static const std::vector<std::string_view> kWithoutValue = split(
+        "default all any inet inet6 onlink pervasive nexthop unicast local broadcast multicast "
+        "anycast throw unreachable prohibit blackhole nat not nop l3mdev",
+        ' ');
+    if (text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);
+    bool is_value = false;
+    for (const std::string_view word : split(text, ',')) {
+        if (word == "encap") break;  // each kind of tunnel has a grammar of its own
+        if (word == "lock" || std::exchange(is_value, false)) continue;
+        // ip(8) accepts many abbreviations.
+        const auto begins = [word](std::string_view keyword) { return keyword.starts_with(word); };
+        is_value = std::ranges::any_of(kWithValue, begins);
+        if (is_value || std::ranges::any_of(kWithoutValue, begins)) continue;
+        for (const auto* keywords : {&kWithValue, &kWithoutValue})
+            if (const std::string hint = did_you_mean(word, *keywords); !hint.empty())
+                return fmt::format("'{}' is not a keyword of a route or rule{}", printable(word),
+                                   hint);
+    }
+    return {};
 }
 
 Result<RoutingCommands> routing_commands(RoutingKind kind, std::string_view text) {

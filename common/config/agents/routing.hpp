@@ -21,6 +21,10 @@ struct RoutingCommands {
 // `text`: "192.0.2.0/24,via,10.0.0.1", or "[2001:db8::/64,dev,eth0]".
 [[nodiscard]] Result<RoutingCommands> routing_commands(RoutingKind kind, std::string_view text);
 
+// Returns a sentence about the first word that ip(8) would refuse and that is close to one of its
+// keywords, or the empty text. Other unknown words pass, because a later ip(8) may know them.
+[[nodiscard]] std::string misspelt_keyword(std::string_view text);
+
 // Whether this keyword of a rule is followed by its priority.
 [[nodiscard]] bool names_priority(std::string_view word);
 

@@ -197,6 +197,9 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(EventLoop& loop, const
     if (spec.cgroup && !child->cgroup_ && spec.cgroup->add(pid)) child->cgroup_ = spec.cgroup;
     // Both sides set it, so that it is so whoever comes first.
     ::setpgid(pid, pid);
+    // The child would first have to get a processor to ask for this itself.
+    if (const sched_param urgent{spec.realtime_priority}; spec.realtime_priority > 0)
+        ::sched_setscheduler(pid, SCHED_RR | SCHED_RESET_ON_FORK, &urgent);
     child->pidfd_.reset(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
     bool go = static_cast<bool>(child->pidfd_);
     std::string why = go ? "" : std::string("pidfd_open: ") + std::strerror(errno);

@@ -86,6 +86,8 @@ struct ChildSpec {
     // Runs in the child in place of the program, for a system call that may hang. It returns the
     // exit code, and has no descriptor but 0, 1 and 2. Only a process without threads may use it.
     std::function<int()> function = {};
+    // It has this real-time priority before it loads its program, if the kernel allows. 0: none.
+    int realtime_priority = 0;
 };
 
 class ChildProcess {

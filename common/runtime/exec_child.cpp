@@ -95,7 +95,7 @@ void PreparedExec::reset_process() const noexcept {
     ::sigemptyset(&none);
     ::sigprocmask(SIG_SETMASK, &none, nullptr);
     const sched_param normal{};
-    ::sched_setscheduler(0, SCHED_OTHER, &normal);
+    if (spec_.realtime_priority == 0) ::sched_setscheduler(0, SCHED_OTHER, &normal);
     ::umask(022);
     if (spec_.is_ordinary) become_ordinary();
 }

@@ -42,7 +42,8 @@ Result<std::unique_ptr<DaemonProcess>> DaemonProcess::start(runtime::EventLoop& 
          .fds = {{.fd = pair->second.get(), .as = kChannelFd},
                  {.fd = spec.suite_lock, .as = kLockFd}},
          .capture_output = false,
-         .inherit_output = true},
+         .inherit_output = true,
+         .realtime_priority = spec.realtime_priority},
         {.on_exit = [self](const runtime::ExitStatus& status) noexcept {
             // The process is dead: what is in the channel is all there will ever be.
             self->channel_->drain();

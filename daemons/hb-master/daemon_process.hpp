@@ -35,6 +35,7 @@ class DaemonProcess {
         const char* file = nullptr;  // as ChildSpec::program
         std::vector<std::string> environment;
         int suite_lock = -1;  // passed on, not owned
+        int realtime_priority = 0;
     };
 
     [[nodiscard]] static Result<std::unique_ptr<DaemonProcess>> start(runtime::EventLoop& loop,

@@ -165,13 +165,18 @@ void MasterDaemon::act(const StartProgram& action) {
         .binds_low_port =
             program == Program::kComm && has_low_heartbeat_port(settings_for(program).settings)};
     const std::string path = find_program(suite_.prepared.options.libexec_dir, name);
+    // The peers' deadtime runs during a respawn, so loading the program must not wait for a busy
+    // host.
+    const int priority =
+        action.respawn > 1 ? skeleton::realtime_priority(program, arguments.realtime) : 0;
     auto started = DaemonProcess::start(
         suite_.loop,
         {.program = program,
          .argv = skeleton::to_argv(path, arguments),
          .file = program_file(path),
          .environment = daemon_environment(),
-         .suite_lock = suite_.prepared.lock.suite_fd()},
+         .suite_lock = suite_.prepared.lock.suite_fd(),
+         .realtime_priority = priority},
         {.on_message =
              [this, program](const ipc::DaemonToMaster& m,
                              const std::vector<runtime::UniqueFd>& fds) noexcept {

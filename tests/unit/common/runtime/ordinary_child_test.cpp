@@ -103,6 +103,12 @@ int check_child() {
     // 3 is that of `ls` itself.
     EXPECT_TRUE(said.contains("3") && !said.contains("4"));
     EXPECT_EQ(said["core"], "0 unlimited");
+
+    ChildSpec urgent;
+    urgent.realtime_priority = 3;
+    if (const sched_param same{3}; ::sched_setscheduler(0, SCHED_FIFO, &same) == 0) {
+        EXPECT_TRUE(report_of(urgent)["policy"].starts_with("SCHED_RR"));
+    }
     return testing::Test::HasFailure() ? 1 : 0;
 }
 

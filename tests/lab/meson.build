@@ -82,7 +82,7 @@ lab_stories = {
   'host interfaces': {'file': 'host_interfaces_test.cpp', 'cases': 'Each/HostInterfaces.*'},
   'host network': {'file': 'host_network_test.cpp', 'cases': 'HostNetwork.*:Each/HeartbeatNetwork.*:LatePort.*', 'timeout': 300},
   'ipfail': {'file': 'ipfail_test.cpp', 'cases': 'Ipfail.*', 'timeout': 300},
-  'ipv6': {'file': 'ipv6_test.cpp', 'cases': 'Ipv6.*:Each/Ipv6Firewall.*:Each/Thousand.*', 'timeout': 300, 'parts': 2},
+  'ipv6': {'file': 'ipv6_test.cpp', 'cases': 'Ipv6.*:Each/Ipv6Firewall.*', 'timeout': 300, 'parts': 2},
   'ipv6 media': {'file': 'ipv6_media_test.cpp', 'cases': 'Each/Ipv6Media.*:Ipv6Interface.*', 'timeout': 300, 'parts': 2, 'long': true},
   'journal driver': {'file': 'journal_driver_test.cpp', 'cases': 'JournalDriver.*', 'timeout': 600},
   'key rotation': {'file': 'key_rotation_test.cpp', 'cases': 'Keys.*'},
@@ -162,6 +162,11 @@ foreach name, story : lab_stories
   endforeach
 endforeach
 
+# These keep two processors busy at real-time priority, which would stall the hosts of other stories.
+thousand_addresses = 'Each/Thousand.*'
+stories += thousand_addresses
+test('thousand addresses', lab_test, args: '--gtest_filter=' + thousand_addresses, suite: 'lab',
+  protocol: 'gtest', is_parallel: false, priority: -10, timeout: 300)
 # These need the released programs, which tools/check upgrade builds first.
 beside_releases = 'BesideRelease.*:From/RollingUpgrade.*'
 stories += beside_releases

@@ -180,7 +180,7 @@ def check_manual(complain):
         for option in re.findall(r'--[a-z-]+', found[1]):
             if not re.search(re.escape(option) + r'(?![a-z-])', page):
                 complain('docs/man/hactl.8', f'says nothing of {option}')
-    for command in re.findall(r'add_subcommand\(\s*"([a-z]+)"', main):
+    for command in re.findall(r'\badd(?:_subcommand\(|(?:_change)?\(\w+,)\s*"([a-z]+)"', main):
         if not re.search(rf'\b{command}\b', page):
             complain('docs/man/hactl.8', f'says nothing of the command {command}')
     codes = (ROOT / 'daemons/control/exit_code.hpp').read_text()
@@ -202,7 +202,7 @@ def check_pages_name_code(sources, complain):
             complain(page, f'names `{function}`, which is gone: what does its work now?')
     page = 'docs/internals/protocol.md'
     protocol = (ROOT / page).read_text()
-    for rule in sorted(set(re.findall(r'\b[GILMTVX][1-9][0-9]?\b', product))):
+    for rule in sorted(set(re.findall(r'\b[GILMOTVX][1-9][0-9]?\b', product))):
         if not re.search(rf'^(\* )?(\*\*|\| ){rule}\b', protocol, re.M):
             complain(page, f'does not say what {rule} is, which the code quotes')
 

@@ -291,7 +291,8 @@ class Story {
                 add_remark(
                     summary,
                     fmt::format(
-                        "the group will move back when {} has been steady for the failback_delay",
+                        "the group will move back when {} has been steady for the failback_delay, "
+                        "or by 'hactl move --back' if that host has just joined",
                         word.node->name));
             if (r.state == GroupState::kStopped && !r.trouble.empty())
                 add_remark(summary, fmt::format("on {}, {}", word.node->name, r.trouble));

@@ -30,6 +30,7 @@ enum class StateFile : std::uint8_t {
     kRestarts,
     kCalls,
     kRehearsal,
+    kUntried,
     kRoutes,
     kStandby,
 };
@@ -85,6 +86,7 @@ inline constexpr auto kStateTable = [] {
         {kRestarts, "restarts", kRestart},
         {kCalls, "calls", kRestart},
         {kRehearsal, "rehearsal", kRestart},
+        {kUntried, "untried", kRestart},
         {kRoutes, "routes", kRestart},
         {kStandby, "standby", kCrash},
     });

@@ -49,6 +49,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     result.route_serial = setup.route_serial;
     result.data_marks = setup.data_marks;
     result.stop_times = setup.stop_times;
+    result.untried = host.read_untried();
     result.is_changing = setup.is_changing;
     result.has_weak_key = setup.has_weak_key;
     for (const config::HealthCheck& check : settings.health)
@@ -311,7 +312,10 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](ipc::Watch& m) { host_.send(Program::kComm, ipc::ResourceToComm(std::move(m))); },
             [&](ipc::FenceWishes& m) { to_fence(m); },
             [&](ipc::FenceRequest& m) { to_fence(m); },
-            [&](StartGroup& m) { agents_->start(m.group); },
+            [&](StartGroup& m) {
+                log_if_failed(memory_->note_tried(m.group));
+                agents_->start(m.group);
+            },
             [&](StopGroup& m) { agents_->stop(m.group); },
             [&](EndStart& m) { agents_->end_start(m.group); },
             [&](RemoveAddresses& m) { agents_->remove_addresses(m.group); },

@@ -2,6 +2,7 @@
 // maintenance (M5), and what may be here (L9). It goes at the next boot, as the resources do.
 #pragma once
 
+#include <set>
 #include <vector>
 
 #include "common/base/host_trouble.hpp"
@@ -20,6 +21,9 @@ class HostMemory {
     [[nodiscard]] virtual Result<void> write_groups(const std::vector<config::Group>& groups) = 0;
     [[nodiscard]] virtual bool read_standby() const = 0;
     [[nodiscard]] virtual Result<void> write_standby(bool is_on) = 0;
+    // H8: the groups that have not run on this host since `hactl join`.
+    [[nodiscard]] virtual std::set<GroupName> read_untried() const { return {}; }
+    [[nodiscard]] virtual Result<void> note_tried(const GroupName& /*group*/) { return {}; }
     // Repeats the writes that have failed, and returns one that fails again.
     [[nodiscard]] virtual std::optional<HostTrouble> retry() { return std::nullopt; }
 };

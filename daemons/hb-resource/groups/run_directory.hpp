@@ -3,11 +3,14 @@
 
 #include <unistd.h>
 
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "common/base/text.hpp"
 #include "common/config/groups_file.hpp"
+#include "common/runtime/state_file.hpp"
 #include "daemons/hb-resource/groups/host_memory.hpp"
 #include "daemons/hb-resource/groups/run_files.hpp"
 #include "daemons/hb-resource/ownership/memory_file.hpp"
@@ -18,7 +21,13 @@ class RunDirectory final : public HostMemory {
   public:
     // `nodes`: by rank, of ha.cf.
     RunDirectory(std::string path, std::vector<std::string> nodes)
-        : path_(std::move(path)), nodes_(std::move(nodes)) {}
+        : path_(std::move(path)), nodes_(std::move(nodes)) {
+        const std::string text = runtime::read_state_file(state_path(path_, StateFile::kUntried))
+                                     .value_or(std::nullopt)
+                                     .value_or("");
+        for (const std::string_view line : split(text, '\n'))
+            if (!line.empty()) untried_.emplace(line);
+    }
 
     [[nodiscard]] Result<Memory> read_memory() const override {
         return resource::read_memory(path_, nodes_);
@@ -40,10 +49,19 @@ class RunDirectory final : public HostMemory {
         return write_run_file(path_, StateFile::kStandby, is_on ? "standby\n" : "");
     }
     [[nodiscard]] std::optional<HostTrouble> retry() override { return retry_run_files(); }
+    [[nodiscard]] std::set<GroupName> read_untried() const override { return untried_; }
+    [[nodiscard]] Result<void> note_tried(const GroupName& group) override {
+        if (untried_.erase(group) == 0) return {};
+        std::string text;
+        for (const GroupName& name : untried_)
+            text.append(name).append("\n");
+        return write_run_file(path_, StateFile::kUntried, text);
+    }
 
   private:
     std::string path_;
     std::vector<std::string> nodes_;
+    std::set<GroupName> untried_;
 };
 
 }  // namespace hb::resource

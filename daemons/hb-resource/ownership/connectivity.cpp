@@ -56,8 +56,9 @@ bool Connectivity::is_unsteady(NodeId n, const Group& g, MonoTime now) const {
     const bool is_disturbed = disturbed_at_ && !known_.s.dropped.h8_steady &&
                               now < *disturbed_at_ + known_.s.config.failback_delay;
     // A node that has just booted may have files with which the service cannot start.
-    return (is_disturbed || known_.files_of(g).is_unchecked) && known_.s.auto_failback() &&
-           g.settings.preferred == n && !g.is_ours();
+    const bool is_unproven = known_.files_of(g).is_unchecked || untried_.contains(g.settings.name);
+    return (is_disturbed || is_unproven) && known_.s.auto_failback() && g.settings.preferred == n &&
+           !g.is_ours();
 }
 
 // A node reports it only of groups that would come back to it by failback.

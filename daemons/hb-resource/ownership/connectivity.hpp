@@ -56,6 +56,7 @@ class Connectivity {
     void bgp_is(const BgpState& m);
     // H8: this node was paused, cut off or sick until now.
     void was_disturbed(MonoTime now) { disturbed_at_ = now; }
+    void has_run(const Group& g) { untried_.erase(g.settings.name); }
     void port_answered(const std::string& interface, MonoTime when) {
         ports_.heard(interface, when);
     }
@@ -118,6 +119,7 @@ class Connectivity {
     Outbox& outbox_;
     const Contact& contact_;
     const ClientRoutes& routes_;
+    std::set<GroupName> untried_ = known_.s.untried;  // not run here since this host joined (H8)
     PerGroup<GroupReach> reach_;
     std::optional<PingReport> own_ping_;  // by this node's hb-ipfail
     bool pings_answer_a_node_ = false;    // by what any hb-ipfail says

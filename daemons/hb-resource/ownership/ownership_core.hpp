@@ -85,6 +85,7 @@ struct OwnershipSettings {
     std::vector<DataMark> data_marks = {};     // D20, D21
     std::uint64_t route_serial = 0;            // R3
     std::map<GroupName, Duration> stop_times;  // L12
+    std::set<GroupName> untried = {};          // H8
 
     Duration start_retry{2s};  // T10: first back-off after a failed start, doubles to 60 s
     TestOnlyRulesDropped dropped;

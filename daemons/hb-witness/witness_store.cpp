@@ -116,7 +116,14 @@ Result<bool> WitnessStore::add(const std::string& nodes, const std::string& key)
     return true;
 }
 
-Result<void> WitnessStore::remove(const std::string& name) const {
+Result<void> WitnessStore::remove(const std::string& wanted) const {
+    // The number at the end stays when a node is replaced by one of another name.
+    std::string name = wanted;
+    std::vector<std::string> problems;
+    if (const std::size_t dash = name.rfind('-');
+        dash != std::string::npos && ::access(path(name, kKey).c_str(), F_OK) != 0)
+        for (const ServedCluster& one : clusters(problems).value_or(std::vector<ServedCluster>()))
+            if (one.name.ends_with(wanted.substr(dash))) name = one.name;
     if (name.contains('/') || ::unlink(path(name, kKey).c_str()) != 0)
         return failure(fmt::format("no cluster is named {}", name));
     ::unlink(path(name, kBallot).c_str());

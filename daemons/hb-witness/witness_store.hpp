@@ -31,7 +31,7 @@ class WitnessStore {
 
     // By root, for the user that owns the directory. `nodes`: "node1,node2". False: it was there.
     [[nodiscard]] Result<bool> add(const std::string& nodes, const std::string& key) const;
-    [[nodiscard]] Result<void> remove(const std::string& name) const;
+    [[nodiscard]] Result<void> remove(const std::string& wanted) const;
 
     [[nodiscard]] Result<Ballot> ballot(const std::string& name) const;
     [[nodiscard]] Result<void> keep(const std::string& name, const Ballot& ballot) const;

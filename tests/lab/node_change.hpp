@@ -74,8 +74,9 @@ class NodeChange : public ClusterTest {
             "hactl ends", [&] { return said_by(1, "/run/asked").contains("exit "); }, kChangeEnds);
         return said_by(1, "/run/asked");
     }
-    Argv invite_node3() {
-        ask_in_background("node add node3");
+    Argv invite_node3() { return invite_with("node add node3"); }
+    Argv invite_with(const std::string& command) {
+        ask_in_background(command);
         cluster().wait("hactl prints its line",
                        [&] { return said_by(1, "/run/asked").contains("hactl join "); });
         const std::string said = said_by(1, "/run/asked");

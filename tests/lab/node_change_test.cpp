@@ -55,6 +55,7 @@ TEST_F(NodeChange, a_dead_node_is_removed_and_replaced) {
     EXPECT_THAT(hactl(1, {"node", "remove", "node3", "--yes"}),
                 HasSubstr("node3 is unreachable, and will not learn"));
     wait_well(2);
+    EXPECT_THAT(said_by(2, kChangedHaCf), Not(HasSubstr("\nucast eth1 10.77.1.3")));
     node(3).boot();
     node(3).run({"sh", "-c", "rm -r /etc/ha.d/ha.cf /var/lib/ha-suite/*"});
     add_node3();
@@ -63,7 +64,7 @@ TEST_F(NodeChange, a_dead_node_is_removed_and_replaced) {
     service_was_left_alone();
 }
 
-TEST_F(NodeChange, a_pair_gives_its_witness_up_for_a_third_node) {
+TEST_F(NodeChange, a_pair_gives_its_witness_up_for_a_third_node_and_gets_it_back) {
     run_members(2);
     WitnessHost witness(lab());
     witness.add_from(hactl(1, {"witness", "add", WitnessHost::address()}));
@@ -72,7 +73,62 @@ TEST_F(NodeChange, a_pair_gives_its_witness_up_for_a_third_node) {
     add_node3();
     EXPECT_THAT(said_by(1, "/run/asked"), HasSubstr("will no longer be used"));
     wait_well(2);
+    const std::string keys = said_by(3, "/etc/ha.d/authkeys");
+    ask_in_background("node remove node2 --rotate-key");
+    EXPECT_THAT(answer(), HasSubstr("exit 0"));
+    EXPECT_NE(said_by(3, "/etc/ha.d/authkeys"), keys);
+    wait_well(3);
+    EXPECT_THAT(said_by(3, kChangedHaCf), HasSubstr("\nwitness "));
     nothing_moved();
+}
+
+TEST_F(NodeChange, a_replaced_host_keeps_the_witness_and_does_not_take_the_service) {
+    run_members(2, "ucast eth1 10.77.1.1\nucast eth1 10.77.1.2\n");
+    WitnessHost witness(lab());
+    witness.add_from(hactl(1, {"witness", "add", WitnessHost::address()}));
+    ask_in_background(fmt::format("witness add {} --apply", WitnessHost::address()));
+    EXPECT_THAT(answer(), HasSubstr("exit 0"));
+    hactl(1, {"node", "replace", "node2", "--yes"}, 3);
+    hactl(2, {"node", "reset", "--yes"}, 3);
+    edit(1, kChangedGroups, "node1", "node2");
+    hactl(1, {"apply", "--restart", kChangedGroups});
+    cluster().wait_owner(2);
+    const auto lose = [&](unsigned n) {
+        wait_well(1);
+        node(n).power_off();
+        cluster().wait_owner(1);
+        begin();
+    };
+    const auto replace = [&](const std::string& words, const std::string& old_address) {
+        hactl(3, invite_with("node replace --yes " + words));
+        cluster().start(3);
+        EXPECT_THAT(answer(), HasSubstr("exit 0"));
+        wait_well(3);
+        EXPECT_THAT(said_by(3, kChangedHaCf), HasSubstr("\nwitness "));
+        EXPECT_THAT(said_by(3, kChangedHaCf), Not(HasSubstr("\nucast eth1 " + old_address + " ")));
+        EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
+        nothing_moved();
+    };
+    lose(2);
+    hactl(1, {"node", "replace", "node2", "node3"}, 3);
+    hactl(1, {"node", "replace", "node2", "node3", "--dry-run"});
+    replace("node2 node3", "10.77.1.2");
+    hactl(1, {"node", "replace", "node2", "node3"});
+    hactl(3, {"move", "web", "--back"});
+    cluster().wait_owner(3);
+    EXPECT_FALSE(node(3).has_file("/run/ha-suite/untried"));
+
+    lose(3);
+    node(3).boot();
+    hactl(3, {"node", "reset", "--yes"});
+    EXPECT_FALSE(node(3).has_file(kChangedHaCf));
+    node(3).run({"sh", "-c", "ip -4 addr flush dev eth1; ip addr add 10.77.1.33/24 dev eth1"});
+    replace("node3 --rotate-key", "10.77.1.3");
+
+    const std::string said = hactl(1, {"witness", "remove", "--apply"});
+    witness.remove_from(said);
+    node(1).power_off();
+    cluster().wait_owner(3);
 }
 
 TEST_F(NodeChange, a_host_that_never_starts_is_given_up) {
@@ -291,6 +347,24 @@ TEST_F(NodeChange, commands_for_scripts_print_json) {
     EXPECT_EQ(json_of({"check"}).at("ok"), true);
     EXPECT_EQ(json_of({"diff"}).at("same"), true);
     EXPECT_EQ(json_of({"health"}).at("nodes").size(), 2U);
+    EXPECT_EQ(json_of({"health", "test"}).at("ok"), true);
+    EXPECT_EQ(json_of({"net", "--seconds", "1"}).at("links").at(0).at("interface"), "eth1");
+    EXPECT_EQ(json_of({"explain", "deadtime"}).at("directives").at(0).at("name"), "deadtime");
+    EXPECT_EQ(json_of({"node", "remove", "node1"}).at("ok"), false);
+    const auto files = [&] { return node(1).run({"grep", "-r", "", "/etc/ha.d"}).out; };
+    const std::string before = files();
+    EXPECT_EQ(json_of({"node", "add", "node3", "--dry-run"}).at("changed"), false);
+    EXPECT_EQ(json_of({"loglevel", "1", "--dry-run"}).at("level"), 0);
+    for (Argv words :
+         {Argv{"key", "rotate"}, Argv{"keygen", "--output", "/etc/ha.d/new"},
+          Argv{"witness", "add", "10.77.0.9"}, Argv{"apply", "--cancel"}, Argv{"init"}}) {
+        words.emplace_back("--dry-run");
+        hactl(1, words);
+    }
+    hactl(1, {"keygen", "--output", kChangedHaCf, "--dry-run"}, 3);
+    hactl(1, {"apply", "/run/ha.cf"}, 2);
+    EXPECT_EQ(files(), before);
+    EXPECT_EQ(json_of({"loglevel", "1"}).at("level"), 1);
     EXPECT_EQ(json_of({"move", "web", "node2"}).at("changed"), true);
     EXPECT_EQ(json_of({"move", "web", "node2"}).at("changed"), false);
     node(1).write_file("/run/new", cluster().config().ha_cf() + "health mail tcp 127.0.0.1:25\n");

@@ -166,6 +166,19 @@ TEST_F(FreshHosts, a_secret_serves_one_attempt_and_can_come_on_standard_input) {
     EXPECT_EQ(modes(2, "haresources"), "600 root, ");
 }
 
+TEST_F(FreshHosts, dry_runs_write_nothing) {
+    node(1).write_file(
+        "/run/keepalived.conf",
+        "vrrp_instance V {\ninterface eth0\nvirtual_ipaddress {\n10.77.0.100/24\n}\n}\n");
+    hactl(1, {"import", "/run/keepalived.conf", "--peer", "node2", "--dry-run"});
+    hactl(1, {"init", "--address", "10.77.0.100/24", "--peer", "node2", "--dry-run"});
+    const Argv words = invite("--address 10.77.0.100/24");
+    hactl(2, {"join", words[1], words[2], "--dry-run"});
+    const Argv next = invitation_after(words);
+    nothing_was_written();
+    hactl(2, next);
+}
+
 TEST_F(FreshHosts, one_silent_link_of_two_is_left_out) {
     node(2).pull(Cable::kHeartbeat, Carrier::kKept);
     EXPECT_THAT(hactl(2, invite("--address 10.77.0.100/24")),

@@ -76,6 +76,12 @@ void WitnessHost::replace() {
     start();
 }
 
+void WitnessHost::remove_from(const std::string& said) const {
+    const std::string command = "hb-witness remove ";
+    const std::string rest = said.substr(said.find(command)).substr(command.size());
+    run({"remove", rest.substr(0, rest.find('\n'))});
+}
+
 void WitnessHost::remove_clusters() const {
     std::vector<std::string> names;
     for (const fs::directory_entry& entry : fs::directory_iterator(directory_ / "state"))

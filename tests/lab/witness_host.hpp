@@ -38,6 +38,7 @@ class WitnessHost {
     std::string add_from(const std::string& said);
     // Until both nodes say that it counts, or that it is set aside.
     static void wait_counts(Cluster& cluster, bool counts = true);
+    void remove_from(const std::string& said) const;  // as add_from()
     void remove_clusters() const;
     void add_again() const { run(line_); }
     void start();

@@ -29,6 +29,7 @@ CALLS = [
     (0, 'move nginx node2'), (0, 'move nginx --back'), (0, 'failback'), (2, 'standby all --group nginx'),
     (0, 'maintenance on'), (0, 'maintenance off'), (0, 'key rotate'), (0, 'witness add 10.77.0.3'),
     (0, 'witness remove'), (0, 'apply'), (0, 'status --check --wait'),
+    (3, 'node replace node2 --dry-run'), (3, 'node reset --dry-run'),
     (0, 'node add node3 --dry-run'), (0, 'node remove node2 --dry-run'), (0, 'edit'), (124, 'events'),
 ]
 

@@ -10,6 +10,7 @@
 #include "common/runtime/program.hpp"
 #include "daemons/hb-bgp/dialect.hpp"
 #include "tools/hactl/bgp_lines.hpp"
+#include "tools/hactl/report_json.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -79,7 +80,9 @@ control::ExitCode run_bgp(const BgpOptions& options) {
                        address.to_string(), address.is_v4() ? 4 : 6);
             return control::ExitCode::kUsage;
         }
-    fmt::print("{}", options.daemon == "frr" ? frr_lines(wishes) : bird_lines(wishes));
+    const std::string lines = options.daemon == "frr" ? frr_lines(wishes) : bird_lines(wishes);
+    fmt::print("{}",
+               options.json ? bgp_lines_json(options.daemon, wishes.addresses, lines) : lines);
     return control::ExitCode::kDone;
 }
 

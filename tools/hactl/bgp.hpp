@@ -17,6 +17,7 @@ struct BgpOptions {
     std::uint32_t own_as = 0;
     std::uint32_t neighbor_as = 0;
     bool bfd = false;
+    bool json = false;
 };
 [[nodiscard]] control::ExitCode run_bgp(const BgpOptions& options);
 

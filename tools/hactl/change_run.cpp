@@ -115,7 +115,8 @@ control::Outcome<ClusterStatus> ChangeRun::wait() const {
                                         why)});
 }
 
-control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_sure) {
+control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_sure,
+                                            bool dry_run) {
     auto client = control::Client::connect(run_dir);
     const auto status = client ? client->status() : std::unexpected(client.error());
     if (!status) return std::unexpected(status.error());
@@ -126,6 +127,7 @@ control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_
                "An unreachable node may already have switched to the new configuration. Make sure "
                "that every unreachable node stays powered off. If one of them comes back, two "
                "nodes could run the same group.\n");
+    if (dry_run) return "Dry run: this node would cancel the change. Nothing has changed.";
     if (const auto agreed = ask_admin(is_sure); !agreed) return std::unexpected(agreed.error());
     const std::string path = config::cancel_path(run_dir, {.id = own.change, .author = {}});
     if (const auto written = runtime::replace_state_file(path, "cancel\n"); !written)

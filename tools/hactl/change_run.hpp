@@ -37,6 +37,7 @@ class ChangeRun {
                                         const config::ChangeNotice& notice);
 
 // `hactl apply --cancel`: this node goes back to its old files.
-[[nodiscard]] control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_sure);
+[[nodiscard]] control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_sure,
+                                                          bool dry_run = false);
 
 }  // namespace hb::hactl

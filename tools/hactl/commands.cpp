@@ -13,6 +13,7 @@
 #include <string_view>
 #include <thread>
 
+#include "common/base/text.hpp"
 #include "common/log/format.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/verdict.hpp"
@@ -20,6 +21,7 @@
 #include "tools/control/subscription.hpp"
 #include "tools/hactl/json.hpp"
 #include "tools/hactl/not_running.hpp"
+#include "tools/hactl/report_json.hpp"
 #include "tools/hactl/show.hpp"
 
 namespace hb::hactl {
@@ -265,10 +267,19 @@ ExitCode run_events(const EventsOptions& options) {
 ExitCode run_log_level(const LogLevelOptions& options) {
     auto client = Client::connect(options.run_dir);
     if (!client) return fail(client.error());
-    const auto answer = client->log_level(options.level);
+    const auto answer = client->log_level(options.dry_run ? std::nullopt : options.level);
     if (!answer) return fail(answer.error());
     if (!answer->ok) return fail({ExitCode::kRefused, "refused: " + answer->text});
+    if (options.json) {
+        const auto level = client->parameter("debug");
+        if (!level) return fail(level.error());
+        print(log_level_json(whole_number<unsigned>(level->value_or("")).value_or(0U),
+                             options.dry_run));
+        return ExitCode::kDone;
+    }
     print(answer->text + "\n");
+    if (options.dry_run && options.level)
+        print(fmt::format("Dry run: the level would become {}.\n", *options.level));
     return ExitCode::kDone;
 }
 

@@ -52,6 +52,8 @@ struct RequestOptions {
 struct LogLevelOptions {
     std::string run_dir;
     std::optional<unsigned> level;  // none: what is it?
+    bool dry_run = false;
+    bool json = false;
 };
 [[nodiscard]] ExitCode run_log_level(const LogLevelOptions& options);
 struct ReloadOptions {

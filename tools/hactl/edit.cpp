@@ -131,7 +131,7 @@ ExitCode run_edit(ApplyOptions options) {
             : !is_untouched()
                 ? cannot_edit("someone else has changed the file meanwhile, so nothing was changed")
                 : apply_edit(options, *edited);
-        if (code == ExitCode::kDone || *edited == *original) {
+        if ((code == ExitCode::kDone && !options.dry_run) || *edited == *original) {
             drafts.remove();
             return code;
         }

@@ -10,6 +10,7 @@
 #include "common/config/reload_plan.hpp"
 #include "common/config/suggest.hpp"
 #include "tools/hactl/files.hpp"
+#include "tools/hactl/report_json.hpp"
 #include "tools/hactl/usage.hpp"
 
 namespace hb::hactl {
@@ -61,14 +62,18 @@ std::string entry(const config::Directive& d) {
 
 }  // namespace
 
-ExitCode run_explain(const std::string& directive) {
+ExitCode run_explain(const std::string& directive, bool json) {
+    if (directive.empty() && json) {
+        fmt::print("{}", directives_json(config::directives()));
+        return ExitCode::kDone;
+    }
     if (directive.empty()) {
         for (const config::Directive& d : config::directives())
             fmt::print("{:<24} {}\n", d.name, d.syntax);
         return ExitCode::kDone;
     }
     if (const config::Directive* d = config::find_directive(directive)) {
-        fmt::print("{}", entry(*d));
+        fmt::print("{}", json ? directives_json({d, 1}) : entry(*d));
         return ExitCode::kDone;
     }
     std::vector<std::string_view> names;

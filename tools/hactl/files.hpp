@@ -25,13 +25,14 @@ struct CheckOptions {
 [[nodiscard]] ExitCode run_check(const CheckOptions& options);
 
 // The manual's entry of a directive of ha.cf; empty: the list of all.
-[[nodiscard]] ExitCode run_explain(const std::string& directive);
+[[nodiscard]] ExitCode run_explain(const std::string& directive, bool json);
 
 struct HealthOptions {
     std::string config_dir;
     std::string libexec_dir;  // where hb-health is
     std::string group;        // empty: all
     std::string run_dir = {};  // of the suite that says where groups run
+    bool json = false;
 };
 // Where the daemons of this hactl are: installed, or beside it in a build directory.
 [[nodiscard]] std::string own_libexec_dir();
@@ -46,6 +47,7 @@ struct ImportOptions {
     std::vector<std::string> peers;       // the names of the other nodes
     std::vector<std::string> peer_files;  // their keepalived.conf, copied here; may be fewer
     bool print = false;     // and write nothing
+    bool dry_run = false;
 };
 // keepalived's configuration in the words of ha.cf and haresources.
 [[nodiscard]] ExitCode run_import(const ImportOptions& options);
@@ -54,6 +56,7 @@ struct KeygenOptions {
     std::string method;
     unsigned id = 1;
     std::string output;  // a new file; empty: standard output
+    bool dry_run = false;
 };
 [[nodiscard]] ExitCode run_keygen(const KeygenOptions& options);
 [[nodiscard]] std::string new_key();  // random, in hexadecimal digits
@@ -63,6 +66,7 @@ struct KeygenOptions {
 struct KeyRotateOptions {
     std::string config_dir;
     std::string run_dir;
+    bool dry_run = false;
 };
 [[nodiscard]] ExitCode run_key_rotate(const KeyRotateOptions& options);
 
@@ -73,13 +77,5 @@ struct DiffOptions {
     bool json = false;
 };
 [[nodiscard]] ExitCode run_diff(const DiffOptions& options);
-
-struct WitnessOptions {
-    std::string config_dir;
-    std::vector<std::string> words;  // HOST [PORT], or what the other node printed
-    bool new_key = false;            // also if this witness has one
-};
-[[nodiscard]] ExitCode run_witness_add(const WitnessOptions& options);
-[[nodiscard]] ExitCode run_witness_remove(const WitnessOptions& options);
 
 }  // namespace hb::hactl

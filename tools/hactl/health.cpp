@@ -26,6 +26,7 @@
 #include "daemons/hb-master/start.hpp"
 #include "daemons/skeleton/checker_start.hpp"
 #include "tools/hactl/files.hpp"
+#include "tools/hactl/report_json.hpp"
 
 namespace hb::hactl {
 
@@ -116,15 +117,21 @@ ExitCode run_health_test(const HealthOptions& options) {
     runtime::EventLoop loop;
     std::map<std::string, Checker> checkers;
     std::vector<config::HealthCheck> wanted;
-    bool has_left_out = false;
+    std::vector<TestedCheck> tested;
+    std::FILE* const prose = options.json ? stderr : stdout;
+    const auto end_with = [&](ExitCode code) {
+        if (options.json) fmt::print("{}", health_test_json(code == ExitCode::kDone, tested));
+        return code;
+    };
     for (const config::HealthCheck& check : loaded.settings.health) {
         if (!is_about(loaded.settings, check, options.group)) continue;
         if (is_for_another_node(loaded, check, options.run_dir)) {
             fmt::print(
+                prose,
                 "the health check '{}' (line {} of ha.cf) was skipped, because its group is not "
                 "running on this node\n",
                 to_string(check), check.position.line);
-            has_left_out = true;
+            tested.push_back({to_string(check), check.position.line, "skipped"});
             continue;
         }
         wanted.push_back(check);
@@ -136,7 +143,7 @@ ExitCode run_health_test(const HealthOptions& options) {
             return ExitCode::kNotRunning;
         }
     }
-    if (wanted.empty() && has_left_out) return ExitCode::kDone;
+    if (wanted.empty() && !tested.empty()) return end_with(ExitCode::kDone);
     if (!wanted.empty() && ::geteuid() != 0)
         fmt::print(
             stderr,
@@ -155,19 +162,23 @@ ExitCode run_health_test(const HealthOptions& options) {
                     : result.problem.empty()
                         ? fmt::format("passed in {:.1f} ms", took.count())
                         : fmt::format("failed after {:.1f} ms: {}", took.count(), result.problem);
-                fmt::print("the health check '{}' (line {} of ha.cf) {}\n", to_string(check),
+                fmt::print(prose, "the health check '{}' (line {} of ha.cf) {}\n", to_string(check),
                            check.position.line, how);
+                const char* const verdict = result.problem.empty() ? "passed" : "failed";
+                tested.push_back({to_string(check), check.position.line,
+                                  result.is_known ? verdict : "not-run", result.problem,
+                                  took.count()});
                 if (!result.problem.empty()) ++failed;
                 if (--running == 0) loop.stop();
             });
     }
     if (running == 0) {
-        fmt::print("ha.cf has no health check{}\n",
+        fmt::print(prose, "ha.cf has no health check{}\n",
                    options.group.empty() ? "" : " for the group " + options.group);
-        return options.group.empty() ? ExitCode::kDone : ExitCode::kRefused;
+        return end_with(options.group.empty() ? ExitCode::kDone : ExitCode::kRefused);
     }
     loop.run();
-    return failed == 0 ? ExitCode::kDone : ExitCode::kTrouble;
+    return end_with(failed == 0 ? ExitCode::kDone : ExitCode::kTrouble);
 }
 
 }  // namespace hb::hactl

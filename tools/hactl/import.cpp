@@ -133,6 +133,17 @@ ExitCode write_imported(const keepalived::Imported& imported, const ImportOption
                        options.config_dir, name);
             return ExitCode::kRefused;
         }
+    if (options.dry_run) {
+        const std::vector<std::string> problems = write_problems(files, options.config_dir, "");
+        if (problems.empty())
+            fmt::print(
+                "Dry run: {} files would be written to {}; --print shows them. Nothing has "
+                "changed.\n",
+                files.size(), options.config_dir);
+        else
+            fmt::print(stderr, "hactl import: {}\n", problems.front());
+        return problems.empty() ? ExitCode::kDone : ExitCode::kBadConfig;
+    }
     if (const auto written = write_files(files, options.config_dir); !written) {
         fmt::print(stderr, "hactl import: {}\n", written.error().text);
         return ExitCode::kBadConfig;

@@ -121,6 +121,7 @@ class FirstHost {
         if (const auto errors = check_files(files->first, options_.config_dir).problems;
             !errors.empty())
             return cannot_init(errors.front(), ExitCode::kBadConfig);
+        if (options_.dry_run) return show_plan();
         if (const auto kept = keep(files->first, options_.peer); !kept)
             return cannot_init(kept.error().text, ExitCode::kRefused);
         if (was_new)
@@ -130,6 +131,14 @@ class FirstHost {
             fmt::print("Nothing has changed: {} already contains these files.\n",
                        options_.config_dir);
         print_firewall_advice(settings_, kSetUpPort);
+        return ExitCode::kDone;
+    }
+
+    [[nodiscard]] ExitCode show_plan() const {
+        for (const config::Group& group : settings_.groups)
+            fmt::print("The cluster would run the group {}.\n", group.shown());
+        fmt::print("Dry run: this host would {} the configuration in {}. Nothing has changed.\n",
+                   is_new() ? "create" : "keep", options_.config_dir);
         return ExitCode::kDone;
     }
 
@@ -159,7 +168,7 @@ class FirstHost {
             checked.problems.push_back(
                 fmt::format("{0} already contains a configuration, which does not match your "
                             "arguments ({1}). Edit the configuration and run 'hactl apply'. To "
-                            "start over instead, stop ha-suite on both hosts and remove {0}/ha.cf",
+                            "start over instead, run 'hactl node reset' on both hosts",
                             options_.config_dir, fmt::join(ignored, ", ")));
         return checked.problems;
     }
@@ -356,6 +365,7 @@ ExitCode run_init(InitOptions options) {
         return ExitCode::kBadConfig;
     }
     if (!options.peer.empty()) return first.write_without_peer();
+    if (options.dry_run) return first.show_plan();
     const ExitCode waited = first.wait_for_the_other_host();
     return waited != ExitCode::kDone || options.no_start ? waited : first.start();
 }

@@ -19,7 +19,7 @@ class Invitation {
     // Is called when the other host has agreed to its files. A failure leads to a new line.
     using Agreed = std::function<Result<void>(control::PrivateLine&, const Joiner&, const Files&)>;
 
-    // `command` is "init" or "node add".
+    // `command` is "init", "node add" or "node replace".
     Invitation(const char* command, HostFacts here, std::string config_dir, unsigned port);
 
     // For new files, whose unicast links are only candidates.

@@ -17,6 +17,7 @@
 #include <memory>
 
 #include "common/base/file_tree.hpp"
+#include "common/base/state_table.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/check_addresses.hpp"
 #include "common/config/cluster_change.hpp"
@@ -185,6 +186,24 @@ Result<void> mark_group_files_as_new(const config::Settings& settings,
     return {};
 }
 
+// H8: nobody has seen the services work on this host, so they do not fail back to it.
+Result<void> mark_groups_as_untried(const config::Settings& settings, const std::string& self,
+                                    const std::string& run_dir) {
+    if (settings.auto_failback == config::AutoFailback::kOff) return {};
+    std::string names;
+    for (const config::Group& group : settings.groups) {
+        if (group.preferred != settings.find_node(self)) continue;
+        names += group.name + "\n";
+        fmt::print(
+            "{0} prefers this host, but does not move here by itself before this host's next boot. "
+            "When the service is ready here, run: hactl move {0} --back\n",
+            group.shown());
+    }
+    if (names.empty()) return {};
+    if (::mkdir(run_dir.c_str(), 0755) == 0) ::chmod(run_dir.c_str(), 0755);  // whatever the umask
+    return runtime::replace_durably(state_path(run_dir, StateFile::kUntried), names);
+}
+
 // The suite would stop a service that runs here without its address. While it did so, it would
 // defend that address, and the other host would log a conflict.
 void stop_units_without_address(config::Settings settings, const HostFacts& here) {
@@ -210,6 +229,16 @@ std::string secret_of(const JoinOptions& options) {
 ExitCode with_secret_used_up(ExitCode code) {
     fmt::print(stderr, "To try again, use the newest command that the first host has printed.\n");
     return code;
+}
+
+// The first host goes on unless it hears an objection, so the links cannot be tried.
+ExitCode end_dry_join(control::PrivateLine& line, const config::Settings& settings) {
+    std::ignore = line.send(problems_message({"this was only a dry run"}), runtime::now() + kTalk);
+    fmt::print(
+        "Dry run: this host would accept the files of the cluster of {}. Nothing has changed. To "
+        "join, use the new command that the first host has printed.\n",
+        fmt::join(settings.nodes, ", "));
+    return ExitCode::kDone;
 }
 
 }  // namespace
@@ -242,6 +271,7 @@ ExitCode run_join(const JoinOptions& options) {
     if (checked.problems.empty() && !options.keeps_data)
         checked.problems =
             data_problems_here(checked.settings, options.config_dir, /*is_first_host=*/false);
+    if (options.dry_run && checked.problems.empty()) return end_dry_join(*line, checked.settings);
     const auto sent = line->send(problems_message(checked.problems), runtime::now() + kTalk);
     for (const std::string& problem : checked.problems)
         fmt::print(stderr, "{}\n", problem);
@@ -252,10 +282,11 @@ ExitCode run_join(const JoinOptions& options) {
     if (agreed != ExitCode::kDone) return with_secret_used_up(agreed);
     warn_of_containers(checked.settings, here->name, options.config_dir, "join");
     // A suite that runs here has these same files, so this host is a member already.
-    if (!control::present_status(options.run_dir))
-        if (const auto marked = mark_group_files_as_new(checked.settings, options.state_dir);
-            !marked)
-            return cannot_join(marked.error().text, ExitCode::kRefused);
+    if (!control::present_status(options.run_dir)) {
+        auto marked = mark_group_files_as_new(checked.settings, options.state_dir);
+        if (marked) marked = mark_groups_as_untried(checked.settings, here->name, options.run_dir);
+        if (!marked) return cannot_join(marked.error().text, ExitCode::kRefused);
+    }
     if (change != 0) {
         if (const auto noted = note_change(options.state_dir, change, here->name, offer->files);
             !noted)
@@ -264,6 +295,11 @@ ExitCode run_join(const JoinOptions& options) {
     }
     if (const auto written = write_files(offer->files, options.config_dir); !written)
         return cannot_join(written.error().text, ExitCode::kRefused);
+    if (change != 0 && (options.no_start || !has_systemd()))
+        fmt::print(
+            "Start ha-suite on this host within {} s. After that, the other nodes go on without "
+            "it, and you have to invite it again.\n",
+            to_ms(config::change_patience(checked.settings.deadtime)) / 1000);
     if (options.no_start) return ExitCode::kDone;
     if (!control::present_status(options.run_dir))
         stop_units_without_address(checked.settings, *here);

@@ -12,6 +12,7 @@
 #include <cstdio>
 #include <optional>
 #include <sstream>
+#include <utility>
 
 #include "common/base/text.hpp"
 #include "common/config/load.hpp"
@@ -88,26 +89,31 @@ std::string why_nodes_are_not_ready(const ClusterStatus& status) {
 
 class Rotation {
   public:
-    Rotation(std::string run_dir, control::Client client, std::string comments)
+    Rotation(std::string run_dir, control::Client client, std::string comments, bool dry_run)
         : run_dir_(std::move(run_dir)),
           client_(std::move(client)),
-          comments_(std::move(comments)) {}
+          comments_(std::move(comments)),
+          dry_run_(dry_run) {}
 
     // False: not every node has these keys.
     bool step(const config::AuthKeys& keys, std::optional<unsigned> fresh,
               const std::string& what) {
+        // The nodes can try only the first step, because each one builds on the one before.
+        if (dry_run_ && std::exchange(has_tried_, true)) return true;
         config::FileSet proposal;
         proposal.put({.name = config::kAuthkeysFile,
                       .text = (fresh ? fmt::format("{}{}\n", kRotationMark, *fresh) : "") +
                               comments_ + config::print_authkeys(keys)});
         const auto outcome =
-            apply_proposal(client_, run_dir_, proposal, false, {config::kAuthkeysFile});
+            apply_proposal(client_, run_dir_, proposal, dry_run_, {config::kAuthkeysFile});
         wipe(proposal);
         if (!outcome)
             return no(outcome.error().text +
                       ". Run the command again to continue the key rotation");
         if (outcome->ok && outcome->findings.empty()) {
-            fmt::print("{}\n", what);
+            fmt::print("{}\n",
+                       dry_run_ ? "Dry run: all nodes would accept a new key. Nothing has changed."
+                                : what);
             return true;
         }
         std::string why = outcome->ok
@@ -129,6 +135,8 @@ class Rotation {
     std::string run_dir_;
     control::Client client_;
     std::string comments_;
+    bool dry_run_;
+    bool has_tried_ = false;
 };
 
 ExitCode rotate(Rotation& rotation, config::AuthKeys& keys, std::optional<std::uint8_t> marked) {
@@ -177,8 +185,9 @@ ExitCode run_key_rotate(const KeyRotateOptions& options) {
     std::string text = runtime::read_state_file(options.config_dir + "/authkeys")
                            .value_or(std::nullopt)
                            .value_or("");
-    remove_proposals(options.run_dir);
-    Rotation rotation(options.run_dir, std::move(*client), comments_in(text, loaded.keys));
+    if (!options.dry_run) remove_proposals(options.run_dir);
+    Rotation rotation(options.run_dir, std::move(*client), comments_in(text, loaded.keys),
+                      options.dry_run);
     const ExitCode code = rotate(rotation, loaded.keys, fresh_key_in(text, loaded.keys));
     config::wipe(loaded.keys);
     config::wipe(text);

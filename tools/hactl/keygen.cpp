@@ -2,12 +2,14 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sodium.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 
 #include "common/runtime/unique_fd.hpp"
 #include "tools/hactl/files.hpp"
@@ -21,6 +23,16 @@ constexpr std::size_t kKeyBytes = 32;
 ExitCode cannot(const std::string& what) {
     fmt::print(stderr, "hactl keygen: {}: {}\n", what, std::strerror(errno));
     return ExitCode::kRefused;
+}
+
+ExitCode try_key_file(const std::string& path) {
+    const std::filesystem::path directory = std::filesystem::path(path).parent_path() / ".";
+    struct stat there{};
+    if (::lstat(path.c_str(), &there) == 0) errno = EEXIST;
+    if (errno != ENOENT || ::access(directory.c_str(), W_OK) != 0)
+        return cannot("cannot create " + path);
+    fmt::print("Dry run: a new key would be written to {}. Nothing has changed.\n", path);
+    return ExitCode::kDone;
 }
 
 }  // namespace
@@ -48,6 +60,7 @@ ExitCode run_keygen(const KeygenOptions& options) {
         fmt::print("{}", text);
         return ExitCode::kDone;
     }
+    if (options.dry_run) return try_key_file(options.output);
     const runtime::UniqueFd file(
         ::open(options.output.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600));
     if (!file) return cannot("cannot create " + options.output);

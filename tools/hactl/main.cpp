@@ -1,6 +1,7 @@
 // hactl: what the cluster does, why, and what an admin wants of it. docs/man/hactl.8.
 #include <CLI/CLI.hpp>
 #include <cstdio>
+#include <filesystem>
 #include <tuple>
 
 #include "common/base/version.hpp"
@@ -16,6 +17,7 @@
 #include "tools/hactl/timeline.hpp"
 #include "tools/hactl/usage.hpp"
 #include "tools/hactl/why.hpp"
+#include "tools/hactl/witness.hpp"
 #include "tools/programs.hpp"
 #include "tools/rehearsal/rehearse.hpp"
 
@@ -108,6 +110,7 @@ struct Arguments {
     rehearsal::Options rehearse{
         .config_dir = kConfigDir, .libexec_dir = own_libexec_dir(), .run_dir = {}};
     bool health_json = false;
+    bool explain_json = false;
 };
 
 void add_set_up(CLI::App& app, Arguments& arguments) {
@@ -165,18 +168,33 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
 
 void add_nodes(CLI::App& app, NodeOptions& o) {
     CLI::App* node =
-        app.add_subcommand("node", "add or remove a node while the groups keep running");
+        app.add_subcommand("node", "add, replace or remove a node while the groups keep running");
     node->require_subcommand(1);
     CLI::App* add = node->add_subcommand(
         "add", "add a host to the cluster; prints a 'hactl join' command to run on the new host");
-    add->add_option("--port", o.port, "the TCP port that the new host connects to")
-        ->capture_default_str()
-        ->check(CLI::Range(1U, 65535U));
-    for (CLI::App* command :
-         {add, node->add_subcommand(
-                   "remove", "move the groups off a node, and remove it from the cluster")}) {
+    CLI::App* replace = node->add_subcommand(
+        "replace", "put a new or reinstalled host in the place of a node that is down");
+    CLI::App* remove = node->add_subcommand(
+        "remove", "move the groups off a node, and remove it from the cluster");
+    CLI::App* reset = node->add_subcommand(
+        "reset", "make this host forget its cluster, to start again from scratch");
+    for (CLI::App* command : {add, replace, remove}) {
         command->add_option("name", o.name, "the node's name, as 'uname -n' prints it on that node")
             ->required();
+        command->add_flag("--json", o.json, "print JSON");
+    }
+    replace->add_option("new-name", o.new_name, "the new host's name (default: the same)");
+    for (CLI::App* command : {add, replace})
+        command->add_option("--port", o.port, "the TCP port that the new host connects to")
+            ->capture_default_str()
+            ->check(CLI::Range(1U, 65535U));
+    for (CLI::App* command : {replace, remove})
+        command->add_flag("--rotate-key", o.rotates_key,
+                          "also replace the key that the old host knows");
+    o.state_dir = kStateDir;
+    reset->add_option("--state-dir", o.state_dir, "the directory where ha-suite saves its state")
+        ->capture_default_str();
+    for (CLI::App* command : {add, replace, remove, reset}) {
         command->add_flag("--yes", o.is_sure,
                           "do not ask for confirmation, even if the cluster becomes less safe");
         command->add_flag("--dry-run", o.dry_run, "only show what would change");
@@ -185,6 +203,46 @@ void add_nodes(CLI::App& app, NodeOptions& o) {
                          "the directory that contains ha.cf, haresources and authkeys")
             ->capture_default_str();
     }
+}
+
+ExitCode run_node_command(const CLI::App& node, const NodeOptions& options) {
+    if (node.got_subcommand("add")) return run_node_add(options);
+    if (node.got_subcommand("replace")) return run_node_replace(options);
+    return node.got_subcommand("reset") ? run_node_reset(options) : run_node_remove(options);
+}
+
+// A file of that name in another directory is not the one that would be applied.
+std::string name_of_installed(const std::string& word) {
+    const std::filesystem::path path(word);
+    if (!path.has_parent_path()) return word;
+    if (std::error_code ignored;
+        !std::filesystem::equivalent(path.parent_path(), kConfigDir, ignored))
+        throw CLI::ValidationError(word + " is not in " + kConfigDir + ": copy it there first");
+    return path.filename();
+}
+
+void add_dry_runs_and_json(CLI::App& app, Arguments& a) {
+    const auto at = [&](const char* name, const char* below = nullptr) {
+        CLI::App* const command = app.get_subcommand(name);
+        return below == nullptr ? command : command->get_subcommand(below);
+    };
+    for (auto [command, flag] : {std::pair(at("init"), &a.init.dry_run),
+                                 {at("join"), &a.join.dry_run},
+                                 {at("import"), &a.import.dry_run},
+                                 {at("edit"), &a.apply.dry_run},
+                                 {at("keygen"), &a.keygen.dry_run},
+                                 {at("key", "rotate"), &a.key_rotate.dry_run},
+                                 {at("witness", "add"), &a.witness.dry_run},
+                                 {at("witness", "remove"), &a.witness.dry_run},
+                                 {at("loglevel"), &a.log_level.dry_run}})
+        command->add_flag("--dry-run", *flag, "only show what would change");
+    for (auto [command, flag] : {std::pair(at("net"), &a.net.json),
+                                 {at("bgp"), &a.bgp.json},
+                                 {at("explain"), &a.explain_json},
+                                 {at("loglevel"), &a.log_level.json},
+                                 {at("health", "test"), &a.health.json},
+                                 {at("notify", "test"), &a.notify.json}})
+        command->add_flag("--json", *flag, "print JSON");
 }
 
 void add_rehearse(CLI::App& app, rehearsal::Options& o) {
@@ -233,6 +291,7 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
     apply
         ->add_option("file", arguments.apply.names,
                      "apply only these files (default: all three, and the files of groups)")
+        ->transform(name_of_installed)
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
     apply->add_flag("--dry-run", arguments.apply.dry_run,
                     "check that all nodes would accept the files; change nothing");
@@ -248,7 +307,6 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
                    "cancel a configuration change that is stuck waiting for "
                    "an unreachable node (affects this node only)")
         ->excludes(restart)
-        ->excludes("--dry-run")
         ->excludes("--json");
     apply
         ->add_option("--files", arguments.apply.group,
@@ -261,6 +319,7 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
     CLI::App* edit = app.add_subcommand(
         "edit", "edit a copy of a configuration file, and apply it to all nodes");
     edit->add_option("file", arguments.apply.names, "the files to edit (default: haresources)")
+        ->transform(name_of_installed)
         ->check(CLI::IsMember({"ha.cf", "haresources"}));
     edit->add_flag("--force", arguments.apply.force, "as for 'hactl apply'");
     edit->add_flag("--yes", arguments.apply.is_sure, "do not ask for confirmation");
@@ -610,6 +669,9 @@ int run(int argc, char** argv) {
                           "generate a new key, even if a key for this witness already exists");
     CLI::App* witness_remove =
         witness->add_subcommand("remove", "remove the witness from ha.cf, and delete its key");
+    for (CLI::App* each : {witness_add, witness_remove})
+        each->add_flag("--apply", arguments.witness.applies,
+                       "also apply ha.cf to both nodes, and wait for the result");
     witness_remove
         ->add_option("--config-dir", arguments.witness.config_dir,
                      "the directory that contains ha.cf and witness.key")
@@ -650,6 +712,8 @@ int run(int argc, char** argv) {
 
     CLI::App* events = app.add_subcommand("events", "print cluster events as they happen");
     events->add_flag("--json", arguments.events.json, "print one JSON object per line");
+
+    add_dry_runs_and_json(app, arguments);
 
     CLI::App* help = app.add_subcommand("help", "describe a command and its options");
     std::vector<std::string> command;
@@ -694,9 +758,7 @@ int run(int argc, char** argv) {
         arguments.rehearse.run_dir = arguments.timeline.run_dir = arguments.check.run_dir =
             arguments.run_dir;
     if (app.got_subcommand("node"))
-        return code(app.get_subcommand("node")->got_subcommand("add")
-                        ? run_node_add(arguments.node)
-                        : run_node_remove(arguments.node));
+        return code(run_node_command(*app.get_subcommand("node"), arguments.node));
     if (app.got_subcommand("rehearse")) return code(rehearsal::run_rehearsal(arguments.rehearse));
     if (app.got_subcommand("data"))
         return code(run_data_command(*app.get_subcommand("data"), arguments.data));
@@ -714,10 +776,10 @@ int run(int argc, char** argv) {
     if (why->parsed()) return code(run_why(arguments.why));
     if (check->parsed()) return code(run_check(arguments.check));
     if (import->parsed()) return code(run_import(arguments.import));
-    arguments.health.run_dir = arguments.run_dir;
+    arguments.health.run_dir = arguments.witness.run_dir = arguments.run_dir;
     if (health_test->parsed()) return code(run_health_test(arguments.health));
     if (health->parsed()) return code(run_health(arguments.run_dir, arguments.health_json));
-    if (explain->parsed()) return code(run_explain(arguments.explain));
+    if (explain->parsed()) return code(run_explain(arguments.explain, arguments.explain_json));
     if (keygen->parsed()) return code(run_keygen(arguments.keygen));
     if (witness_remove->parsed()) return code(run_witness_remove(arguments.witness));
     if (witness_add->parsed()) return code(run_witness_add(arguments.witness));

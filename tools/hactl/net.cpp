@@ -18,6 +18,7 @@
 #include "tools/hactl/net_listen.hpp"
 #include "tools/hactl/net_packets.hpp"
 #include "tools/hactl/net_report.hpp"
+#include "tools/hactl/report_json.hpp"
 
 namespace hb::hactl {
 
@@ -51,6 +52,13 @@ class NetLook {
         listen();
         read_filter();
         return std::move(facts_);
+    }
+
+    [[nodiscard]] const std::vector<std::string>& nodes() const { return loaded_.settings.nodes; }
+    [[nodiscard]] std::vector<MediumFacts> take_media() {
+        find_media();
+        listen();
+        return std::move(facts_.media);
     }
 
   private:
@@ -282,6 +290,20 @@ class NetLook {
 
 }  // namespace
 
+std::map<std::string, std::string> heartbeat_senders(const NetOptions& options) {
+    NetLook look(options, config::load_directory(options.config_dir),
+                 read_local_interfaces().value_or(std::vector<LocalInterface>()));
+    std::map<std::string, std::string> nodes;
+    // A frame names its sender by rank, which an edit on disk may have changed.
+    const auto status = control::present_status(options.run_dir);
+    if (!status || !std::ranges::equal(status->nodes, look.nodes(), {}, &NodeSummary::name))
+        return nodes;
+    for (const MediumFacts& medium : look.take_media())
+        for (const SenderFacts& sender : medium.senders)
+            if (!sender.node.empty()) nodes[sender.from] = sender.node;
+    return nodes;
+}
+
 control::ExitCode run_net(const NetOptions& options) {
     config::Loaded loaded = config::load_directory(options.config_dir);
     if (!loaded.ok()) {
@@ -295,8 +317,9 @@ control::ExitCode run_net(const NetOptions& options) {
         fmt::print(stderr, "hactl net: {}\n", here.error().text);
         return control::ExitCode::kLost;
     }
-    const NetReport found = report(NetLook(options, std::move(loaded), std::move(*here)).take());
-    fmt::print("{}", found.text);
+    const NetFacts facts = NetLook(options, std::move(loaded), std::move(*here)).take();
+    const NetReport found = report(facts);
+    fmt::print("{}", options.json ? net_json(facts, found) : found.text);
     return found.troubles == 0 ? control::ExitCode::kDone : control::ExitCode::kTrouble;
 }
 

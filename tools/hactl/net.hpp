@@ -2,6 +2,7 @@
 // changes nothing.
 #pragma once
 
+#include <map>
 #include <string>
 
 #include "daemons/control/exit_code.hpp"
@@ -12,7 +13,10 @@ struct NetOptions {
     std::string run_dir;
     std::string config_dir;
     unsigned seconds = 0;  // 0: as long as it takes to hear a few heartbeats
+    bool json = false;
 };
 [[nodiscard]] control::ExitCode run_net(const NetOptions& options);
+// Listens for a few heartbeats, and returns the node that sends from each address.
+[[nodiscard]] std::map<std::string, std::string> heartbeat_senders(const NetOptions& options);
 
 }  // namespace hb::hactl

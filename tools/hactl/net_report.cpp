@@ -20,6 +20,7 @@ class Writer {
     void trouble(const std::string& line) {
         report_.text += "  ! " + line + "\n";
         report_.troubles++;
+        report_.problems.push_back(line);
     }
     [[nodiscard]] NetReport take() { return std::move(report_); }
 

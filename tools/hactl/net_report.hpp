@@ -57,6 +57,7 @@ struct NetFacts {
 struct NetReport {
     std::string text;
     unsigned troubles = 0;  // lines that begin with "!"
+    std::vector<std::string> problems = {};  // their sentences
 };
 
 [[nodiscard]] NetReport report(const NetFacts& facts);

@@ -1,4 +1,4 @@
-// `hactl node add` and `hactl node remove`: they edit the files, say what that means, and have all
+// `hactl node add`, `remove` and `replace`: they edit the files, say what that means, and have all
 // nodes change to them as one step (change_run.hpp).
 #pragma once
 
@@ -16,9 +16,16 @@ struct NodeOptions {
     unsigned port = kSetUpPort;
     bool is_sure = false;
     bool dry_run = false;
+    std::string new_name = {};  // of the host that replaces the node; empty: the same
+    bool rotates_key = false;
+    bool json = false;
+    std::string state_dir = {};
 };
 
 [[nodiscard]] ExitCode run_node_add(const NodeOptions& options);
 [[nodiscard]] ExitCode run_node_remove(const NodeOptions& options);
+[[nodiscard]] ExitCode run_node_replace(const NodeOptions& options);
+// Makes this host, whose suite is stopped, forget its cluster.
+[[nodiscard]] ExitCode run_node_reset(const NodeOptions& options);
 
 }  // namespace hb::hactl

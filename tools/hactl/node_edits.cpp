@@ -6,11 +6,13 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <set>
 
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/check_addresses.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/parser.hpp"
 #include "common/config/values.hpp"
 
 namespace hb::hactl {
@@ -96,6 +98,30 @@ std::string ucast_lines(const config::Settings& settings, const HostFacts& here,
     return text;
 }
 
+bool is_name_of(const config::Word& word, const std::string& node) {
+    return is_word(word, node) ||
+           (!IpAddress::parse(word.text) && config::to_lower(word.text).starts_with(node + "."));
+}
+
+// In the option nodes= of replicated data. An empty `name` takes the node out, if two are left.
+std::string with_copy_on(std::string text, const std::string& node, const std::string& name) {
+    constexpr std::string_view kOption = "::nodes=";
+    for (std::size_t at = text.find(kOption); at != std::string::npos;
+         at = text.find(kOption, at)) {
+        const std::size_t word = text.find_last_of(" \t\n", at) + 1;
+        at += kOption.size();
+        if (!std::string_view(text).substr(word).starts_with("Replicated::")) continue;
+        const std::string list = text.substr(at, text.find_first_of(": \t\r\n\\#", at) - at);
+        std::vector<std::string_view> names = split(list, ',');
+        for (std::string_view& one : names)
+            if (config::to_lower(one) == node) one = name;
+        std::erase(names, std::string_view());
+        if (names.size() > 1)
+            text.replace(at, list.size(), fmt::format("{}", fmt::join(names, ",")));
+    }
+    return text;
+}
+
 bool fences_all(const config::Settings& settings) {
     for (std::size_t by = 0; by < settings.nodes.size(); ++by)
         for (std::size_t node = 0; node < settings.nodes.size(); ++node)
@@ -105,11 +131,79 @@ bool fences_all(const config::Settings& settings) {
 
 }  // namespace
 
+MarkedLinks mark_links_of(const std::string& node, const std::string& text,
+                          const std::vector<std::string>& nodes, const std::string& self,
+                          const LinkOwners& owners) {
+    const auto owner_of = [&](const std::string& line, const LineWords& words) -> std::string {
+        if (const auto known = owners.find(std::string(words[2].text)); known != owners.end())
+            return known->second;
+        for (const std::string& name : nodes)
+            if (is_ucast_line_of(line, words, name) || is_word(words[2], name)) return name;
+        for (const std::string& name : nodes)
+            if (is_name_of(words[2], name)) return name;
+        return {};
+    };
+    const auto link_of = [](const LineWords& words) {
+        return fmt::format("{} {}", config::to_lower(words[0].text), words[1].text);
+    };
+    std::map<std::string, std::multiset<std::string>> links;  // with the owner of each line
+    edited(text, [&](std::string& line, const LineWords& words) {
+        if (is_ucast_line(words)) links[link_of(words)].insert(owner_of(line, words));
+    });
+    MarkedLinks marked;
+    marked.text = edited(text, [&](std::string& line, const LineWords& words) {
+        if (!is_ucast_line(words) || is_ucast_line_of(line, words, node)) return;
+        const std::multiset<std::string>& link = links.at(link_of(words));
+        const std::string owner = owner_of(line, words);
+        const bool may_be = owner.empty() && !link.contains(node);
+        // A file need not have a line for the host that reads it.
+        const bool is_left_over =
+            link.count("") == 1 && std::ranges::all_of(nodes, [&](const std::string& name) {
+                return name == node || name == self || link.contains(name);
+            });
+        if (owner == node || (may_be && is_left_over))
+            line += "  # " + node;
+        else if (may_be)
+            marked.unknown.emplace_back(words[2].text);
+    });
+    return marked;
+}
+
+std::string ha_cf_linked(const std::string& text, const HostFacts& here, const HostFacts& joiner) {
+    return text + ucast_lines(config::parse_ha_cf(text).settings, here, joiner);
+}
+
+std::string ha_cf_with_witness(const std::string& text) {
+    const config::Settings settings = config::parse_ha_cf(text).settings;
+    const std::size_t at = text.rfind(kWitnessAside);
+    if (settings.nodes.size() != 2 || settings.witness || at == std::string::npos) return text;
+    return std::string(text).erase(at, kWitnessAside.size());
+}
+
+std::string ha_cf_renamed(const std::string& text, const std::string& node,
+                          const std::string& name) {
+    return edited(text, [&](std::string& line, const LineWords& words) {
+        if (is_ucast_line_of(line, words, node)) {
+            line.replace(line.size() - node.size(), node.size(), name);
+            if (is_name_of(words[2], node)) line.replace(offset_of(words[2]), node.size(), name);
+        }
+        const auto named =
+            std::find_if(words.begin() + 1, words.end(),
+                         [&](const config::Word& word) { return is_word(word, node); });
+        if (is_word(words[0], "node") && named != words.end())
+            line.replace(offset_of(*named), node.size(), name);
+    });
+}
+
+std::string haresources_renamed(const std::string& text, const std::string& node,
+                                const std::string& name) {
+    return haresources_without(with_copy_on(text, node, name), node, name);
+}
+
 std::string ha_cf_with(const std::string& text, const config::Settings& settings,
                        const HostFacts& here, const HostFacts& joiner) {
     const std::string all = edited(text, [&](std::string& line, const LineWords& words) {
-        if (is_word(words[0], "witness"))
-            line.insert(0, "# Disabled, because a witness works only with two nodes: ");
+        if (is_word(words[0], "witness")) line.insert(0, kWitnessAside);
         if (is_word(words[0], "node") && is_word(words.back(), settings.nodes.back()))
             line.insert(offset_of(words.back()) + words.back().text.size(), " " + joiner.name);
     });
@@ -126,15 +220,17 @@ std::string ha_cf_without(const std::string& text, const config::Settings& setti
         const bool is_node_line = is_word(words[0], "node");
         if (is_node_line && named != words.end() && words.size() > 2)
             line.erase(offset_of(*named) - 1, named->text.size() + 1);
+        else if (is_word(words[0], "witness") && settings.nodes.size() == 2)
+            line.insert(0, kWitnessAside);
         else if (((is_node_line || is_ucast_line(words)) && named != words.end()) ||
-                 is_ucast_line_of(line, words, node) || is_word(words[0], "witness") ||
+                 is_ucast_line_of(line, words, node) ||
                  (is_word(words[0], "quorum") && !keeps_quorum))
             line.insert(0, fmt::format("# Removed with {}: ", node));
     });
 }
 
 std::string ha_cf_readdressed(const std::string& text, const config::Settings& settings,
-                              const HostFacts& here, const HostFacts& joiner) {
+                              const HostFacts& here, const HostFacts& joiner, bool keeps_old) {
     bool has_changed = false;
     const std::string result = edited(text, [&](std::string& line, const LineWords& words) {
         if (!is_ucast_line_of(line, words, joiner.name)) return;
@@ -142,10 +238,24 @@ std::string ha_cf_readdressed(const std::string& text, const config::Settings& s
         const LocalInterface* const network =
             find_interface(here.interfaces, std::string(words[1].text));
         if (!old || network == nullptr || config::holder_of(*old, joiner) != nullptr) return;
-        if (const auto address = address_in(*network, joiner, settings, old->is_v4())) {
-            line.replace(offset_of(words[2]), words[2].text.size(), address->to_string());
-            has_changed = true;
-        }
+        auto address = address_in(*network, joiner, settings, old->is_v4());
+        // Behind a router, the two hosts share no network.
+        if (const auto* theirs = find_interface(joiner.interfaces, network->name);
+            !address && theirs != nullptr)
+            address = address_in(*theirs, joiner, settings, old->is_v4());
+        if (!address) return;
+        const bool is_there =
+            std::ranges::any_of(settings.media, [&](const config::Medium& medium) {
+                return medium.interface == network->name &&
+                       IpAddress::parse(medium.peer) == address;
+            });
+        std::string fresh = line;
+        fresh.replace(offset_of(words[2]), words[2].text.size(), address->to_string());
+        if (!is_there)
+            line = keeps_old ? fmt::format("{}\n{}", line, fresh) : fresh;
+        else if (!keeps_old)
+            line.insert(0, "# Replaced: ");
+        has_changed = true;
     });
     return has_changed ? result : text;
 }
@@ -160,7 +270,7 @@ std::string ha_cf_without_links(const std::string& text,
 
 std::string haresources_without(const std::string& text, const std::string& node,
                                 const std::string& heir) {
-    return edited(text, [&](std::string& line, const LineWords& words) {
+    return edited(with_copy_on(text, node, ""), [&](std::string& line, const LineWords& words) {
         if (is_word(words[0], node)) line.replace(offset_of(words[0]), node.size(), heir);
     });
 }
@@ -192,7 +302,7 @@ NodeEffects effects_of(const config::Settings& before, const config::Settings& a
             "no quorum, witness or fencing. To protect a two-node cluster, run 'hactl "
             "witness add HOST'.",
             before.has_quorum() || before.witness);
-    } else if (before.has_quorum()) {
+    } else if (before.has_quorum() && !after.witness) {
         say("With only two nodes, the cluster can no longer use majority voting. Failover will "
             "rely on fencing alone.");
     }
@@ -200,6 +310,8 @@ NodeEffects effects_of(const config::Settings& before, const config::Settings& a
         say(fmt::format(
             "The witness {} will no longer be used, because it works only with two nodes.",
             before.witness->host));
+    if (after.witness)
+        say(fmt::format("The two nodes will use the witness {}.", after.witness->host));
     if (fences_all(before) && !fences_all(after) && nodes > 1)
         say("No fence device is configured for the new node. After the node has joined, add a "
             "stonith_host line for it to ha.cf.",

@@ -13,6 +13,7 @@
 #include "common/runtime/privileges.hpp"
 #include "daemons/hb-master/clients.hpp"
 #include "daemons/hb-master/start.hpp"
+#include "tools/hactl/report_json.hpp"
 
 namespace hb::hactl {
 
@@ -87,9 +88,12 @@ ExitCode run_notify_test(const NotifyOptions& options) {
         fmt::print(stderr, "hactl notify test: {}\n", messages.error().text);
         return messages.error().code;
     }
-    for (const TestMessage& message : *messages)
-        fmt::print("the test message for {} was {}\n{}", message.line,
-                   message.has_arrived ? "delivered" : "NOT delivered", message.output);
+    if (options.json)
+        fmt::print("{}", notify_test_json(*messages));
+    else
+        for (const TestMessage& message : *messages)
+            fmt::print("the test message for {} was {}\n{}", message.line,
+                       message.has_arrived ? "delivered" : "NOT delivered", message.output);
     return std::ranges::all_of(*messages, &TestMessage::has_arrived) ? ExitCode::kDone
                                                                      : ExitCode::kTrouble;
 }

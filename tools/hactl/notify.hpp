@@ -13,6 +13,7 @@ struct NotifyOptions {
     std::string config_dir;
     std::string libexec_dir;  // where hb-notify is
     std::string run_dir;
+    bool json = false;
 };
 
 struct TestMessage {

@@ -31,7 +31,7 @@ void print(const std::string& text, bool is_good) {
 }
 
 ExitCode run_cancel(const ApplyOptions& options) {
-    const auto said = cancel_change(options.run_dir, options.is_sure);
+    const auto said = cancel_change(options.run_dir, options.is_sure, options.dry_run);
     print(said ? *said + "\n" : fmt::format("hactl: {}\n", said.error().text), said.has_value());
     return said ? ExitCode::kDone : said.error().code;
 }

@@ -58,6 +58,21 @@ bool awaits_consent(const DataSummary& data) {
     return !data.record.exists() && std::ranges::any_of(data.copies, has_caution);
 }
 
+// Other problems, such as a witness that has no key yet, are shown but are no failure of the
+// set-up.
+bool is_set_up(const ClusterStatus& status) {
+    return std::ranges::count_if(status.nodes, &NodeSummary::in_view) > 1 &&
+           !is_open(status.nodes.at(rank(status.self)).record.change_phase) &&
+           std::ranges::none_of(status.data, awaits_consent) &&
+           std::ranges::none_of(status.groups, [&](const GroupSummary& group) {
+               return group.state != GroupState::kRunning && lacks_service(status, group);
+           });
+}
+
+bool awaits_witness(const ClusterStatus& status) {
+    return status.witness && status.witness->heard && !status.witness->counts();
+}
+
 void disable_unit(const std::string& unit) {
     std::string unknown_unit;
     if (runtime::run_program({"systemctl", "is-enabled", "--quiet", unit}, &unknown_unit) == 0 &&
@@ -194,8 +209,12 @@ void accept_verdict(const LinkVerdict& verdict, const Trial& trial, const char* 
                fmt::join(verdict.silent, ", "));
 }
 
+bool has_systemd() {
+    return ::access(kSystemdRuns, F_OK) == 0;
+}
+
 void stop_units(const config::Settings& settings) {
-    if (::access(kSystemdRuns, F_OK) != 0) return;
+    if (!has_systemd()) return;
     for (const config::Group& group : settings.groups)
         for (const config::Resource& resource : group.resources)
             if (resource.word.ends_with(".service") &&
@@ -207,7 +226,7 @@ void stop_units(const config::Settings& settings) {
 }
 
 ExitCode start_suite(const config::Settings& settings, const std::string& run_dir) {
-    if (::access(kSystemdRuns, F_OK) != 0) {
+    if (!has_systemd()) {
         fmt::print(
             "systemd is not running on this host: start ha-suite with this host's service "
             "manager\n");
@@ -225,7 +244,7 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
         if (auto client = control::Client::connect(run_dir))
             if (auto status = client->status()) {
                 last = std::move(*status);
-                if (all_run(*last) && in_progress(*last).empty()) break;
+                if (all_run(*last) && in_progress(*last).empty() && !awaits_witness(*last)) break;
                 if (std::ranges::any_of(last->data, awaits_consent)) break;
             }
         std::this_thread::sleep_for(kAskStatusAgain);
@@ -245,7 +264,7 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
         fmt::print(
             "If 'hactl init' printed an 'hb-witness add' command, run that command on the witness "
             "now.\n");
-    return problems.empty() ? ExitCode::kDone : ExitCode::kNotYet;
+    return problems.empty() || is_set_up(*last) ? ExitCode::kDone : ExitCode::kNotYet;
 }
 
 }  // namespace hb::hactl

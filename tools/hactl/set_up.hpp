@@ -28,6 +28,7 @@ struct InitOptions {
     unsigned port = kSetUpPort;
     bool no_start = false;
     std::string peer = {};  // its name; then init waits for no host, and only writes files
+    bool dry_run = false;
 };
 [[nodiscard]] ExitCode run_init(InitOptions options);
 
@@ -39,6 +40,7 @@ struct JoinOptions {
     bool no_start = false;
     bool keeps_data = false;  // a database of this host with data of users is no reason to refuse
     std::string state_dir = {};
+    bool dry_run = false;
 };
 [[nodiscard]] ExitCode run_join(const JoinOptions& options);
 
@@ -70,6 +72,8 @@ void accept_verdict(const LinkVerdict& verdict, const Trial& trial, const char* 
                     Files& files);
 // Prints nothing unless firewalld or ufw is active on this host.
 void print_firewall_advice(const config::Settings& settings, unsigned set_up_port);
+
+[[nodiscard]] bool has_systemd();
 
 // A host that joins a running cluster must not be found with a service of a group.
 void stop_units(const config::Settings& settings);

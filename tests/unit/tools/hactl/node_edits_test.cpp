@@ -76,5 +76,52 @@ TEST(NodeEdits, AUnicastLineFollowsTheNodeOfItsComment) {
               "ucast eth1 10.0.1.1  # a\nucast eth1 10.0.1.22  # b\n");
 }
 
+TEST(NodeEdits, APairGetsItsWitnessBack) {
+    const std::string three = with_c("node a b\nwitness w 99\n");
+    EXPECT_EQ(ha_cf_with_witness(three), three);
+    EXPECT_EQ(ha_cf_with_witness(without(three, "a")), "node b c\nwitness w 99\n");
+    EXPECT_EQ(ha_cf_with_witness(with_c(without("node a b\nwitness w\n", "b"))),
+              "node a c\nwitness w\n");
+    EXPECT_THAT(ha_cf_with_witness(without(three + "witness v\n", "a")),
+                testing::EndsWith(": witness w 99\nwitness v\n"));
+}
+
+TEST(NodeEdits, AHandWrittenLineIsMarkedOnlyIfItsOwnerIsCertain) {
+    const std::string text = "ucast6 eth1 fd00::2\nucast6 eth1 fd00::3\n";
+    const auto mark = [](const std::string& lines, const LinkOwners& owners) {
+        return mark_links_of("c", lines, {"a", "b", "c"}, "a", owners);
+    };
+    EXPECT_EQ(mark(text, {}).text, text);
+    EXPECT_EQ(mark(text, {}).unknown.size(), 2U);
+    EXPECT_EQ(mark(text, {{"fd00::2", "a"}}).text, text);
+    for (const LinkOwners& owners : {LinkOwners{{"fd00::2", "b"}}, LinkOwners{{"fd00::3", "c"}}}) {
+        EXPECT_EQ(mark(text, owners).text, "ucast6 eth1 fd00::2\nucast6 eth1 fd00::3  # c\n");
+        EXPECT_TRUE(mark(text, owners).unknown.empty());
+    }
+    EXPECT_EQ(mark("ucast eth1 C.example\n", {}).text, "ucast eth1 C.example  # c\n");
+}
+
+TEST(NodeEdits, ANewNameKeepsRankAndCopiesButNoFenceDevice) {
+    EXPECT_EQ(ha_cf_renamed("node A b\nucast eth1 a.x  # a\nstonith_host b x nodes=a\n", "a", "cc"),
+              "node cc b\nucast eth1 cc.x  # cc\nstonith_host b x nodes=a\n");
+    const std::string line = "a Replicated::d::i::nodes=a,b,c::copies=2 x::nodes=a,b\n";
+    EXPECT_EQ(haresources_renamed(line, "a", "e"),
+              "e Replicated::d::i::nodes=e,b,c::copies=2 x::nodes=a,b\n");
+    EXPECT_EQ(haresources_without(line, "a", "b"),
+              "b Replicated::d::i::nodes=b,c::copies=2 x::nodes=a,b\n");
+}
+
+TEST(NodeEdits, AnInterruptedReplacementAddsNoLineTwice) {
+    const auto step = [](const std::string& text, bool keeps_old) {
+        return ha_cf_readdressed(text, settings_in(text), host_at("a", "10.0.1.1"),
+                                 host_at("b", "10.0.1.22"), keeps_old);
+    };
+    const std::string both = step("node a b\nucast eth1 10.0.1.2  # b\n", true);
+    EXPECT_EQ(settings_in(both).media.size(), 2U);
+    EXPECT_EQ(step(both, true), both);
+    EXPECT_THAT(settings_in(step(both, false)).media,
+                testing::ElementsAre(testing::Field(&config::Medium::peer, "10.0.1.22")));
+}
+
 }  // namespace
 }  // namespace hb::hactl

@@ -5,6 +5,7 @@
 #include <sodium.h>
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "common/runtime/channel.hpp"
@@ -12,6 +13,7 @@
 #include "common/wire/page_seal.hpp"
 #include "daemons/hb-connections/connections_core.hpp"
 #include "daemons/hb-connections/host_connections.hpp"
+#include "daemons/hb-connections/wake_failures.hpp"
 #include "daemons/hb-connections/wake_packets.hpp"
 #include "daemons/programs.hpp"
 #include "daemons/skeleton/program_table.hpp"
@@ -35,6 +37,7 @@ class ConnectionsDaemon {
                    {.on_message = [this](std::string_view bytes, auto&&) noexcept { read(bytes); },
                     .on_closed = [this](runtime::CloseReason) noexcept { loop_.stop(); }}),
           timer_(loop, [this]() noexcept {
+              if (loop_.now() >= failures_.next_try()) carry_out(Wake{failures_.clients()});
               core_.on_deadline(loop_.now(), actions_);
               carry_out_all();
           }) {}
@@ -49,6 +52,7 @@ class ConnectionsDaemon {
     void take(const ipc::ConnectionsSetup& setup) {
         self_ = setup.self;
         keys_ = setup.keys;
+        carry_out(Wake{failures_.clients()});  // the admin should know before the first failover
         core_.configure(setup, loop_.now(), actions_);
     }
     void take(const ipc::GroupHolders& holders) {
@@ -66,13 +70,14 @@ class ConnectionsDaemon {
         while (!actions_.empty())
             for (const ConnectionsAction& action : std::exchange(actions_, {}))
                 std::visit([this](const auto& a) { carry_out(a); }, action);
-        timer_.arm(core_.next_deadline());
+        tell_trouble();
+        timer_.arm(std::min(core_.next_deadline(), failures_.next_try()));
     }
     void carry_out(const Look& look) {
         const Duration before = processor_time();
         const auto seen = host_.look(look.addresses);
         core_.looked(seen.value_or(std::nullopt), processor_time() - before, loop_.now(), actions_);
-        note_trouble(seen ? "" : "cannot read " + seen.error().text);
+        look_trouble_ = seen ? "" : "cannot read " + seen.error().text;
     }
     void carry_out(const SendPages& batch) {
         ipc::ConnectionPages sealed{.sender = self_};
@@ -81,13 +86,13 @@ class ConnectionsDaemon {
         tell(std::move(sealed));
     }
     void carry_out(const Wake& wake) {
-        if (const Result<void> sent = send_wake_packets(wake.clients); !sent)
-            note_trouble(sent.error().text);
+        failures_.note(wake.clients, send_wake_packets(wake.clients), loop_.now());
     }
     void carry_out(const Event& event) { tell(ipc::ConnectionsEvent{event}); }
 
-    void note_trouble(const std::string& text) {
-        if (std::exchange(trouble_, text) != text) tell(ipc::ConnectionsTrouble{text});
+    void tell_trouble() {
+        const std::string& text = look_trouble_.empty() ? failures_.trouble() : look_trouble_;
+        if (std::exchange(told_trouble_, text) != text) tell(ipc::ConnectionsTrouble{text});
     }
     void tell(const ipc::ConnectionsToResource& message) { channel_.send(proto::encode(message)); }
 
@@ -97,7 +102,9 @@ class ConnectionsDaemon {
     ConnectionsCore core_;
     ConnectionsCore::Out actions_;
     HostConnections host_;
-    std::string trouble_;
+    WakeFailures failures_;
+    std::string look_trouble_;
+    std::string told_trouble_;
     runtime::Channel channel_;
     runtime::Timer timer_;
 };

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <map>
 #include <span>
 
@@ -39,29 +40,46 @@ TcpHead wake_packet(const TcpConnection& connection, std::uint8_t flags) {
     return head;
 }
 
+Result<void> open_wake_socket(int family, runtime::UniqueFd& socket) {
+    socket.reset(::socket(family, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_TCP));
+    if (!socket) return errno_failure("cannot open a raw socket");
+    return {};
+}
+
 }  // namespace
 
 // A raw socket gets a copy of every TCP packet to its address, so it is open only for this moment.
 Result<void> send_wake_packets(const std::vector<TcpConnection>& clients) {
+    if (runtime::UniqueFd trial; clients.empty()) return open_wake_socket(AF_INET, trial);
+    std::map<IpAddress, Result<void>> results;  // one packet that leaves makes an address good
     std::map<IpAddress, runtime::UniqueFd> sockets;
     for (const TcpConnection& connection : clients) {
         const auto [at, is_new] = sockets.try_emplace(connection.address);
         runtime::UniqueFd& socket = at->second;
         if (is_new) {
             const runtime::SocketAddress from = runtime::socket_address(connection.address, 0, 0);
-            socket.reset(::socket(from.any.sa_family, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_TCP));
-            if (!socket) return errno_failure("cannot open a raw socket");
-            if (::bind(socket.get(), &from.any, runtime::size_of(from)) != 0) socket.reset();
+            if (auto opened = open_wake_socket(from.any.sa_family, socket); !opened) return opened;
+            if (::bind(socket.get(), &from.any, runtime::size_of(from)) != 0) {
+                if (errno != EADDRNOTAVAIL)
+                    results[connection.address] = errno_failure("cannot bind a raw socket");
+                socket.reset();
+            }
         }
         if (!socket) continue;
         const runtime::SocketAddress to = runtime::socket_address(connection.client, 0, 0);
         // The ACK comes first, because only it opens this host's own firewall for the answer.
         for (const int flags : {TH_ACK, TH_SYN | TH_ACK}) {
             const TcpHead head = wake_packet(connection, static_cast<std::uint8_t>(flags));
-            ::sendto(socket.get(), head.data(), head.size(), MSG_DONTWAIT, &to.any,
-                     runtime::size_of(to));
+            if (::sendto(socket.get(), head.data(), head.size(), MSG_DONTWAIT, &to.any,
+                         runtime::size_of(to)) >= 0)
+                results[connection.address] = {};
+            else if (errno != ENETUNREACH && errno != EHOSTUNREACH)
+                results.try_emplace(connection.address,
+                                    errno_failure("cannot send packets to the clients"));
         }
     }
+    for (const auto& [address, result] : results)
+        if (!result) return result;
     return {};
 }
 

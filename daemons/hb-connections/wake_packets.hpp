@@ -12,8 +12,8 @@
 
 namespace hb::connections {
 
-// The kernel refuses a source address that this host does not have. A client that cannot be
-// reached is no error.
+// Fails if this host lets no packet of an address out. An address that it has lost, or a client
+// without a route, is no error. Without clients, it only tries whether it gets a raw socket.
 [[nodiscard]] Result<void> send_wake_packets(const std::vector<TcpConnection>& clients);
 
 }  // namespace hb::connections

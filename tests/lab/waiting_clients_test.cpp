@@ -110,6 +110,21 @@ TEST_F(Waking, outlasts_the_death_of_daemons_and_a_new_key) {
     expect_all_woken();
 }
 
+TEST_F(Waking, that_a_firewall_prevents_is_in_the_status_until_it_works) {
+    run_with_servers();
+    node(2).network().run({"nft", "-f", "-"}, fmt::format(R"(table ip wall {{
+        chain out {{ type filter hook output priority 0; tcp sport {} drop; }}
+    }})",
+                                                          kSilentPort));
+    connect(lab().client(), kVip);
+    let_them_wait();
+    node(1).power_off();
+    wait_problem(2, "clients-not-woken");
+    node(2).network().run({"nft", "delete", "table", "wall"});
+    expect_all_woken();
+    cluster().wait("the problem is gone", [&] { return !has_problem(2, "clients-not-woken"); });
+}
+
 TEST_F(Waking, that_keeps_failing_is_in_the_status_and_can_be_turned_off) {
     run_with_servers();
     cluster().wait("the status names the failures", [&] {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/wire/page_seal.hpp"
+#include "daemons/hb-connections/wake_failures.hpp"
 #include "tests/sim/prng.hpp"
 
 namespace hb::connections {
@@ -215,6 +216,18 @@ TEST_F(SharedConnections, TheListAndTheRatesAreBounded) {
     EXPECT_EQ(hosts_[1].woken.size(), 20'000U);
     pass(4s);
     EXPECT_EQ(hosts_[1].woken.size(), limits::kConnections);
+}
+
+TEST(WakeFailures, AreATroubleFromTheRetryThatFailsToTheOneThatWorks) {
+    WakeFailures failures;
+    failures.note({TcpConnection{}}, failure("refused"), MonoTime{});
+    EXPECT_EQ(failures.trouble(), "");
+    failures.note(failures.clients(), failure("refused"), failures.next_try());
+    EXPECT_EQ(failures.trouble(), "refused");
+    EXPECT_EQ(failures.clients().size(), 1U);
+    failures.note(failures.clients(), {}, failures.next_try());
+    EXPECT_EQ(failures.trouble(), "");
+    EXPECT_EQ(failures.next_try(), kForever);
 }
 
 TEST(PageSeal, HidesThePageAndOpensWithEveryListedKey) {

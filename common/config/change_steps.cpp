@@ -100,6 +100,14 @@ class ChangeRules {
                                     [=](const GroupSummary& group) { return group.owner == id; });
     }
 
+    // N9: an admin's maintenance does not say that the other nodes have got the change.
+    [[nodiscard]] bool is_signal_too_early() const {
+        return std::ranges::all_of(status_.groups, &GroupSummary::maintenance_by_admin) &&
+               std::ranges::any_of(status_.nodes, [this](const NodeSummary& node) {
+                   return node.in_view && !has_change(phase_of(node));
+               });
+    }
+
     // N1. A node that has switched cannot be heard any more, so maintenance is the signal to go.
     [[nodiscard]] ChangeStep when_prepared() const {
         const bool is_at_rest =
@@ -111,7 +119,7 @@ class ChangeRules {
             });
         const bool has_signal =
             status_.groups.empty() ? facts_.has_signalled : all_groups_have(true);
-        if (has_signal && is_leaver_ready() && is_at_rest)
+        if (has_signal && !is_signal_too_early() && is_leaver_ready() && is_at_rest)
             return {kSwitched,
                     "restarting ha-suite with the new configuration; the groups keep running"};
         if (has_waited(2))

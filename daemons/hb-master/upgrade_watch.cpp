@@ -60,7 +60,7 @@ void UpgradeWatch::look() noexcept {
     if (are_replaced)
         suite_.log.log(Level::kNotice, "restart-due",
                        "the ha-suite binaries were replaced on disk; the old version keeps running "
-                       "until you run 'systemctl restart ha-suite'");
+                       "until you run 'hactl upgrade'");
     tell();
 }
 

@@ -172,7 +172,7 @@ beside_releases = 'BesideRelease.*:From/RollingUpgrade.*'
 stories += beside_releases
 test('releases', lab_test, args: '--gtest_filter=' + beside_releases, suite: 'upgrade', protocol: 'gtest',
   is_parallel: false, timeout: 600)
-database_upgrades = 'From/DatabaseUpgrade.*'
+database_upgrades = 'From/DatabaseUpgrade.*:DatabaseUpgradeByHactl.*'
 stories += database_upgrades
 test('databases of releases', lab_test, args: '--gtest_filter=' + database_upgrades, suite: 'upgrade',
   protocol: 'gtest', is_parallel: false, timeout: 900)

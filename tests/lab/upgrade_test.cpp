@@ -36,6 +36,37 @@ class Upgrade : public ClusterTest {
                 "cd /run/programs; ln hb-suite old; printf '#!/bin/sh\\nexit 9\\n' > new; "
                 "chmod 755 new; mv new hb-suite");
     }
+    // As give_own_programs(), with all the programs in that directory.
+    void give_package(unsigned n, const std::string& directory) {
+        in_node(n,
+                fmt::format("mkdir /run/programs /run/built; cp -a /media/libexec/. /run/built; "
+                            "cp -a {}/. /run/programs; mount --bind /run/programs /media/libexec",
+                            directory));
+    }
+    // Replaces them with those of this build. The new hb-master comes last, and is another file.
+    void install_package(unsigned n) {
+        in_node(n,
+                "cd /run/built; cp -L hb-master /run/programs/new; rm hb-master; "
+                "cp -a --remove-destination . /run/programs; cd /run/programs; mv new hb-master");
+        cluster().wait("a restart is due", [&] {
+            const auto status = cluster().status(n);
+            return status && status->at("nodes").at(n - 1).at("restart_due") == true;
+        });
+    }
+    void expect_upgraded(const std::vector<bool>& maintenance) {
+        for (const unsigned n : {1U, 2U}) {
+            hactl(n, {"upgrade"});  // without --yes, it succeeds only if nothing is left to do
+            wait_release(n, n, kVersion, false);
+            const nlohmann::json status = cluster().status(n).value();
+            std::vector<bool> found;
+            for (const nlohmann::json& group : status.at("groups"))
+                found.push_back(group.at("maintenance").get<bool>());
+            EXPECT_EQ(found, maintenance);
+        }
+        cluster().wait_settled();
+        for (const std::string& address : cluster().addresses())
+            nothing_moved(address);
+    }
     // Until `hactl status --json` on one node says this of another, or of itself.
     void wait_release(unsigned asked, unsigned about, const nlohmann::json& version,
                       const nlohmann::json& restart_due) {
@@ -91,6 +122,19 @@ TEST_F(Upgrade, every_node_says_where_a_restart_is_due) {
 
     EXPECT_EQ(cluster().stop(2), 0);
     wait_release(1, 2, nullptr, nullptr);
+}
+
+TEST_F(Upgrade, one_command_restarts_all_nodes_and_keeps_the_maintenance_of_an_admin) {
+    prepare_cluster();
+    for (const unsigned n : {1U, 2U})
+        give_package(n, "/run/built");
+    start_cluster();
+    hactl(1, {"maintenance", "on"});
+    for (const unsigned n : {1U, 2U})
+        install_package(n);
+    wait_release(1, 2, kVersion, true);
+    hactl(1, {"upgrade", "--yes"});
+    expect_upgraded({true});
 }
 
 TEST_F(Upgrade, every_program_tells_its_version) {
@@ -228,6 +272,30 @@ TEST_F(BesideRelease, maintenance_is_agreed_on_and_carries_a_group_through_the_u
     nothing_moved();
 }
 
+TEST_F(BesideRelease, one_command_upgrades_all_nodes_and_applies_no_edit) {
+    prepare_cluster();
+    for (const unsigned n : {1U, 2U})
+        give_package(n, file_of(kFirstReleaseWithData, "/usr/lib/ha-suite"));
+    start_cluster();
+    install_package(2);
+    EXPECT_THAT(hactl(2, {"upgrade", "--yes"}, 3), HasSubstr("node1"));
+    install_package(1);
+    wait_release(2, 1, "0.2.0", true);
+    for (const unsigned n : {1U, 2U}) {
+        in_node(n, "echo 'deadtime never' >>/etc/ha.d/ha.cf");
+        hactl(2, {"upgrade", "--yes"}, 6);
+        cluster().write_config(n);
+    }
+    in_node(1, "echo 'node1 10.77.0.61/24/eth0' >>/etc/ha.d/haresources");
+    hactl(1, {"upgrade", "--yes"}, 3);
+    hactl(2, {"upgrade", "--dry-run"});
+    hactl(2, {"upgrade"}, 3);
+    hactl(2, {"upgrade", "--yes"});
+    expect_upgraded({false});
+    hactl(1, {"apply"});
+    cluster().wait_owner(1, "10.77.0.61");
+}
+
 TEST_F(BesideRelease, files_travel_both_ways_and_no_new_key_does) {
     run_with_release(kFirstReleaseWithApply, {2});
     const std::string old_hactl = file_of(kFirstReleaseWithApply, "/usr/bin/hactl");
@@ -241,7 +309,7 @@ TEST_F(BesideRelease, files_travel_both_ways_and_no_new_key_does) {
     const std::string keys = node(1).read_file("/etc/ha.d/authkeys");
     EXPECT_THAT(hactl(1, {"key", "rotate"}, 3),
                 HasSubstr("node2 runs ha-suite 0.1.0 and must be upgraded"));
-    EXPECT_THAT(hactl(2, {"key", "rotate"}, 3), HasSubstr("Restart ha-suite"));
+    EXPECT_THAT(hactl(2, {"key", "rotate"}, 3), HasSubstr("hactl upgrade"));
     EXPECT_THAT(node(1).run({old_hactl, "key", "rotate"}).err,
                 HasSubstr("upgrade all nodes that still run ha-suite 0.1.0 first"));
     for (const unsigned n : {1U, 2U})
@@ -327,6 +395,43 @@ TEST_P(RollingUpgrade, hands_the_address_over_in_order) {
     wait_release(1, 2, kVersion, false);
     wait_release(2, 1, kVersion, false);
 }
+
+// No release can restart all nodes and keep an admin's maintenance. The test plays systemd: on the
+// first node it restarts the suite for hactl, and on the second one only after hactl has given up.
+TEST_P(RollingUpgrade, by_hactl_keeps_the_groups_and_the_maintenance_of_an_admin) {
+    const auto& [release, first] = GetParam();
+    const unsigned second = 3 - first;
+    ClusterConfig config;
+    config.groups.push_back({.preferred = 2, .resources = "10.77.0.101/24/eth0"});
+    prepare_cluster(config);
+    for (const unsigned n : {1U, 2U})
+        give_package(n, file_of(release, "/usr/lib/ha-suite"));
+    start_cluster();
+    hactl(1, {"maintenance", "on", "10.77.0.101"});
+    for (const unsigned n : {second, first})
+        install_package(n);
+    const auto upgrade_with_systemctl = [this](unsigned n, const std::string& script, int code) {
+        cluster().wait("the upgrade is possible",
+                       [&] { return cluster().hactl(n, {"upgrade", "--dry-run"}).exit_code == 0; });
+        node(n).write_file("/run/programs/systemctl",
+                           "#!/bin/sh\n[ $1 = restart ] || exit 1\necho restart wanted\n" + script);
+        const auto command = node(n).spawn(
+            {"sh", "-c",
+             "chmod +x /run/programs/systemctl; mkfifo /run/restarted; PATH=/run/programs:$PATH "
+             "/media/bin/hactl upgrade --yes; echo upgrade ends with $?"},
+            "upgrade");
+        says(n, "restart wanted");
+        EXPECT_EQ(cluster().stop(n), 0);
+        cluster().start(n);
+        if (code == 4) in_node(n, "echo >/run/restarted");
+        says(n, fmt::format("upgrade ends with {}", code));
+    };
+    upgrade_with_systemctl(first, "read line </run/restarted\n", 4);
+    upgrade_with_systemctl(second, "exit 1\n", 5);
+    cluster().wait_settled();
+    hactl(second, {"upgrade", "--yes"});
+    expect_upgraded({false, true});
+}
 INSTANTIATE_TEST_SUITE_P(From, RollingUpgrade,
                          ::testing::Combine(::testing::ValuesIn(releases()),
                                             ::testing::Values(1U, 2U)),
@@ -366,7 +471,7 @@ class DatabaseUpgrade
         db_ = std::make_unique<ReplicatedPostgresql>(cluster(), arbiter);
         db().make_database(1, CommitWriters::kTable, "wal_keep_size = 64MB\n");
         for (const unsigned n : {1U, 2U})
-            install_release(release, n);
+            give_package(n, file_of(release, "/usr/lib/ha-suite"));
         db().start();
         for (const unsigned n : {1U, 2U})
             in_node(n, fmt::format("ln {} {}", catalog_file(), kFirstCatalogFile));
@@ -404,6 +509,24 @@ class DatabaseUpgrade
 
     std::unique_ptr<ReplicatedPostgresql> db_;
 };
+
+class DatabaseUpgradeByHactl : public DatabaseUpgrade {};
+
+TEST_F(DatabaseUpgradeByHactl, is_finished_by_the_nodes_if_hactl_dies) {
+    run_database(kFirstReleaseWithData, Arbiter::kWitness);
+    expect_intact(1);
+    for (const unsigned n : {1U, 2U})
+        install_package(n);
+    wait_release(2, 1, "0.2.0", true);
+    begin();
+    const auto command = node(2).spawn({"/media/bin/hactl", "upgrade", "--yes"}, "upgrade");
+    says(2, "is in maintenance");
+    node(2).kill("hactl");
+    for (const unsigned n : {1U, 2U})
+        wait_release(n, 3 - n, kVersion, false);
+    expect_upgraded({false});
+    expect_intact(1);
+}
 
 TEST_P(DatabaseUpgrade, loses_no_commit_and_rebuilds_no_copy) {
     const auto& [release, arbiter, first] = GetParam();

@@ -19,6 +19,7 @@ KEEPALIVED = '''vrrp_instance VI {
 CALLS = [
     (0, 'status --check --wait'), (0, 'help move'), (0, 'why'), (0, 'explain deadtime'), (0, 'keygen'),
     (0, 'check'), (0, 'diff'), (0, 'net --seconds 1'), (0, 'timeline'), (0, 'loglevel'), (0, 'reload'),
+    (0, 'upgrade --dry-run'), (0, 'upgrade --yes'),
     (0, 'health'), (0, 'health test'), (3, 'notify test'), (0, 'cleanup'), (0, 'rehearse --dry-run'),
     (0, 'import /root/keepalived.conf --peer node2 --print'), (6, 'bgp frr'),
     (0, 'init --peer node2 --address 10.77.0.9/24 --config-dir /root/other'), (3, 'join 127.0.0.1 secret'),

@@ -240,7 +240,7 @@ def an_upgrade_restarts_nothing_by_itself(cluster):
     node = cluster.nodes[owner]
     master, began = node.show(c.UNIT, 'MainPID'), time.monotonic()
     text = upgrade(node, 'later', NEW)
-    check('systemctl restart ha-suite' in text, 'it does not say what is left to do')
+    check('hactl upgrade' in text, 'it does not say what is left to do')
     check(node.show(c.UNIT, 'MainPID') == master, 'it was restarted')
     check(cluster.wait_for_owner() == owner and not cluster.scripts(began), 'the group was touched')
     check(f'ha-suite needs a restart on {owner},' in node.run('hactl', 'status'),

@@ -25,7 +25,8 @@ constexpr Duration kChangeEndsWithin = 10min;
 constexpr Duration kChangeBeginsWithin = 15s;
 constexpr Duration kRestAfterChange = 30s;
 
-// Returns the first status in which this node's part has ended and the cluster has come to rest.
+}  // namespace
+
 control::Outcome<ClusterStatus> end_of_change(const std::string& run_dir, std::uint64_t id) {
     const MonoTime began = runtime::now();
     MonoTime ended = kForever;
@@ -49,9 +50,8 @@ control::Outcome<ClusterStatus> end_of_change(const std::string& run_dir, std::u
         ExitCode::kNotYet, "the configuration change has not finished yet: see 'hactl status'"});
 }
 
-}  // namespace
-
-std::string why_no_change(const ClusterStatus& status, const config::ChangeNotice& notice) {
+std::string why_no_change(const ClusterStatus& status, const config::ChangeNotice& notice,
+                          bool has_files) {
     for (const NodeSummary& node : status.nodes) {
         if (node.name == notice.leaving && notice.is_leaver_away) continue;
         if (!node.in_view || node.leaving)
@@ -70,7 +70,7 @@ std::string why_no_change(const ClusterStatus& status, const config::ChangeNotic
                 node.name);
     }
     for (const GroupSummary& group : status.groups)
-        if (group.maintenance)
+        if (group.maintenance && (has_files || !group.maintenance_by_admin))
             return fmt::format("{} is in maintenance: run 'hactl maintenance off' first",
                                group.shown());
     return {};
@@ -91,7 +91,8 @@ control::Outcome<ReloadOutcome> ChangeRun::propose(bool dry_run) {
     auto client = control::Client::connect(run_dir_);
     const auto status = client ? client->status() : std::unexpected(client.error());
     if (!status) return std::unexpected(status.error());
-    if (const std::string why = why_no_change(*status, notice_); !why.empty())
+    const bool has_files = names_ != std::vector<std::string>{kNoFile};
+    if (const std::string why = why_no_change(*status, notice_, has_files); !why.empty())
         return std::unexpected(Trouble{ExitCode::kRefused, "refused: " + why});
     notice_.author = name_of(*status, status->self);
     proposal_.change = notice_;

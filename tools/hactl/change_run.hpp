@@ -11,6 +11,10 @@
 
 namespace hb::hactl {
 
+// No file has this name. A change of only this "file" restarts each node with the texts that it has
+// in effect, also with the daemons of release 0.2.0.
+inline constexpr const char* kNoFile = "none";
+
 class ChangeRun {
   public:
     // `proposal` has the texts that replace those on disk, and a notice without number and author.
@@ -34,7 +38,11 @@ class ChangeRun {
 
 // Returns a sentence if the cluster cannot begin such a change now.
 [[nodiscard]] std::string why_no_change(const ClusterStatus& status,
-                                        const config::ChangeNotice& notice);
+                                        const config::ChangeNotice& notice, bool has_files = true);
+
+// Returns the first status in which this node's part has ended and the cluster has come to rest.
+[[nodiscard]] control::Outcome<ClusterStatus> end_of_change(const std::string& run_dir,
+                                                            std::uint64_t id);
 
 // `hactl apply --cancel`: this node goes back to its old files.
 [[nodiscard]] control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_sure,

@@ -15,6 +15,7 @@
 #include "tools/hactl/notify.hpp"
 #include "tools/hactl/set_up.hpp"
 #include "tools/hactl/timeline.hpp"
+#include "tools/hactl/upgrade.hpp"
 #include "tools/hactl/usage.hpp"
 #include "tools/hactl/why.hpp"
 #include "tools/hactl/witness.hpp"
@@ -83,6 +84,7 @@ struct Arguments {
     EventsOptions events;
     ReloadOptions reload;
     ApplyOptions apply;
+    UpgradeOptions upgrade;
     TimelineOptions timeline;
     DiffOptions diff{.config_dir = kConfigDir, .run_dir = {}, .node = {}};
     KeyRotateOptions key_rotate{.config_dir = kConfigDir, .run_dir = {}};
@@ -696,6 +698,7 @@ int run(int argc, char** argv) {
         ->check(CLI::Range(1U, 3600U));
 
     add_bgp(app, arguments.bgp);
+    add_upgrade(app, arguments.upgrade);
 
     CLI::App* log_level = app.add_subcommand(
         "loglevel", "show or set this node's debug level; a change lasts until ha-suite restarts");
@@ -766,6 +769,8 @@ int run(int argc, char** argv) {
     if (app.got_subcommand("init")) return code(run_init(arguments.init));
     if (app.got_subcommand("join")) return code(run_join(arguments.join));
     if (app.got_subcommand("apply")) return code(run_apply(arguments.apply));
+    if (app.got_subcommand("upgrade"))
+        return code(run_upgrade(arguments.upgrade, arguments.run_dir));
     if (app.got_subcommand("edit")) return code(run_edit(arguments.apply));
     if (app.got_subcommand("timeline")) return code(run_timeline(arguments.timeline));
     if (app.got_subcommand("diff")) return code(run_diff(arguments.diff));

@@ -18,7 +18,7 @@ control::Outcome<void> expect_upgraded_daemons(const ClusterStatus& status) {
     if (status.nodes.at(rank(status.self)).release.version != kUntoldVersion) return {};
     return std::unexpected(Trouble{ExitCode::kRefused,
                                    "refused: this node is still running the daemons of ha-suite "
-                                   "0.1.0. Restart ha-suite to finish the upgrade"});
+                                   "0.1.0. Run 'hactl upgrade' to finish the upgrade"});
 }
 
 control::Outcome<ReloadOutcome> apply_proposal(control::Client& client, const std::string& run_dir,

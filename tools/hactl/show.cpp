@@ -83,12 +83,12 @@ std::string restart_line(const ClusterStatus& status, const Look& look) {
     for (const NodeSummary& node : status.nodes)
         if (node.release.restart_due.value_or(false)) due.push_back(node.name);
     if (due.empty()) return {};
-    return row("",
-               fmt::format("ha-suite needs a restart on {}, because the installed programs differ "
-                           "from the running ones. {}: systemctl restart ha-suite",
-                           fmt::join(due, ", "),
-                           due.size() == 1 ? "Run on that node" : "Run on one node at a time"),
-               look);
+    return row(
+        "",
+        fmt::format("ha-suite needs a restart on {}, because the installed programs differ "
+                    "from the running ones. When all nodes have the package, run: hactl upgrade",
+                    fmt::join(due, ", ")),
+        look);
 }
 
 // It becomes a problem of the verdict only after some minutes, because an admin may be at work.

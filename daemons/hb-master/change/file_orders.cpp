@@ -197,8 +197,8 @@ Result<void> FileOrders::open_sealed() {
         return failure("the received files come from a different run of 'hactl apply'");
     group_ = offered->group;
     if (group_) return {};
-    // N7. A node that joins has got the files from `hactl join`.
-    if (offered->files.empty() && !is_joining())
+    // N7. A node that joins has got the files from `hactl join`, and an upgrade needs none.
+    if (offered->files.empty() && !is_joining() && !offered->change)
         return failure(
             "a peer with ha-suite 0.2.0 has sent a configuration version without its files. Run "
             "'hactl diff' to compare the files, and copy those that differ from that peer");

@@ -166,6 +166,24 @@ TEST(ChangeSteps, ACancelNeedsNoDaemonAndComesTooLateWhenAllHaveArrived) {
     EXPECT_EQ(next_change_step(facts).next, std::nullopt);
 }
 
+TEST(ChangeSteps, AnAdminsMaintenanceIsNoSignalWhileAMemberLacksTheChange) {
+    const ChangeNotice notice{.id = 1, .author = "a"};
+    ClusterStatus status;
+    status.nodes.resize(2);
+    status.nodes[0].name = notice.author;
+    status.nodes[1].in_view = true;
+    GroupSummary& group = status.groups.emplace_back();
+    group.maintenance = group.maintenance_known = group.maintenance_by_admin = true;
+    const ChangeFacts facts{.notice = notice,
+                            .phase = kPrepared,
+                            .self = notice.author,
+                            .status = &status,
+                            .patience = 1s};
+    EXPECT_EQ(next_change_step(facts).next, std::nullopt);
+    status.nodes[1].record = {.change = 1, .change_phase = kPrepared};
+    EXPECT_EQ(next_change_step(facts).next, kSwitched);
+}
+
 TEST(ChangeRecord, KeepsAllTextsUntilItHasEnded) {
     FileSet running;
     running.put({.name = "ha.cf", .text = "node a b\n"});

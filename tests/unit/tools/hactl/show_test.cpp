@@ -56,10 +56,10 @@ TEST(Show, VersionsAndWhereARestartIsDue) {
         text.contains("  node1       active, this node, version 0.3.0\n"
                       "  node2       active, version 0.2.0\n"))
         << text;
-    EXPECT_TRUE(
-        text.contains("\n"
-                      "ha-suite needs a restart on node2, because the installed programs differ "
-                      "from the running ones. Run on that node: systemctl restart ha-suite\n"))
+    EXPECT_TRUE(text.contains(
+        "\n"
+        "ha-suite needs a restart on node2, because the installed programs differ "
+        "from the running ones. When all nodes have the package, run: hactl upgrade\n"))
         << text;
     EXPECT_EQ(find_problems(status).size(), problems);
 }

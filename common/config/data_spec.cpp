@@ -182,7 +182,7 @@ void check_data_failover(const DataSpec& spec, const Resource& resource, const S
         diagnostics.warning(
             resource.position,
             fmt::format("if the primary of {} dies, the replica does not take over until you "
-                        "promote it with 'hactl data force'. For automatic failover, add {}",
+                        "promote it with 'hactl lost'. For automatic failover, add {}",
                         spec.name, better));
     else if (spec.is_risky && spec.is_mirror())
         diagnostics.warning(

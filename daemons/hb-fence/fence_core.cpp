@@ -89,9 +89,9 @@ ipc::FenceState FenceCore::state_of(const Job& job) const {
                           .text = job.problem,
                           .needs_human = job.human_asked && job.problem.empty()};
     if (state.needs_human)
-        state.text = fmt::format(
-            "waiting for an admin to switch the node off and run 'hactl fence confirm {}'",
-            name_of(job.wish.peer));
+        state.text =
+            fmt::format("waiting for an admin to switch the node off and run 'hactl lost {}'",
+                        name_of(job.wish.peer));
     if (job.stage == Stage::kPause) state.phase = ipc::FencePhase::kWaiting;
     if (job.stage == Stage::kConfirmed) {
         state.phase = ipc::FencePhase::kConfirmed;
@@ -188,7 +188,7 @@ void FenceCore::ask_human(Job& job, Out& out) {
     job.human_asked = true;
     out.emplace_back(event(Level::kCrit, "operator-needed", node,
                            fmt::format("OPERATOR INTERVENTION REQUIRED to reset {}. Run \"hactl "
-                                       "fence confirm {}\" AFTER switching it off.",
+                                       "lost {}\" AFTER switching it off.",
                                        node, node)));
 }
 

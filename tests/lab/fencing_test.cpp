@@ -149,7 +149,7 @@ TEST_F(Fencing, meatware_asks_a_human) {
     EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
     cluster().wait("status says what it waits for", [&] {
         return reason(2).contains(
-            "waiting for an admin to switch the node off and run 'hactl fence confirm node1'");
+            "waiting for an admin to switch the node off and run 'hactl lost node1'");
     });
     hactl(2, {"fence", "confirm", "node1"});
     cluster().wait_owner(2);

@@ -128,7 +128,7 @@ std::string timing_lines(const Groups& groups, Remarks& remarks) {
                     "preempt_delay is ignored. After a node failure, a group fails back as soon as "
                     "its preferred node is up again. After a health check or network link has "
                     "failed, the group fails back {} after the repair. To choose the time "
-                    "yourself, set 'auto_failback off' and run 'hactl failback'",
+                    "yourself, set 'auto_failback off' and run 'hactl move GROUP --back'",
                     time_of(2 * deadtime)));
         else
             remarks.note(*instance->preempt_delay,

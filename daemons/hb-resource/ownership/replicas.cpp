@@ -93,8 +93,8 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
         return outbox_.answer(r, false, "this node holds no replicated data for that group");
     if (r.kind == kDataForce && contact_.has_no_majority())
         text +=
-            " To start the group, you must also run 'hactl quorum ignore', because this node has "
-            "no quorum and no vote from the witness.";
+            " The group will not start yet, because this node has no quorum and no vote from the "
+            "witness. 'hactl status' then says how to go on without the missing node.";
     if (!r.force) return outbox_.after_publish(ipc::AdminAnswer{r.id, true, std::move(text), {}});
     for (Set* const set : meant) {
         if (r.kind == kDataForce)

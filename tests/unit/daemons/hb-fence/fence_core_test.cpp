@@ -265,9 +265,8 @@ TEST(FenceCore, a_device_has_one_call_at_a_time) {
 TEST(FenceCore, a_human_is_asked_once_and_confirms) {
     Scene s(settings({device("meatware", {kB})}));
     s.wish({kB});
-    EXPECT_THAT(
-        s.state()->text,
-        HasSubstr("waiting for an admin to switch the node off and run 'hactl fence confirm b'"));
+    EXPECT_THAT(s.state()->text,
+                HasSubstr("waiting for an admin to switch the node off and run 'hactl lost b'"));
     EXPECT_THAT(s.events(), testing::Contains(HasSubstr("OPERATOR INTERVENTION REQUIRED")));
     s.run(10min);
     EXPECT_THAT(s.events(), IsEmpty());

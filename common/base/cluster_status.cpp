@@ -382,6 +382,7 @@ class Story {
             failures(summary);
         else
             say(summary, CauseKind::kWaits, owner_says());
+        if (word != nullptr) summary.waits_for = word->report->gate_reason;
         if (word != nullptr && !word->report->gate_reason.empty())
             summary.blocked_by = word->report->gate_rule.empty() ? "T9" : word->report->gate_rule;
         if (!silent_holders_.empty()) add_remark_on_node(summary, silent_says());
@@ -562,6 +563,8 @@ std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
         all.push_back(obstacle.node);
     for (const GroupTroubleOn& trouble : g.troubles)
         all.push_back(trouble.node);
+    for (const FailingCheck& check : g.failing_checks)
+        all.push_back(check.node);
     return all;
 }
 
@@ -681,6 +684,8 @@ ClusterStatus compose_status(const StatusView& view, const std::vector<Configure
         status.groups.push_back(Story(view, group).tell());
     if (view.accepted) status.view = view.accepted->id;
     status.installed = view.installed;
+    if (view.first_wait_ends)
+        status.first_wait = std::max(*view.first_wait_ends - now, Duration(0));
     status.is_removing = is_removing(view, groups);
     return status;
 }
@@ -701,6 +706,7 @@ void note_older_daemons(ClusterStatus& status) {
 
 bool differ(const ClusterStatus& a, const ClusterStatus& b) {
     const auto without_ages = [](ClusterStatus status) {
+        if (status.first_wait) status.first_wait = Duration(0);
         for (NodeSummary& node : status.nodes) {
             node.heard_ago.reset();
             for (LinkStatus& link : node.links) {

@@ -102,6 +102,14 @@ struct ObstacleOn {
     HB_FIELDS(ObstacleOn, HB_F(node), HB_F(kind, OrUnknown{}), HB_F(detail))
 };
 
+// The health check that keeps a group from being served on a node.
+struct FailingCheck {
+    NodeId node{};
+    std::string check;  // its shortest name: "/healthz"
+    std::string said;   // "HTTP status 404"
+    HB_FIELDS(FailingCheck, HB_F(node), HB_F(check), HB_F(said))
+};
+
 // A stop that took longer than the peers of a node that is cut off would wait (L12).
 struct SlowStop {
     NodeId node{};
@@ -152,6 +160,9 @@ struct GroupSummary {
     std::string addresses = {};
     // For how long is_down() has held, through all attempts to start the group.
     std::optional<Duration> down_for = {};
+    // Older daemons have these two only within `reason`.
+    std::string waits_for = {};                     // `blocked_by` in words
+    std::vector<FailingCheck> failing_checks = {};  // at most one for each node
     std::optional<SlowStop> slow_stop = {};  // the longest, of the nodes that are heard
     bool maintenance_by_admin = false;       // as in Maintenance
     // Those that have no member of their own above. common/status/obstacle.hpp reads both.
@@ -166,7 +177,8 @@ struct GroupSummary {
               HB_F(ill, Most{limits::kNodes}, Given{}), HB_F(blocked_by),
               HB_F(cut_off, Most{limits::kNodes}, Given{}), HB_F(course), HB_F(cause, Spread{}),
               HB_F(decided_by), HB_F(remarks, Sentence{limits::kEventTextBytes}),
-              HB_F(troubles, Most{limits::kNodes}),
+              HB_F(troubles, Most{limits::kNodes}), HB_F(waits_for),
+              HB_F(failing_checks, Most{limits::kNodes}),
               HB_F(failed_before, Most{limits::kNodes}, Given{}),
               HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}),
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}),
@@ -255,11 +267,13 @@ struct ClusterStatus {
     bool knows_passing = false;
     std::vector<DataSummary> data = {};        // in the order of haresources
     std::optional<OutageRecord> outages = {};  // older daemons keep none
+    // For so much longer this node waits for nodes that it has not heard since its start.
+    std::optional<Duration> first_wait = {};
     HB_FIELDS(ClusterStatus, HB_F(self), HB_F(nodes, Most{limits::kNodes}),
               HB_F(groups, Most{limits::kGroups}), HB_F(view), HB_F(installed),
               HB_F(pings, Most{limits::kPingNodes}), HB_F(quorum), HB_F(witness), HB_F(is_removing),
               HB_F(passing, Most{limits::kPassingProblems}), HB_F(knows_passing),
-              HB_F(data, Most{limits::kDataSets}), HB_F(outages))
+              HB_F(data, Most{limits::kDataSets}), HB_F(outages), HB_F(first_wait))
 };
 // All that it names is among its nodes.
 [[nodiscard]] std::string_view fault(const ClusterStatus& status);

@@ -56,6 +56,8 @@ struct StatusView {
     bool installed = false;  // the newest view is known to be installed (by its coordinator's word)
     NodeId follows{};
     std::optional<WitnessView> witness;  // of two nodes that have one
+    // Then the nodes that were never heard count as dead.
+    std::optional<MonoTime> first_wait_ends = {};
 };
 
 }  // namespace hb

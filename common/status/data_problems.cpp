@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/words.hpp"
+#include "common/status/remedies.hpp"
 #include "common/status/server_problems.hpp"
 
 namespace hb {
@@ -25,9 +26,7 @@ class DataSearch {
             if (copy.report) look_at(copy, *copy.report);
         add_server_problems(status_, data_, out_);
         if (data_.copies.size() > 1) look_at_failover(primary);
-        if (std::ranges::any_of(data_.copies, [](const CopySummary& copy) {
-                return copy.report && copy.report->has_weak_key;
-            }))
+        if (has_weak_key())
             warn("data-weak-key",
                  fmt::format("the replication password of {} is derived from a key in authkeys "
                              "that might be guessed",
@@ -48,22 +47,38 @@ class DataSearch {
         return status_.nodes.at(rank(node)).name;
     }
 
+    // Nodes pass these commands to each other only if their key is strong.
+    [[nodiscard]] std::string data_command(const char* verb, NodeId node) const {
+        const std::string words = fmt::format("data {} {}", verb, shown_);
+        return has_weak_key() ? fmt::format("'hactl {}' on {}", words, name(node))
+                              : command_for(status_, node, words);
+    }
+    [[nodiscard]] bool has_weak_key() const {
+        return std::ranges::any_of(data_.copies, [](const CopySummary& copy) {
+            return copy.report && copy.report->has_weak_key;
+        });
+    }
+
+    [[nodiscard]] std::string how_to_unblock(NodeId primary, const DataMember* other) const {
+        if (data_.needs_two)
+            return "repair the copy that the primary is waiting for. To allow writes with only one "
+                   "copy, remove copies=2 with 'hactl edit haresources'";
+        if (other == nullptr)
+            return fmt::format(
+                "correct the database's configuration on {}, which keeps it from going on alone",
+                name(primary));
+        if (std::ranges::count(unheard_nodes(status_), other->node) > 0)
+            return start_or_give_up(status_);
+        return fmt::format("repair the copy on {}. To go on without it, run {}", name(other->node),
+                           data_command("force", primary));
+    }
+
     void writes_wait(const CopySummary& primary) {
         const DataMember* const other = data_.record.beside(primary.node);
         const std::string whom = other == nullptr ? "a second copy" : name(other->node);
         const std::string text =
             fmt::format("writes to {} are blocked while the primary waits for {}", shown_, whom);
-        warn("data-waits", text,
-             other == nullptr && !data_.needs_two
-                 ? fmt::format("correct the database's configuration on {}, which keeps it from "
-                               "going on alone",
-                               name(primary.node))
-             : data_.needs_two
-                 ? "repair the copy that the primary is waiting for. To allow writes "
-                   "with only one copy, remove copies=2 from haresources and run 'hactl reload'"
-                 : fmt::format("bring {0} back. If {0} is powered off, you can unblock "
-                               "writes by running 'hactl data force {2}' on {1}",
-                               whom, name(primary.node), shown_));
+        warn("data-waits", text, how_to_unblock(primary.node, other));
         out_.back().is_outage = true;
         allow(text);
     }
@@ -83,11 +98,13 @@ class DataSearch {
         if (only != data_.copies.end() && only->report && !only->report->mirror &&
             !data_.is_in_sync(*only) && only->report->entry.is_member(member))
             return;  // it has not even one, which look_at() reports
-        std::string text = fmt::format(
+        std::string others;
+        const std::string text = fmt::format(
             "the data of {} has only one up-to-date copy, which is on {}", shown_, name(member));
         for (const CopySummary& copy : data_.copies)
             if (copy.node != member)
-                text += fmt::format(". State of {}: {}", name(copy.node), copy_text(data_, copy));
+                others += fmt::format("{}{}: {}", others.empty() ? "" : "; ", name(copy.node),
+                                      copy_text(data_, copy));
         const bool needs_admin = std::ranges::any_of(data_.copies, [](const CopySummary& copy) {
             return copy.report && copy.report->needs_admin;
         });
@@ -101,6 +118,7 @@ class DataSearch {
                  ? "this warning clears when DRBD is connected again on both nodes"
                  : "if a node or link is down, bring it back; the other copy then catches up "
                    "automatically (see 'hactl data')");
+        out_.back().details = std::move(others);
     }
 
     void split_brain(const CopySummary& copy) {
@@ -118,9 +136,8 @@ class DataSearch {
                                "keep, then run 'hactl data rebuild {0}' on the other node",
                                shown_)
                  : fmt::format(
-                       "to discard the changes made on {0}, run 'hactl data rebuild {1}' "
-                       "on {0}. To keep those changes, {2}",
-                       node, shown_,
+                       "to discard the changes made on {0}, run {1}. To keep those changes, {2}",
+                       node, data_command("rebuild", copy.node),
                        copy.report && copy.report->mirror
                            ? "see drbd.md"
                            : "save them first, or choose that copy with 'hactl data force'"));
@@ -158,19 +175,19 @@ class DataSearch {
                               shown_));
     }
 
-    void awaits_consent(const std::string& node, const DataReport& report) {
+    void awaits_consent(NodeId id, const DataReport& report) {
+        const std::string& node = name(id);
         warn("data-needs-admin",
              fmt::format("ha-suite has not taken over the database of {} on {}, because {}", shown_,
                          node, report.caution),
-             data_.primary() != nullptr
-                 ? fmt::format("save any data that you need from that copy, then run 'hactl data "
-                               "rebuild {}' on {}",
-                               shown_, node)
-                 : fmt::format("save what you need, then run 'hactl data force {}' on {} to agree",
-                               shown_, node));
+             data_.primary() != nullptr ? "save any data that you need from that copy, then run " +
+                                              data_command("rebuild", id)
+                                        : fmt::format("save what you need, then run {} to agree",
+                                                      data_command("force", id)));
     }
 
-    void awaits_rebuild(const std::string& node, const DataReport& report) {
+    void awaits_rebuild(NodeId id, const DataReport& report) {
+        const std::string& node = name(id);
         const CopySummary* const primary = data_.primary();
         const bool is_fuller = report.is_empty == false && primary != nullptr && primary->report &&
                                primary->report->is_empty == true;
@@ -179,13 +196,12 @@ class DataSearch {
                  "the copy of {} on {} {}; ha-suite will not rebuild this copy automatically",
                  shown_, node, describe(report.state)),
              is_fuller ? fmt::format("the primary's database is empty, and this one is not. To "
-                                     "serve this one, run 'hactl data force {}' on {}",
-                                     shown_, node)
+                                     "serve this one, run {}",
+                                     data_command("force", id))
              : primary == nullptr
                  ? fmt::format("run 'hactl data force {}' on the node whose data you want", shown_)
-                 : fmt::format("save any data that you need from that copy, then run 'hactl data "
-                               "rebuild {}' on {}",
-                               shown_, node));
+                 : "save any data that you need from that copy, then run " +
+                       data_command("rebuild", id));
     }
 
     void look_at(const CopySummary& copy, const DataReport& report) {
@@ -195,8 +211,8 @@ class DataSearch {
         if (report.state == CopyState::kOutdated && !report.mirror) return went_back(node, report);
         if (report.mirror && report.problem.empty())
             look_at_mirror(node, report.state, *report.mirror);
-        if (report.needs_admin) return awaits_rebuild(node, report);
-        if (!report.caution.empty()) return awaits_consent(node, report);
+        if (report.needs_admin) return awaits_rebuild(copy.node, report);
+        if (!report.caution.empty()) return awaits_consent(copy.node, report);
         if (report.entry.is_relearned && data_.record.names(copy.node) && report.mirror &&
             report.mirror->is_connected())
             return warn("data-trouble",

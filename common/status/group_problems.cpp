@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/status/group_down.hpp"
 #include "common/status/obstacle.hpp"
+#include "common/status/remedies.hpp"
 
 namespace hb {
 
@@ -37,13 +39,12 @@ class GroupSearch {
                  status_.nodes.size() == 2
                      ? "add a witness ('hactl witness add HOST') or a fence device (stonith_host)"
                      : "turn quorum on, or add fence devices (stonith_host)");
-        if (!group_.shares.empty())
-            warn("shared-resource",
-                 fmt::format(
-                     "several groups share the resource {}. When group {} moves off a node, that "
-                     "resource is stopped there, even if the other groups still need it",
-                     group_.shares, shown_),
-                 "put everything that needs this resource on one line of haresources");
+        if (group_.shares.empty()) return;
+        warn("shared-resource",
+             fmt::format(
+                 "several groups share the resource {}, so moving {} would stop it for the others",
+                 group_.shares, shown_),
+             "put everything that needs this resource on one line with 'hactl edit haresources'");
     }
 
   private:
@@ -52,6 +53,11 @@ class GroupSearch {
     }
     void outage(std::string id, std::string text, std::string remedy) {
         out_.push_back({std::move(id), group_.name, std::move(text), std::move(remedy), true});
+        explain(group_.reason);
+    }
+    void explain(std::string details) { out_.back().details = std::move(details); }
+    [[nodiscard]] std::string cleanup_on(NodeId node) const {
+        return command_for(status_, node, "cleanup " + shown_);
     }
     // The newest finding is a step of a change at first.
     void allow(Duration grace, std::string progress) {
@@ -80,10 +86,7 @@ class GroupSearch {
                 look_at_change();
                 return true;
             case GroupState::kFailed:
-                outage("group-failed",
-                       fmt::format("{} has failed {}. Reason: {}", shown_, where(), group_.reason),
-                       fmt::format("repair the cause, then run 'hactl cleanup {}' on {}", shown_,
-                                   owner_name()));
+                has_failed();
                 return false;
             case GroupState::kStopped:
             case GroupState::kUnknown:
@@ -93,95 +96,48 @@ class GroupSearch {
         return false;
     }
 
+    void has_failed() {
+        if (group_.cause.kind == CauseKind::kStartFailed) {
+            out_.push_back(why_down(status_, group_));
+            out_.back().id = "group-failed";
+            return;
+        }
+        outage("group-failed",
+               fmt::format("{} has failed {}, and no node may start it", shown_, where()),
+               "repair the cause that 'hactl status --details' shows, then run " +
+                   cleanup_on(group_.owner.value_or(status_.self)));
+    }
+
     void is_down() {
-        outage("group-down",
-               fmt::format("{} is not running on any reachable node. Reason: {}", shown_,
-                           group_.reason),
-               advice_for_down());
+        out_.push_back(why_down(status_, group_));
         if (group_.cannot_run.empty() && group_.failed_before.empty() &&
             std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
             allow(kStepTime, fmt::format("{} is about to start", shown_));
     }
 
-    [[nodiscard]] std::string advice_for_down() const {
-        if (!group_.cannot_run.empty()) {
-            std::vector<std::string_view> failed;
-            failed.reserve(group_.cannot_run.size());
-            for (const auto& entry : group_.cannot_run)
-                failed.push_back(name(entry.first));
-            return fmt::format(
-                "on {}, repair the cause of the failed start, then run 'hactl cleanup {}'. The "
-                "output of resource scripts is in 'journalctl -u ha-suite'",
-                fmt::join(failed, " and "), shown_);
-        }
-        const bool lacks_vote = status_.witness &&
-                                status_.witness->word.step() != WitnessWord::Step::kWithout &&
-                                !std::ranges::all_of(status_.nodes, &NodeSummary::in_view);
-        const bool has_data =
-            std::ranges::count(status_.data, group_.name, &DataSummary::group) > 0;
-        if (lacks_vote && has_data && group_.cause.kind == CauseKind::kWaits)
-            return fmt::format(
-                "bring the unreachable node back, because it may have newer data. If it is gone "
-                "for good, run 'hactl quorum ignore' and then 'hactl data force {}'",
-                shown_);
-        if (lacks_vote && group_.cause.kind == CauseKind::kWaits)
-            return fmt::format(
-                "run 'hactl why {}' for details. If you are sure that the unreachable node is "
-                "powered off, run 'hactl quorum ignore'",
-                shown_);
-        const auto has_troubled_copy = [this](const DataSummary& data) {
-            return data.group == group_.name &&
-                   std::ranges::any_of(data.copies, [](const CopySummary& copy) {
-                       return copy.report &&
-                              (!copy.report->problem.empty() || !copy.report->caution.empty());
-                   });
-        };
-        if (group_.no_data.size() == status_.nodes.size() &&
-            std::ranges::any_of(status_.data, has_troubled_copy))
-            return fmt::format(
-                "repair the problem that is reported for the data of {0}. If the newest copy is "
-                "gone for good, run 'hactl data force {0}' on the node with the next best",
-                shown_);
-        const auto lacks_first_choice = [this](const DataSummary& data) {
-            return data.group == group_.name && !data.record.exists() &&
-                   std::ranges::all_of(data.copies, [](const CopySummary& copy) {
-                       return copy.report && !copy.report->mirror && !copy.report->has_weak_key &&
-                              copy.report->state == CopyState::kGood;
-                   });
-        };
-        if (!group_.no_data.empty() && std::ranges::any_of(status_.data, lacks_first_choice))
-            return fmt::format(
-                "run 'hactl data force {0}' on the node whose data you want. If another copy has "
-                "changes of its own, it is kept until you run 'hactl data rebuild {0}' there",
-                shown_);
-        if (group_.blocked_by == kDataRule ||
-            (!group_.no_data.empty() && group_.no_data.size() == group_.by_node.size()))
-            return fmt::format(
-                "bring back the node that has the newest data. If that node is gone for good, run "
-                "'hactl data force {}' on the remaining node with the most recent copy. The "
-                "command shows which writes may be lost",
-                shown_);
-        if (group_.blocked_by == "G8" && std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
-            return "remove the group's address from the host that is using it, or choose a free "
-                   "address in haresources. 'hactl net' shows which hosts answer for the address";
-        // hb-resource is not restarted while one of its calls is stuck in the kernel.
-        for (const auto& [node, state] : group_.by_node)
-            if (group_.cause.kind == CauseKind::kAsking && state == GroupState::kUnknown)
-                return fmt::format("run 'hactl why {0}'. If a disk of {1} hangs, switch {1} off",
-                                   shown_, name(node));
-        return "hactl why " + shown_;
+    [[nodiscard]] bool is_retrying() const {
+        return group_.state != GroupState::kRunning && group_.owner &&
+               group_.failed_before.contains(*group_.owner);
+    }
+
+    [[nodiscard]] std::optional<NodeId> able_spare() const {
+        for (std::size_t r = 0; r < status_.nodes.size(); ++r)
+            if (node_id(r) != group_.owner && obstacles(status_, group_, node_id(r)) == Obstacles())
+                return node_id(r);
+        return std::nullopt;
+    }
+    [[nodiscard]] std::string move_to(NodeId node) const {
+        return fmt::format("'hactl move {} {}'", shown_,
+                           node == group_.preferred ? "--back" : name(node));
     }
 
     void look_at_change() {
         const std::string step =
             fmt::format("{} is {} {}", shown_, to_string(group_.state), where());
-        const auto failure =
-            group_.owner ? group_.failed_before.find(*group_.owner) : group_.failed_before.end();
-        if (failure != group_.failed_before.end())
-            return outage("group-retrying",
-                          fmt::format("{}, after a failed attempt: {}", step, failure->second),
-                          fmt::format("repair the cause on {}. The output of resource scripts is "
-                                      "in 'journalctl -u ha-suite'",
+        if (is_retrying())
+            return outage("group-retrying", failed_starts_text(status_, group_),
+                          fmt::format("{} is trying again. If that fails, look for the cause in "
+                                      "its log with 'journalctl -u ha-suite'",
                                       owner_name()));
         std::string text = fmt::format("{} has been {} {} for more than {}", shown_,
                                        to_string(group_.state), where(), to_string(kLongCall));
@@ -195,13 +151,15 @@ class GroupSearch {
     }
 
     void look_at_service() {
+        const std::optional<NodeId> spare = group_.unreachable ? able_spare() : std::nullopt;
         if (group_.unreachable && std::ranges::count(group_.no_session, group_.owner) == 0)
             outage(
                 "group-unreachable",
                 fmt::format("{} runs {}, but clients cannot reach it, because the group's network "
                             "interface has no carrier",
                             shown_, where()),
-                "check the network cable, or move the group with 'hactl move " + shown_ + " NODE'");
+                "check the network cable of " + owner_name() +
+                    (spare ? ", or run " + move_to(*spare) : ""));
         std::vector<std::string_view> running;
         // In a move the new owner begins only when the old one has stopped.
         for (const auto& [node, state] : group_.by_node)
@@ -213,37 +171,46 @@ class GroupSearch {
                 fmt::format("{} runs on {} at the same time", shown_, fmt::join(running, " and ")),
                 "hactl why " + shown_);
         if (!group_.owner) return;
-        if (const auto ill = group_.ill.find(*group_.owner); ill != group_.ill.end())
-            fails_on_owner(ill->second);
+        if (group_.ill.contains(*group_.owner)) fails_on_owner(*group_.owner);
         if (std::ranges::count(group_.unchecked, *group_.owner) > 0) is_unchecked(*group_.owner);
     }
 
-    void fails_on_owner(const std::string& why) {
-        const auto fails = [&](const std::string& how, std::string remedy) {
-            outage("health-fails",
-                   fmt::format("{} is running {}, but its health check is failing: {}. {}", shown_,
-                               where(), why, how),
-                   std::move(remedy));
-        };
-        std::optional<NodeId> spare;
-        for (std::size_t r = status_.nodes.size(); r-- > 0;)
-            if (node_id(r) != group_.owner && obstacles(status_, group_, node_id(r)) == Obstacles())
-                spare = node_id(r);
-        if (!spare) return fails("No healthy node is available to take over", "repair the service");
-        const std::string move = fmt::format("hactl move {} {}", shown_, name(*spare));
+    [[nodiscard]] std::string illness_on(const std::vector<NodeId>& nodes) const {
+        if (std::string text = failing_check_text(status_, group_, nodes); !text.empty())
+            return text;
+        return fmt::format("its health check fails on {}: {}", name(nodes.front()),
+                           group_.ill.at(nodes.front()));
+    }
+
+    // One sentence then speaks of both nodes.
+    [[nodiscard]] bool is_ill_like_owner(NodeId node) const {
+        if (group_.state != GroupState::kRunning || !group_.owner) return false;
+        const auto owners = group_.ill.find(*group_.owner);
+        return owners != group_.ill.end() &&
+               owners->second == detail_of(Obstacle::kIll, group_, node) &&
+               !failing_check_text(status_, group_, {*group_.owner, node}).empty();
+    }
+
+    void fails_on_owner(NodeId owner) {
+        std::vector<NodeId> nodes;
+        for (const auto& entry : group_.ill)
+            if (entry.first == owner || is_ill_like_owner(entry.first))
+                nodes.push_back(entry.first);
+        const std::optional<NodeId> spare = able_spare();
+        outage("health-fails", fmt::format("{} is down, because {}", shown_, illness_on(nodes)),
+               spare ? "run " + move_to(*spare) : kRepairOrEditCheck);
+        explain(fmt::format("{}. {}", group_.reason, why_it_stays(spare)));
+    }
+
+    [[nodiscard]] std::string why_it_stays(std::optional<NodeId> spare) const {
+        const std::string stays = "The group keeps running " + where();
+        if (!spare) return stays + ", because no healthy node is available to take over";
         const GroupCourse course = group_.course.value_or(GroupCourse{});
-        if (course.stays_by_request)
-            return fails(
-                fmt::format("The group stays on {} because an admin moved it there", owner_name()),
-                move);
+        if (course.stays_by_request) return stays + ", because an admin moved it there";
         if (course.hold > Duration::zero())
-            return fails(
-                fmt::format("The group cannot move to {1} yet, because it must wait {0} after its "
-                            "previous move",
-                            to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)),
-                            name(*spare)),
-                "to move the group now, run '" + move + "'");
-        fails(fmt::format("The group has not moved to {} yet", name(*spare)), move);
+            return fmt::format("{}, because it must wait {} after its previous move", stays,
+                               to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)));
+        return fmt::format("The group has not moved to {} yet", name(*spare));
     }
 
     void is_unchecked(NodeId node) {
@@ -273,8 +240,9 @@ class GroupSearch {
                                                     shown_, node));
             case TroubleKind::kFailed:
                 return warn("resource-failed", text,
-                            "repair the resource, or run 'hactl maintenance off' so that ha-suite "
-                            "handles the failure");
+                            fmt::format("repair the resource, or run 'hactl maintenance off {}' so "
+                                        "that ha-suite handles the failure",
+                                        shown_));
             case TroubleKind::kNotMonitored:
                 return warn("not-monitored", text,
                             "repair the 'status' action of the resource's script. If the resource "
@@ -296,10 +264,8 @@ class GroupSearch {
                     fmt::format("stop the resource by hand on {}: it may be running on two nodes",
                                 node));
             case TroubleKind::kPartStays:
-                return warn(
-                    "not-monitored", text,
-                    fmt::format("stop the resource by hand, then run 'hactl cleanup {1}' on {0}",
-                                node, shown_));
+                return warn("not-monitored", text,
+                            "stop the resource by hand, then run " + cleanup_on(trouble.node));
             case TroubleKind::kStalled:
                 return outage(
                     "group-stalled", text,
@@ -337,13 +303,12 @@ class GroupSearch {
 
     [[nodiscard]] std::string how_to_route(const std::string& node) const {
         if (group_.maintenance) return fmt::format("run 'hactl maintenance off {}'", shown_);
-        const auto away = std::ranges::find(status_.nodes, false, &NodeSummary::in_view);
+        const std::vector<NodeId> away = unheard_nodes(status_);
         const std::string api =
             fmt::format("check the provider's API and its credentials on {}", node);
-        return away == status_.nodes.end()
-                   ? api + ". ha-suite keeps trying"
-                   : fmt::format("{0}. If {1} is off, run 'hactl fence confirm {1}'", api,
-                                 away->name);
+        return away.empty() ? api + ". ha-suite keeps trying"
+                            : fmt::format("{0}. If {1} is off, run 'hactl lost {1}'", api,
+                                          name(away.front()));
     }
 
     void lacks_unit(const ObstacleOn& obstacle) {
@@ -392,14 +357,7 @@ class GroupSearch {
         if (found.has(kNoUnit)) return;  // that has been noted as `unit-missing`
         if (found.has(kStartFailed) || found.has(kFailedBefore))
             return could_not_start(node, found.has(kStartFailed));
-        if (found.has(kIll))
-            return warn("health-fails",
-                        fmt::format("{0} cannot fail over to {1}, because the group's health "
-                                    "check is failing on {1}: {2}",
-                                    shown_, there, detail_of(kIll, group_, node)),
-                        fmt::format("repair the service on {}. If the service is meant to run "
-                                    "only on the active node, add on=owner to the health check",
-                                    there));
+        if (found.has(kIll)) return fails_on_spare(node);
         if (found.has(kNoCarrier))
             return warn(
                 "no-carrier", text(kNoCarrier),
@@ -421,14 +379,31 @@ class GroupSearch {
                (there->second == GroupState::kRunning || there->second == GroupState::kStopping);
     }
 
+    void fails_on_spare(NodeId node) {
+        if (is_ill_like_owner(node)) return;
+        warn("health-fails",
+             fmt::format("{} cannot fail over to {}, because {}", shown_, name(node),
+                         illness_on({node})),
+             fmt::format("repair the service on {}. If it is meant to run only on the active node, "
+                         "add on=owner to the check with 'hactl edit ha.cf'",
+                         name(node)));
+        explain(fmt::format("{} reports {}", name(node), group_.ill.at(node)));
+    }
+
     void could_not_start(NodeId node, bool is_barred) {
-        warn("no-takeover",
-             fmt::format("{0} {2} take over {1}. At an earlier attempt on {0}, {3}", name(node),
-                         shown_, is_barred ? "will not" : "may fail to",
-                         detail_of(is_barred ? Obstacle::kStartFailed : Obstacle::kFailedBefore,
-                                   group_, node)),
-             fmt::format("repair the cause, then run 'hactl cleanup {1}' on {0}", name(node),
-                         shown_));
+        const std::string why =
+            detail_of(is_barred ? Obstacle::kStartFailed : Obstacle::kFailedBefore, group_, node);
+        const auto check = std::ranges::find(group_.failing_checks, node, &FailingCheck::node);
+        std::string text = fmt::format("{} {} take over {}", name(node),
+                                       is_barred ? "will not" : "may fail to", shown_);
+        if (!is_retrying())  // `group-retrying` names the cause
+            text += check == group_.failing_checks.end()
+                        ? ", which failed there earlier: " + why
+                        : fmt::format(", because the check {} failed there: {}", check->check,
+                                      check->said);
+        warn("no-takeover", text, "repair the cause, then run " + cleanup_on(node));
+        if (!text.ends_with(why))
+            explain(fmt::format("at an earlier attempt on {}, {}", name(node), why));
     }
 
     const ClusterStatus& status_;

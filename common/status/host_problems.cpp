@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/base/assert.hpp"
+#include "common/status/remedies.hpp"
 
 namespace hb {
 
@@ -33,8 +34,8 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
         case kNoStatusPage:
             return problem("no-status-page",
                            fmt::format("{} cannot open the port for its status page", node),
-                           "stop the program that is using the port, or change the status_page "
-                           "line in ha.cf; then run 'hactl reload'");
+                           "stop the program that is using the port and run 'hactl reload', or "
+                           "change the status_page line with 'hactl edit ha.cf'");
         case kBadFiles:
             return problem("files-broken",
                            fmt::format("ha-suite would fail to restart on {}, because the "
@@ -100,17 +101,20 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
     HB_UNREACHABLE();
 }
 
-Problem open_change_on(const std::string& node) {
-    return {.id = "change-open",
-            .about = node,
-            .text = fmt::format("a cluster-wide configuration change has not finished on {}; "
-                                "failover is disabled until the change finishes",
-                                node),
-            .remedy =
-                "bring the missing node back. If that node is gone for good, run 'hactl apply "
-                "--cancel' on every remaining node",
-            .grace = kLongCall,
-            .progress = fmt::format("{} is changing to a new configuration", node)};
+Problem open_change_on(const ClusterStatus& status, const std::string& node) {
+    return {
+        .id = "change-open",
+        .about = node,
+        .text = fmt::format("a cluster-wide configuration change has not finished on {}; "
+                            "failover is disabled until the change finishes",
+                            node),
+        .remedy =
+            unheard_nodes(status).empty()
+                ? fmt::format("run 'journalctl -u ha-suite' on {} to see what the change waits for",
+                              node)
+                : start_or_give_up(status),
+        .grace = kLongCall,
+        .progress = fmt::format("{} is changing to a new configuration", node)};
 }
 
 }  // namespace hb

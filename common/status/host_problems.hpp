@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "common/base/cluster_status.hpp"
 #include "common/base/host_trouble.hpp"
 #include "common/status/problem.hpp"
 
@@ -10,6 +11,6 @@ namespace hb {
 
 // The problem is about `node`, the name of the host that has the trouble.
 [[nodiscard]] Problem problem_of(const HostTrouble& trouble, const std::string& node);
-[[nodiscard]] Problem open_change_on(const std::string& node);
+[[nodiscard]] Problem open_change_on(const ClusterStatus& status, const std::string& node);
 
 }  // namespace hb

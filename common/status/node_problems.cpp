@@ -1,12 +1,14 @@
 #include "common/status/node_problems.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdint>
 #include <utility>
 
 #include "common/status/host_problems.hpp"
+#include "common/status/remedies.hpp"
 
 namespace hb {
 
@@ -21,6 +23,7 @@ class NodeSearch {
     NodeSearch(const ClusterStatus& status, NodeId node, Problems& out)
         : status_(status),
           node_(status.nodes.at(rank(node))),
+          id_(node),
           is_self_(node == status.self),
           out_(out) {}
 
@@ -30,11 +33,10 @@ class NodeSearch {
             if (node_.leaving)
                 return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
                             fmt::format("run 'systemctl start ha-suite' on {}", n));
-            return warn(
-                "node-dead", fmt::format("{} is unreachable{}", n, refused()),
-                fmt::format("check that {0} is powered on, and run 'systemctl status ha-suite' on "
-                            "{0}. To check the network, run 'hactl net' on {1}{2}",
-                            n, status_.nodes.at(rank(status_.self)).name, split_warning()));
+            warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
+                 fmt::format("check that {} is on and runs ha-suite. If so, run 'hactl net'", n));
+            out_.back().details = split_warning();
+            return;
         }
         look_at_membership();
         look_at_willingness();
@@ -42,7 +44,7 @@ class NodeSearch {
         look_at_checks();
         for (const HostTrouble& trouble : node_.troubles)
             out_.push_back(problem_of(trouble, n));
-        if (is_open(node_.record.change_phase)) out_.push_back(open_change_on(n));
+        if (is_open(node_.record.change_phase)) out_.push_back(open_change_on(status_, n));
         if (!is_self_ && status_.view)
             for (const LinkStatus& link : node_.links)
                 look_at(link);
@@ -67,7 +69,7 @@ class NodeSearch {
         if (status_.quorum || status_.witness || std::ranges::none_of(status_.groups, runs_here))
             return {};
         return fmt::format(
-            ". If only the network between the nodes has failed, and {0} was not fenced, {0} may "
+            "if only the network between the nodes has failed, and {0} was not fenced, {0} may "
             "still be running the same groups as {1}",
             node_.name, status_.nodes.at(rank(status_.self)).name);
     }
@@ -93,7 +95,7 @@ class NodeSearch {
                  node_.leaving
                      ? fmt::format(
                            "to start ha-suite again later, run 'systemctl start ha-suite' on {}", n)
-                     : fmt::format("run 'hactl active' on {}", n));
+                     : "run " + command_for(status_, id_, "active"));
         if (node_.isolated) {
             warn("node-isolated",
                  fmt::format("{} cannot reach any other node, and has stopped its groups", n),
@@ -105,12 +107,19 @@ class NodeSearch {
                  fmt::format("run 'hactl net' on {}", n));
             allow(kStepTime, n + " is waiting for its ping nodes to answer");
         }
-        if (!node_.fence_trouble.empty())
-            warn("fence-trouble",
-                 fmt::format("a fence device that {} uses is not responding: {}", n,
-                             node_.fence_trouble),
-                 "test the device with 'hactl fence test NODE', where NODE is the node that the "
-                 "device fences");
+        if (!node_.fence_trouble.empty()) cannot_fence();
+    }
+
+    void cannot_fence() {
+        std::vector<std::string> tests;
+        for (const NodeSummary& target : status_.nodes)
+            if (&target != &node_)
+                tests.push_back(fmt::format("'hactl fence test {}'", target.name));
+        warn("fence-trouble",
+             fmt::format("a fence device that {} uses is not responding: {}", node_.name,
+                         node_.fence_trouble),
+             fmt::format("repair the device, then run {} on {}", fmt::join(tests, " or "),
+                         node_.name));
     }
 
     void look_at_checks() {
@@ -147,7 +156,7 @@ class NodeSearch {
                  fmt::format(
                      "{} may still be running resources that were removed from haresources: {}", n,
                      node_.leftover),
-                 fmt::format("stop those resources by hand, then run 'hactl cleanup' on {}", n));
+                 "stop those resources by hand, then run " + command_for(status_, id_, "cleanup"));
         } else if (node_.is_removing) {
             const std::string step =
                 fmt::format("{} is stopping resources that were removed from haresources", n);
@@ -189,6 +198,7 @@ class NodeSearch {
 
     const ClusterStatus& status_;
     const NodeSummary& node_;
+    const NodeId id_;
     const bool is_self_;
     Problems& out_;
 };

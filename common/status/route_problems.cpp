@@ -93,15 +93,16 @@ class RouteSearch {
             return Problem{
                 .id = "route-metric",
                 .text = fmt::format(
-                    "{0} announces {1} over BGP with {2}. If {0} dies, routers will keep sending "
-                    "traffic along its stale route, even after another node has taken over",
+                    "{0} announces {1} over BGP with {2}, so routers would keep its route after a "
+                    "failover",
                     node_.name, text,
                     route->med == 0 ? "no route metric (MED)"
                                     : fmt::format("a route metric (MED) of only {}", route->med)),
-                .remedy =
-                    fmt::format("{}. If the configuration is correct, the metric has reached its "
-                                "lower limit. To reset the metric, move {} to another node",
-                                compare, group.shown())};
+                .remedy = compare,
+                .details =
+                    fmt::format("if the configuration is correct, the metric has reached its lower "
+                                "limit. To reset the metric, move {} to another node",
+                                group.shown())};
         return std::nullopt;
     }
 

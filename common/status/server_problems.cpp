@@ -80,7 +80,7 @@ void add_differences(const ClusterStatus& status, const DataSummary& data, const
     if (!files.empty() &&
         status.nodes.at(rank(one.node)).record.group_files.find(data.group) == nullptr)
         add(files,
-            "add the 'files' line that 'hactl check' suggests to ha.cf, and run 'hactl apply'. "
+            "add the 'files' line that 'hactl check' suggests with 'hactl edit ha.cf'. "
             "'hactl diff' then shows each difference");
     if (!others.empty())
         add(others,

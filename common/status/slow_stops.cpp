@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/config/coverage.hpp"
+#include "common/status/remedies.hpp"
 
 namespace hb {
 
@@ -67,15 +68,15 @@ void add_slow_stop_problems(const ClusterStatus& status, Problems& out) {
     for (const GroupSummary& group : status.groups) {
         const std::optional<SlowStop>& stop = group.slow_stop;
         if (!stop || !stop->is_unsafe) continue;
-        out.push_back({.id = "stop-too-slow",
-                       .about = group.name,
-                       .text = fmt::format("{} {}, so the group may run on two nodes at once",
-                                           group.shown(), slow_stop_text(status, *stop)),
-                       .remedy = fmt::format(
-                           "write 'handover {}' in ha.cf, and run 'hactl apply --restart'. If "
-                           "the group stops faster now, run 'hactl cleanup {}' on {}",
-                           to_string(stop->handover), group.shown(),
-                           status.nodes.at(rank(stop->node)).name)});
+        out.push_back(
+            {.id = "stop-too-slow",
+             .about = group.name,
+             .text = fmt::format("{} {}, so the group may run on two nodes at once", group.shown(),
+                                 slow_stop_text(status, *stop)),
+             .remedy = fmt::format("write 'handover {}' in ha.cf, and run 'hactl apply --restart'",
+                                   to_string(stop->handover)),
+             .details = "if the group stops faster now, run " +
+                        command_for(status, stop->node, "cleanup " + group.shown())});
     }
 }
 

@@ -12,6 +12,7 @@
 #include "common/status/group_problems.hpp"
 #include "common/status/node_problems.hpp"
 #include "common/status/passing.hpp"
+#include "common/status/remedies.hpp"
 #include "common/status/route_problems.hpp"
 #include "common/status/slow_stops.hpp"
 
@@ -64,35 +65,39 @@ class Search {
         return status_.nodes.at(rank(node)).name;
     }
 
-    void look_at_view() {
+    void is_starting() {
         const std::string& self = name(status_.self);
-        if (!status_.view) {
-            std::vector<std::string_view> unheard;
-            for (const NodeSummary& node : status_.nodes)
-                if (!node.heard_ago && node.status == NodeStatus::kInit && node.name != self)
-                    unheard.push_back(node.name);
-            outage("starting", self,
-                   unheard.empty() ? fmt::format("{} is starting", self)
-                                   : fmt::format("{} is starting, and is waiting for {}", self,
-                                                 fmt::join(unheard, ", ")),
-                   fmt::format("{} will continue alone once the initdead timeout expires", self));
-            return;
-        }
+        const std::vector<NodeId> unheard = unheard_nodes(status_);
+        if (unheard.empty())
+            return outage("starting", self, self + " is starting", "wait a moment");
+        // Whether these allow a start is known only when the wait is over.
+        const bool needs_more = status_.quorum || status_.witness || !status_.data.empty();
+        outage("starting", self,
+               fmt::format("{} is starting, and {}", self, first_wait_text(status_)),
+               needs_more ? start_or_give_up(status_)
+                          : fmt::format("start {}, or wait until {} goes on alone",
+                                        listed_nodes(status_, unheard), self));
+        found_.back().details = fmt::format(
+            "initdead in ha.cf sets this wait. After it, {} fences the missing nodes if fencing is "
+            "configured. {}",
+            self,
+            needs_more ? "It starts a group only if quorum, the witness and the state of the data "
+                         "allow that"
+                       : "It then starts the groups");
+    }
+
+    void look_at_view() {
+        if (!status_.view) return is_starting();
         if (!status_.quorum || status_.quorum->held()) return;
         const std::string count = fmt::format(
             "there is no quorum, because only {} of {} nodes are connected ({} are needed)",
             status_.quorum->present, status_.nodes.size(), status_.quorum->needed);
         if (status_.quorum->ignored)
-            warn("quorum-ignored", "",
-                 count +
-                     ". Groups are allowed to run anyway, because an admin ran 'hactl quorum "
-                     "ignore'",
+            warn("quorum-ignored", "", count + ", but an admin has allowed groups to run",
                  "bring the missing nodes back. Quorum is ignored only until a node joins or "
                  "leaves");
         else
-            outage("no-quorum", "", count + "; no group can run here",
-                   "start the other nodes. If you are sure that they are powered off, you can run "
-                   "'hactl quorum ignore' instead");
+            outage("no-quorum", "", count + "; no group can run here", start_or_give_up(status_));
     }
 
     // This finding comes first, because the others follow from it.
@@ -122,7 +127,7 @@ class Search {
         if (status_.groups.empty()) return;
         if (status_.nodes.size() == 1)
             warn("no-spare", "", "the cluster has only one node, so failover is not possible",
-                 "add a second node to ha.cf");
+                 "add a second node ('hactl node add HOST')");
         else if (status_.quorum && status_.quorum->held() &&
                  status_.quorum->needed == status_.nodes.size())
             warn("no-spare", "",
@@ -176,12 +181,13 @@ class Search {
                 return lost(": nothing is listening on the witness's port",
                             "run 'systemctl status hb-witness' on the witness");
             case WitnessSilence::kNoAnswer:
-                return lost(
-                    ": either its host is down, a firewall is dropping the packets, or the witness "
-                    "does not have this cluster's key",
-                    "check that the witness host is on, and that no firewall blocks its UDP port. "
-                    "If the witness was reinstalled, run 'hactl witness add " +
-                        witness.host + "' to get the command that restores its key");
+                lost(": it does not answer",
+                     "check that the witness host is on, and that no firewall blocks its UDP port");
+                found_.back().details = fmt::format(
+                    "a witness that lacks this cluster's key is silent too. If it was reinstalled, "
+                    "run 'hactl witness add {}' to get the command that restores its key",
+                    witness.host);
+                return;
         }
     }
 
@@ -224,7 +230,7 @@ class Search {
                 return unfit(
                     "the other node receives the witness's replies too late, or does not receive "
                     "them at all",
-                    "run 'hactl status' on the other node");
+                    "run 'hactl status' on " + name(node_id(rank(status_.self) == 0 ? 1 : 0)));
         }
     }
 

@@ -269,6 +269,8 @@ void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
                                                         .said = kept.said,
                                                         .stale = kept.stale});
         say.checks.back().is_untried = is_untried(kept);
+        // The status explains by this why the group no longer runs here.
+        if (kept.idle && kept.fails) say.checks.back().said = kept.problem;
     }
     out.emplace_back(std::move(say));
 }

@@ -1,14 +1,12 @@
 #include "daemons/hb-health/health_daemon.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
 #include "common/base/overloaded.hpp"
 #include "common/config/check_health.hpp"
+#include "common/status/failing_checks.hpp"
 
 namespace hb::health {
 
@@ -26,15 +24,6 @@ HealthSettings health_settings(const ipc::Setup& setup, MonoTime now) {
         result.checks.push_back(
             {check, settings.groups_of(check), config::managed_resource_of(settings, check)});
     return result;
-}
-
-// "web user=nagios tcp 127.0.0.1:80": several lines may have one target.
-std::string name_of(const config::HealthCheck& check) {
-    if (!check.name.empty()) return check.name;
-    const std::string groups =
-        check.groups.empty() ? "all" : fmt::format("{}", fmt::join(check.groups, ","));
-    return fmt::format("{}{}{}{} {}", groups, check.on_owner ? " on=owner" : "",
-                       check.user.empty() ? "" : " user=", check.user, to_string(check));
 }
 
 }  // namespace
@@ -61,9 +50,10 @@ ChecksTopic HealthDaemon::topic_of(const ChecksSay& say) const {
             duration_cast<seconds>(std::max(time, Duration{})).count());
     };
     ChecksTopic topic;
+    const std::vector<std::string> names = names_of_checks(setup_.settings.health);
     for (std::size_t i = 0; i < say.checks.size(); ++i) {
         const ChecksSay::One& one = say.checks[i];
-        topic.checks.push_back({.check = name_of(setup_.settings.health.at(i)),
+        topic.checks.push_back({.check = names.at(i),
                                 .answered = one.answered,
                                 .fails = one.fails,
                                 .since = one.answered ? unix_time(one.since) : 0,

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/config/command_words.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/data_guards.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/redaction.hpp"
 #include "common/wire/data_password.hpp"
 #include "common/wire/page_seal.hpp"
 #include "daemons/hb-master/supervisor.hpp"
@@ -13,6 +15,13 @@
 namespace hb::master {
 
 namespace {
+
+// The part that the status shows anyway. hb-membership recognises the results of a check by it.
+std::string public_target(const config::HealthCheck& check) {
+    if (!check.name.empty()) return {};
+    return check.runs_program() ? config::shown_command(check.target)
+                                : config::shown_url(config::unquoted(check.target));
+}
 
 // Each daemon gets only the secrets that it works with.
 void remove_secrets(Program program, config::Settings& settings) {
@@ -24,7 +33,7 @@ void remove_secrets(Program program, config::Settings& settings) {
     for (config::HealthCheck& check : settings.health) {
         if (program != Program::kHealth || !check.user.empty()) check.secrets.clear();
         if (program == Program::kHealth) continue;
-        check.target.clear();
+        check.target = program == Program::kMembership ? public_target(check) : std::string();
         check.environment.clear();
     }
 }

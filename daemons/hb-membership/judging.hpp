@@ -45,6 +45,8 @@ class Judging {
 
     [[nodiscard]] bool listening() const { return listening_; }
     [[nodiscard]] MonoTime listening_since() const { return listening_since_; }
+    // May be asked only while this node is listening.
+    [[nodiscard]] MonoTime silent_at(const Peer& peer) const;
     [[nodiscard]] bool judged(const Peer& peer) const {
         return peer.hearing != ipc::Hearing::kNever || settings_.dropped.v1_wait;
     }
@@ -66,7 +68,6 @@ class Judging {
     void drop_stale_links(MonoTime now, std::vector<Event>& events);
     [[nodiscard]] bool was_not_listening(const Peer& p, MonoTime until) const;
     [[nodiscard]] MonoTime heard_until(const Peer& p) const;
-    [[nodiscard]] MonoTime silent_at(const Peer& peer) const;
     [[nodiscard]] MonoTime late_at(const Peer& peer) const;
     [[nodiscard]] MonoTime unconfirmed_at(const Peer& peer) const;
     [[nodiscard]] std::optional<Duration> shortest_wait() const;

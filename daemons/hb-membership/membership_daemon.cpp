@@ -14,6 +14,7 @@
 #include "common/config/coverage.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/status/data_summary.hpp"
+#include "common/status/failing_checks.hpp"
 #include "common/status/slow_stops.hpp"
 #include "daemons/hb-membership/facts.hpp"
 #include "daemons/hb-membership/parameter.hpp"
@@ -164,6 +165,7 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
     status.pings = pings_here_.summaries(now);
     outages_.explain(status);
     note_slow_stops(status, view, setup_.settings);
+    note_failing_checks(status, setup_.settings);
     ages_.fill(status, now);
     names_.hide_in(status);  // the keys of passing problems are made of the names that tools see
     passing_.fill(status, now);

@@ -54,6 +54,8 @@ StatusView make_status(const MembershipSettings& settings, const Peers& peers,
         status.nodes.push_back(p.node == settings.self ? of_self(settings, judging, own)
                                                        : of_peer(p));
         status.nodes.back().name = settings.node_names[rank(p.node)];
+        if (p.node != settings.self && p.hearing == ipc::Hearing::kNever && judging.listening())
+            status.first_wait_ends = judging.silent_at(p);
     }
     status.accepted = views.accepted();
     status.follows = views.follows();

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/status/group_down.hpp"
 
 namespace hb::message {
 
@@ -192,7 +193,8 @@ void MessageCore::take_problems(const Told& told) {
             const std::string text = plain_text(text_of(one, "text"), kLineBytes);
             if (problems_.empty()) story.text = text;
             problems_.push_back(
-                fmt::format("* {}\n  {}\n", text, plain_text(text_of(one, "remedy"), kLineBytes)));
+                {text, plain_text(text_of(one, "remedy"), kLineBytes),
+                 says_why_down(text_of(one, "id")) ? key_of_away(text_of(one, "about")) : ""});
         }
     take_outages(told);
     take_risks(told);
@@ -340,7 +342,13 @@ Health MessageCore::health() const {
     return dead_.empty() && problems_.empty() ? Health::kGood : Health::kAtRisk;
 }
 
-std::string MessageCore::state() const {
+const std::string& MessageCore::sentence_of(const std::string& key, const Story& story) const {
+    const auto problem = std::ranges::find(problems_, key, &Listed::story);
+    return problem == problems_.end() || key.empty() ? story.text : problem->text;
+}
+
+// A problem that the message has `said` already gets only its remedy.
+std::string MessageCore::state(const std::set<std::string>& said) const {
     std::string text =
         outages_.empty() ? "All groups are now running.\n" : "There is currently an outage.\n";
     if (!without_node_.empty())
@@ -348,10 +356,13 @@ std::string MessageCore::state() const {
                            fmt::join(without_node_ | std::views::values | std::views::take(10) |
                                          std::views::transform(&Away::shown),
                                      ", "));
-    if (!problems_.empty()) text += "What is wrong, and what to do:\n";
-    for (const std::string& problem : problems_)
-        text += problem;
-    return text;
+    std::string others;
+    for (const Listed& problem : problems_)
+        if (!said.contains(problem.text))
+            others += fmt::format("* {}\n  {}\n", problem.text, problem.remedy);
+        else if (!text.contains(problem.remedy))
+            text += fmt::format("What to do: {}\n", problem.remedy);
+    return others.empty() ? text : text + "What is wrong, and what to do:\n" + others;
 }
 
 Message MessageCore::write(MonoTime now) {
@@ -362,12 +373,16 @@ Message MessageCore::write(MonoTime now) {
     const std::span told(stories_.begin(), rest.begin());
     const auto heaviest =
         std::ranges::max_element(told, {}, [](const auto& story) { return story.second.weight; });
-    Message message{.host = host_,
-                    .subject = plain_text(heaviest->second.text, kSubjectBytes),
-                    .body = {},
-                    .health = {}};
+    Message message{
+        .host = host_,
+        .subject = plain_text(sentence_of(heaviest->first, heaviest->second), kSubjectBytes),
+        .body = {},
+        .health = {}};
+    std::set<std::string> said;
     for (const auto& [key, story] : told) {
-        message.body += fmt::format("{}  {}\n", story.time, story.text);
+        const std::string& sentence = sentence_of(key, story);
+        said.insert(sentence);
+        message.body += fmt::format("{}  {}\n", story.time, sentence);
         has_told_outage_ = has_told_outage_ || key.starts_with(kOutage);
         if (key.starts_with(kWithout))
             without_node_.at(key.substr(kWithout.size())).told = story.text;
@@ -379,8 +394,8 @@ Message MessageCore::write(MonoTime now) {
     message.body += fmt::format(
         "\n"
         "{}\n"
-        "For details, run 'hactl status' and 'hactl timeline' on {}\n",
-        state(), host_);
+        "For details, run 'hactl status --details' and 'hactl timeline' on {}\n",
+        state(said), host_);
     stories_.erase(stories_.begin(), rest.begin());
     left_out_ = 0;
     return message;

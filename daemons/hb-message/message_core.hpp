@@ -78,7 +78,8 @@ class MessageCore {
     bool is_up(const std::string& group);
     void add(std::string key, Story story);
     [[nodiscard]] Health health() const;
-    [[nodiscard]] std::string state() const;
+    [[nodiscard]] std::string state(const std::set<std::string>& said) const;
+    [[nodiscard]] const std::string& sentence_of(const std::string& key, const Story& story) const;
     // With what is due then; the rest stays.
     [[nodiscard]] Message write(MonoTime now);
 
@@ -95,7 +96,12 @@ class MessageCore {
         std::string told;   // the newest message had that of it; empty: none
     };
     std::map<std::string, Away> without_node_;  // groups that run nowhere
-    std::vector<std::string> problems_;         // and what to do
+    struct Listed {
+        std::string text;
+        std::string remedy;
+        std::string story;  // the key of the story that has the same news at length, if any
+    };
+    std::vector<Listed> problems_;
     // The verdict may find an outage although the group has an owner: clients do not reach it, its
     // health check fails, or it runs twice. These are the groups.
     std::set<std::string> outages_;

@@ -20,6 +20,7 @@
 #include "common/runtime/events.hpp"
 #include "common/runtime/private_words.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/status/group_down.hpp"
 #include "common/status/incident.hpp"
 #include "daemons/hb-notify/group_roles.hpp"
 #include "daemons/hb-notify/hook_runner.hpp"
@@ -108,11 +109,13 @@ class Notifier {
         if (feeder_) look_for_problems(fresh);
         if (is_test_) send_test();
     }
-    // Their texts may have figures that change all the time.
+    // Their texts may have figures that change all the time. Alerts need the present cause of a
+    // group that is down, though.
     void look_for_problems(bool fresh) {
         std::vector<Problem> problems = find_problems(*status_);
         const auto is_same = [](const Problem& a, const Problem& b) {
-            return a.id == b.id && a.about == b.about;
+            return a.id == b.id && a.about == b.about &&
+                   (!says_why_down(a.id) || (a.text == b.text && a.remedy == b.remedy));
         };
         const bool is_news = !std::ranges::equal(problems, problems_, is_same);
         problems_ = std::move(problems);

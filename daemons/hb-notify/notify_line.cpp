@@ -141,7 +141,8 @@ std::string problems_line(const std::vector<Problem>& problems, const Stamp& sta
                                     {"about", problem.about},
                                     {"outage", problem.is_outage},
                                     {"text", problem.text},
-                                    {"remedy", problem.remedy}});
+                                    {"remedy", problem.remedy},
+                                    {"details", problem.details}});
     return text_of(json);
 }
 

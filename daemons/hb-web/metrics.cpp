@@ -198,7 +198,7 @@ void write_groups(const ClusterStatus& status, Exposition& out) {
 void write_checks(const ClusterStatus& status, Exposition& out) {
     out.metric("health_check_passes", "gauge", "Whether the health check passes on the node.");
     for (const NodeSummary& node : status.nodes) {
-        std::map<std::string_view, bool> passes;  // two lines may be the same but for their times
+        std::map<std::string_view, bool> passes;  // earlier releases give two lines one name
         for (const CheckState& check : node.checks)
             if (check.answered) {
                 bool& all = passes.try_emplace(check.check, true).first->second;

@@ -4,11 +4,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <span>
 #include <vector>
 
+#include "common/base/fingerprint.hpp"
 #include "common/base/group_name.hpp"
 #include "common/base/markup.hpp"
 #include "common/base/text.hpp"
+#include "common/status/group_down.hpp"
 #include "common/status/incident_html.hpp"
 #include "common/status/verdict.hpp"
 #include "daemons/hb-web/page_cards.hpp"
@@ -46,7 +49,9 @@ p.sign { position: relative; padding-left: 1.3em } p.sign.good { color: inherit 
 p.sign::before { position: absolute; left: 0; color: var(--tone) }
 .facts { display: grid; grid-template-columns: max-content 1fr; gap: .25rem 1rem }
 .problems li + li { border-top: 1px solid var(--line) }
-.problems .sign { font-weight: 700 } .problems p + p { padding-left: 1.3em }
+.problems .sign { font-weight: 700 } .problems p + * { padding-left: 1.3em }
+.banner .what { font-weight: 700 } .banner :focus-visible { outline-color: currentColor }
+.banner summary, .problems summary { padding: .2rem 0; width: fit-content }
 .problems code { background: var(--ground); padding: .1em .3em; border-radius: .2rem }
 .overview { display: none; grid-template-columns: 1fr 1fr; gap: .5rem; margin-bottom: .8rem }
 .overview.always { display: grid }
@@ -63,7 +68,7 @@ text { text-anchor: middle; font-size: 12px } text:not(.idle) { font-size: 16px;
 .legend i { display: inline-block; width: 1.6em; height: .9em; margin-right: .4em }
 )";
 
-// Replaces only the sections that have changed, and keeps open incidents and the focus. A host
+// Replaces only the sections that have changed, and keeps open details and the focus. A host
 // without power does not refuse a connection, so each request has a time limit.
 constexpr std::string_view kPageScript = R"(
 const part = (name, page = document) => page.querySelector(name);
@@ -140,14 +145,10 @@ Banner banner_of(const ClusterStatus& status, const Problems& problems, const In
                     ? "No groups are configured."
                     : "Every group is running, and can fail over to another node."};
     }
-    const std::string first = fmt::format(
-        "{}: {}.",
-        problems.size() == 1 ? "Problem" : fmt::format("Problem 1 of {}", problems.size()),
-        problems.front().text);
     // The groups may well run on the nodes that this one cannot reach.
-    if (!status.view) return {"bad", "Starting", first};
+    if (!status.view) return {"bad", "Starting", ""};
     if (!sees_cluster(status))
-        return {"bad", status.quorum ? "No quorum" : "No contact with the peer", first};
+        return {"bad", status.quorum ? "No quorum" : "No contact with the peer", ""};
     std::vector<std::string_view> away;
     std::int64_t since_ms = now_ms;
     for (const GroupSummary& group : status.groups) {
@@ -159,21 +160,47 @@ Banner banner_of(const ClusterStatus& status, const Problems& problems, const In
         return {"bad",
                 away.size() > 3 ? "Outage of " + counted(away.size(), "group")
                                 : fmt::format("Outage of {}", fmt::join(away, ", ")),
-                fmt::format("First seen at {}. {}", html::short_time(since_ms, now_ms), first)};
-    if (problems.front().is_outage) return {"bad", "Outage", first};
+                fmt::format("First seen at {}.", html::short_time(since_ms, now_ms))};
+    if (problems.front().is_outage) return {"bad", "Outage", ""};
     const bool all_run = !status.groups.empty() && std::ranges::all_of(status.groups, is_served);
-    return {"odd", all_run ? "Running, but at risk" : "Needs attention", first};
+    return {"odd", all_run ? "Running, but at risk" : "Needs attention", ""};
 }
 
-// The section is there even when it is empty, because the script pairs sections by position.
+// The script reopens details by their id, so that must not depend on the text, or on other kinds of
+// problems that come and go.
+std::string problem_markup(const Problems& problems, std::size_t at, const char* classes) {
+    const Problem& problem = problems[at];
+    std::string text = fmt::format("<p class=\"{}\">{}</p><p>What to do: {}</p>", classes,
+                                   with_code(problem.text), with_code(problem.remedy));
+    if (problem.details.empty()) return text;
+    const auto twins = std::ranges::count_if(std::span(problems).first(at), [&](const Problem& p) {
+        return p.about == problem.about && p.id == problem.id;
+    });
+    // Each attempt to start a group changes the id of its problem.
+    const std::string kind = says_why_down(problem.id) ? "down" : problem.id;
+    return text +
+           fmt::format("<details id=\"{}-{:x}-{}\"><summary>Details</summary><p>{}</p></details>",
+                       kind, fingerprint64(problem.about), twins, with_code(problem.details));
+}
+
+// A status is sent only when it changes, but the wait for the other nodes runs down meanwhile.
+Problems problems_after(const ClusterStatus& status, Duration passed) {
+    if (!status.first_wait) return find_problems(status);
+    ClusterStatus later = status;
+    later.first_wait = *status.first_wait - passed;
+    return find_problems(later);
+}
+
+// The banner has the first problem. The section is there even when it is empty, because the script
+// pairs sections by position.
 std::string problems_section(const Problems& problems) {
-    if (problems.empty()) return "<section></section>\n";
+    if (problems.size() < 2) return "<section></section>\n";
     std::string text = fmt::format("<section>\n<h2>{}</h2>\n<ul class=\"card problems\">\n",
-                                   counted(problems.size(), "problem"));
-    for (const Problem& problem : problems)
+                                   counted(problems.size() - 1, "more problem"));
+    for (std::size_t at = 1; at < problems.size(); ++at)
         text += fmt::format(
-            "<li class=\"pad\"><p class=\"sign {}\">{}</p><p>What to do: {}</p></li>\n",
-            problem.is_outage ? "bad" : "odd", with_code(problem.text), with_code(problem.remedy));
+            "<li class=\"pad\">{}</li>\n",
+            problem_markup(problems, at, problems[at].is_outage ? "sign bad" : "sign odd"));
     return text + "</ul>\n</section>\n";
 }
 
@@ -198,7 +225,7 @@ std::string_view page_script() {
 
 std::string page(const ClusterStatus& status, std::int64_t said_ms, const Incidents& incidents,
                  std::int64_t now_ms) {
-    const Problems problems = find_problems(status);
+    const Problems problems = problems_after(status, (now_ms - said_ms) * 1ms);
     const Banner banner = banner_of(status, problems, incidents, now_ms);
     const std::string cluster = cluster_title(status);
     std::string text = html::head(banner.title + " - " + cluster, page_style());
@@ -208,10 +235,11 @@ std::string page(const ClusterStatus& status, std::int64_t said_ms, const Incide
         "<p id=\"stale\" role=\"alert\" class=\"odd fill\"></p>\n"
         "<p id=\"spoken\" role=\"status\"></p>\n<main>\n"
         "<noscript><p>Without JavaScript, this page does not update itself.</p></noscript>\n"
-        "<section><div class=\"banner fill {}\"><h1 class=\"sign\">{}</h1><p>{}</p></div>"
+        "<section><div class=\"banner fill {}\"><h1 class=\"sign\">{}</h1><p>{}</p>{}</div>"
         "</section>\n",
         as_markup(cluster), as_markup(status.nodes.at(rank(status.self)).name),
-        html::time_with_zone(now_ms), banner.tone, as_markup(banner.title), with_code(banner.text));
+        html::time_with_zone(now_ms), banner.tone, as_markup(banner.title), with_code(banner.text),
+        problems.empty() ? "" : problem_markup(problems, 0, "what"));
     text += cards_section(status, problems, said_ms, now_ms);
     text += problems_section(problems);
     text += history_sections(status, incidents, now_ms);

@@ -197,6 +197,7 @@ class Cards {
     }
 
     [[nodiscard]] std::string reason_of(const GroupSummary& group) const {
+        if (has_outage_of(problems_, group.name)) return {};
         if (!group.decided_by || group.cause.kind == CauseKind::kUnknown) return group.reason;
         if (group.cause.kind == CauseKind::kRunsThere) return group.remarks;
         return fmt::format("Reason: {}{}{}", cause_of(group),

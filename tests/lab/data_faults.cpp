@@ -8,7 +8,8 @@ namespace {
 using enum Arbiter;
 
 constexpr const char* kDataGroup = ReplicatedPostgresql::kGroup;
-constexpr const char* kAdminDecides = "hactl data force";
+// The command is `lost` while the node with the data is away, and `data force` otherwise.
+constexpr const char* kAdminDecides = "gone for good, run 'hactl ";
 constexpr const char* kNoMajority = "quorum";
 
 // ---- a host
@@ -211,7 +212,7 @@ void records_lost(FaultPlay& p) {
     });
     if (commit && commit->node != other) throw LabError("a node without records has served");
     if (commit) return p.note("the other member was first");
-    p.waits(other, kAdminDecides);
+    p.waits(other, "hactl data force");
     p.force(other);
 }
 

@@ -66,10 +66,8 @@ TEST_F(Health, the_address_goes_where_the_service_answers) {
         EXPECT_THAT(said, HasSubstr("node2  has been passing for "));
     }
     EXPECT_TRUE(stays_on(2)) << "no failback to a node where it does not work";
-    EXPECT_THAT(
-        hactl(2, {"status", "--check"}, 7),
-        HasSubstr(
-            "cannot fail over to node1, because the group's health check is failing on node1"));
+    EXPECT_THAT(hactl(2, {"status", "--check"}, 7),
+                HasSubstr("cannot fail over to node1, because the check /healthz fails"));
     const auto other = node(1).spawn({"python3", "-m", "http.server", "80"}, "another server");
     cluster().wait("node2 shows the present reason", [&] {
         return cluster().hactl(2, {"status", "--check"}).out.contains("HTTP status 404");
@@ -279,8 +277,7 @@ TEST_F(Health, the_first_line_and_the_end_of_the_last_are_read_again) {
     cluster().respawn(1, "hb-health");
     node(1).remove_file("/run/ready");
     cluster().wait_owner(2);
-    EXPECT_THAT(hactl(2, {"status", "--check"}, 7),
-                HasSubstr("the group's health check is failing"));
+    EXPECT_THAT(hactl(2, {"status", "--check"}, 7), HasSubstr("cannot fail over to node1"));
     reload({});
     cluster().wait_owner(1);
     cluster().wait("hb-health has ended", [&] { return !node(1).pid_of("hb-health"); });

@@ -167,7 +167,7 @@ TEST_F(Messages, of_an_outage_are_one_for_the_cluster_and_one_at_its_end) {
     start_and_wait();
     node(1).remove_file("/run/go");
     node(1).run({"/media/bin/hactl", "standby", "--no-wait"});
-    EXPECT_TRUE(has_mail(1, "10.77.0.100/24/eth0 is down: "));
+    EXPECT_TRUE(has_mail(1, "10.77.0.100/24/eth0 is down"));
     EXPECT_THAT(mail(1), HasSubstr("Clients currently cannot reach 10.77.0.100/24/eth0.\n"));
     EXPECT_EQ(mail(2), "") << "the coordinator has told it";
     node(2).write_file("/run/go", "");

@@ -186,7 +186,7 @@ TEST_F(Postgresql, only_an_admin_replaces_a_dead_primary_without_a_witness) {
     EXPECT_THAT(hactl(2, {"data", "force", "db", "--yes"}, 3), HasSubstr("without losing data"));
 
     node(1).power_off();
-    db().wait_complaint(2, "hactl data force db");
+    db().wait_complaint(2, "hactl lost node1 --accept-data-loss");
     EXPECT_THAT(hactl(2, {"data", "force", "db"}, 3),
                 HasSubstr("stopped replicating to this node. Any data written on"));
     expect_no_writes();

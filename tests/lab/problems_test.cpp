@@ -61,9 +61,10 @@ TEST_F(Problems, of_a_healthy_cluster_there_are_none) {
 }
 
 TEST_F(Problems, of_nodes) {
-    prepare();
+    prepare({.initdead = "120s"});
     cluster().start(1);
     named(1, "starting");
+    cluster().wait("it counts down", [&] { return hactl(1, {"status"}).contains(" s for node2"); });
     cluster().start(2);
     cluster().wait_settled();
     EXPECT_FALSE(has(1, "starting"));
@@ -114,7 +115,7 @@ TEST_F(Problems, of_a_start_that_is_tried_again) {
         touch(n, "/run/stale");
     cluster().start_all();
     named(1, "group-retrying");
-    EXPECT_THAT(hactl(1, {"status", "--check"}, 7), HasSubstr("date)"));
+    EXPECT_THAT(hactl(1, {"status", "--check", "--details"}, 7), HasSubstr("date)"));
 }
 
 TEST_F(Problems, of_an_address_that_arp_cannot_protect) {

@@ -388,7 +388,7 @@ TEST_F(ReloadResources, leaves_alone_what_is_in_maintenance) {
 TEST_F(ReloadResources, blocks_the_group_when_what_is_gone_does_not_stop) {
     node(1).write_file("/run/two.stuck", "");
     reload_line(1, vip + " one three");
-    const auto status = [&] { return cluster().hactl(1, {"status"}).out; };
+    const auto status = [&] { return cluster().hactl(1, {"status", "--details"}).out; };
     cluster().wait("it is said", [&] {
         return status().find("a resource that you removed did not stop") != std::string::npos;
     });

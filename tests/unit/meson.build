@@ -47,7 +47,7 @@ pure_tests = files(
   'daemons/hb-membership/views_test.cpp', 'daemons/hb-notify/line_queue_test.cpp',
   'daemons/hb-notify/group_roles_test.cpp', 'daemons/hb-notify/program_record_test.cpp',
   'daemons/hb-master/silence_core_test.cpp', 'daemons/hb-web/healthz_test.cpp',
-  'common/status/host_problems_test.cpp',
+  'common/status/host_problems_test.cpp', 'common/status/group_down_test.cpp',
   'daemons/hb-role/role_scripts_test.cpp', 'daemons/hb-notify/notify_line_test.cpp', 'daemons/hb-resource/address_agent_test.cpp',
   'daemons/hb-resource/address_batches_test.cpp',
   'daemons/hb-resource/host_findings_test.cpp',

@@ -70,7 +70,8 @@ MonoTime for_ever() {
 }
 
 ExitCode watch_status(const StatusOptions& options, Client client) {
-    const Look look = options.json ? Look{} : look_of_terminal();
+    Look look = options.json ? Look{} : look_of_terminal();
+    look.details = options.details;
     const bool screen = look.columns > 0;
     std::optional<ClusterStatus> last;
     MonoTime drawn{};
@@ -80,6 +81,7 @@ ExitCode watch_status(const StatusOptions& options, Client client) {
                           show(*last, look)));
     };
     const auto age = [&](Duration d) {
+        if (last->first_wait) *last->first_wait -= d;
         for (NodeSummary& node : last->nodes) {
             if (node.heard_ago && node.status == NodeStatus::kDead) *node.heard_ago += d;
             for (LinkStatus& link : node.links)
@@ -212,11 +214,12 @@ ExitCode run_status(const StatusOptions& options) {
     const auto status = client->status();
     if (!status) return fail(status.error());
     const std::vector<Problem> problems = find_problems(*status);
+    Look look = look_of_terminal();
+    look.details = options.details;
     if (options.json)
         print(status_json(*status, 2) + "\n");
     else
-        print(options.check ? show_verdict(*status, problems, look_of_terminal())
-                            : show(*status, look_of_terminal()));
+        print(options.check ? show_verdict(*status, problems, look) : show(*status, look));
     const bool is_well = problems.empty() && (!options.wait || in_progress(*status).empty());
     return options.check && !is_well ? ExitCode::kTrouble : ExitCode::kDone;
 }

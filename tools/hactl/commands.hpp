@@ -20,6 +20,7 @@ struct StatusOptions {
     std::string run_dir;
     bool json = false;
     bool watch = false;
+    bool details = false;
     bool check = false;  // only whether all is well, also as exit code
     bool wait = false;   // until all is well, or `timeout` has passed
     Duration timeout = 60s;

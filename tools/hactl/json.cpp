@@ -159,7 +159,8 @@ Json problems_json(const ClusterStatus& status) {
                        {"about", p.about.empty() ? Json(nullptr) : Json(p.about)},
                        {"outage", p.is_outage},
                        {"text", p.text},
-                       {"remedy", p.remedy}});
+                       {"remedy", p.remedy},
+                       {"details", p.details}});
     return all;
 }
 

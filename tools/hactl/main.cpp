@@ -454,6 +454,7 @@ int run(int argc, char** argv) {
         ->capture_default_str()
         ->check(CLI::Range(1U, 86400U))
         ->needs("--wait");
+    status->add_flag("--details", arguments.status.details, "explain each problem in full");
     bool nagios = false;
     status
         ->add_flag("--nagios", nagios,

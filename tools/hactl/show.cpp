@@ -60,9 +60,7 @@ std::string quorum_line(const ClusterStatus& status, const QuorumSummary& q) {
         fmt::format("Quorum: {} of {} nodes, {} needed", q.present, status.nodes.size(), q.needed);
     if (q.held()) return count + ".";
     if (q.ignored)
-        return count +
-               ". There is no majority, but groups may run because an admin ran 'hactl quorum "
-               "ignore'.";
+        return count + ". There is no majority, but groups may run because an admin allowed it.";
     return count + ". Without a majority, this node will not start any group.";
 }
 
@@ -184,7 +182,7 @@ std::string witness_text(const ClusterStatus& status, const WitnessSummary& witn
 
 std::string group_text(const ClusterStatus& status, const GroupSummary& group) {
     std::string text = group.label.empty() ? "" : group.name + ", ";
-    text += to_string(group.state);
+    text += has_failed_in_maintenance(group) ? "not working" : to_string(group.state);
     if (group.owner) {
         text += group.state == GroupState::kStopped ? ", to run on " : " on ";
         text += name_of(status, *group.owner);
@@ -196,7 +194,7 @@ std::string group_text(const ClusterStatus& status, const GroupSummary& group) {
     // Each attempt to start the group changes its state, but the outage goes on.
     if (group.down_for)
         text += fmt::format(", without service for {}", people_time(*group.down_for));
-    else if (group.age)
+    else if (group.age && !has_failed_in_maintenance(group))
         text += fmt::format(", for {}", people_time(*group.age));
     return text;
 }
@@ -212,10 +210,18 @@ std::string show_verdict(const ClusterStatus& status, const std::vector<Problem>
                                                  : kYellow,
                                 look) +
                        "\n";
-    for (const Problem& problem : problems) {
+    for (std::size_t i = 0; i < problems.size(); ++i) {
+        const Problem& problem = problems[i];
         text += row("  ", problem.text, look);
-        text += row("    ", problem.remedy, look);
+        // A remedy that several problems share stands below the last of them.
+        if (i + 1 == problems.size() || problems[i + 1].remedy != problem.remedy)
+            text += row("    ", problem.remedy, look);
+        if (look.details && !problem.details.empty())
+            text += row("    Details: ", problem.details, look);
     }
+    if (!look.details &&
+        std::ranges::any_of(problems, [](const Problem& p) { return !p.details.empty(); }))
+        text += "For more, run 'hactl status --details'.\n";
     return text;
 }
 
@@ -229,7 +235,8 @@ std::string show(const ClusterStatus& status, const Look& look) {
         width = std::max(width, group.shown().size());
     width = std::min<std::size_t>(width, 32);  // one long name does not push all others away
 
-    std::string text = show_verdict(status, find_problems(status), look) + "\n";
+    const Problems problems = find_problems(status);
+    std::string text = show_verdict(status, problems, look) + "\n";
     text += row("", view_line(status), look);
     if (status.quorum) text += row("", quorum_line(status, *status.quorum), look);
     text +=
@@ -240,8 +247,7 @@ std::string show(const ClusterStatus& status, const Look& look) {
     for (std::size_t r = 0; r < status.nodes.size(); r++) {
         const NodeSummary& node = status.nodes[r];
         add(node.name, node_text(status, r));
-        if (!node.fence_trouble.empty())
-            add("", "fence device does not answer: " + node.fence_trouble);
+        if (!node.fence_trouble.empty()) add("", "fence device does not answer");
         if (node.config_differs.any())
             add("", fmt::format("the configuration differs between {1} and {2} ({0}). Run 'hactl "
                                 "diff {1}' to see how",
@@ -256,7 +262,7 @@ std::string show(const ClusterStatus& status, const Look& look) {
     text += "\nGroups\n";
     for (const GroupSummary& group : status.groups) {
         add(group.shown(), group_text(status, group));
-        if (!group.reason.empty()) add("", group.reason);
+        if (!group.reason.empty() && !has_outage_of(problems, group.name)) add("", group.reason);
     }
     if (status.groups.empty()) text += "  none: haresources is empty\n";
     if (!status.data.empty()) text += "\nReplicated data\n";

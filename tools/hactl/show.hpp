@@ -18,10 +18,16 @@ namespace hb::hactl {
     return status.nodes.at(rank(node)).name;
 }
 
+// Nothing stops such a group, so its state remains "running".
+[[nodiscard]] inline bool has_failed_in_maintenance(const GroupSummary& group) {
+    return group.maintenance && group.state == GroupState::kRunning && !is_served(group);
+}
+
 // How it is shown. Nothing is wrapped where `columns` is 0: programs read lines.
 struct Look {
     unsigned columns = 0;
     bool colour = false;
+    bool details = false;  // of the problems
 };
 
 // Begins with the verdict.

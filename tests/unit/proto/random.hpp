@@ -314,6 +314,8 @@ class Random {
                 obstacle.node = known(obstacle.node);
             for (GroupTroubleOn& trouble : g.troubles)
                 trouble.node = known(trouble.node);
+            for (FailingCheck& check : g.failing_checks)
+                check.node = known(check.node);
             std::ranges::transform(g.unchecked, g.unchecked.begin(), known);
         }
         for (DataSummary& data : s.data) {

@@ -26,7 +26,7 @@ class DataProblems : public testing::Test {
         add_data_problems(status_, data_, problems);
         std::vector<std::string> lines;
         for (const Problem& p : problems)
-            lines.push_back(p.id + ": " + p.text);
+            lines.push_back(p.id + ": " + p.text + (p.details.empty() ? "" : " | " + p.details));
         return lines;
     }
     DataReport& report(std::size_t node) { return data_.copies.at(node).report.value(); }
@@ -71,7 +71,7 @@ TEST_F(DataProblems, OneCopyComesWithTheProgressOfTheOther) {
     report(1).state = CopyState::kRebuilding;
     report(1).progress = 40;
     EXPECT_THAT(found(), ElementsAre("data-one-copy: the data of db has only one up-to-date copy, "
-                                     "which is on node1. State of node2: being "
+                                     "which is on node1 | node2: being "
                                      "rebuilt, 40 %"));
 }
 
@@ -105,7 +105,7 @@ TEST_F(DataProblems, AMirrorNamesItsLinkAndItsResync) {
     report(1).state = CopyState::kRebuilding;
     report(1).progress = 40;
     EXPECT_THAT(found(), ElementsAre("data-one-copy: the data of db has only one up-to-date copy, "
-                                     "which is on node1. State of node2: "
+                                     "which is on node1 | node2: "
                                      "secondary, Inconsistent, Connected, resync at 40 %"));
 }
 

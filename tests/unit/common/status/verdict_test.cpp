@@ -88,7 +88,7 @@ TEST_F(VerdictOverTime, FilesMayDifferForAMoment) {
 TEST_F(VerdictOverTime, AGroupThatIsDownAfterAFaultHasNoGrace) {
     first_group_is(GroupState::kStopped);
     status_.nodes[1].in_view = false;
-    EXPECT_THAT(at(1s), HasSubstr("is not running on any reachable node"));
+    EXPECT_THAT(at(1s), HasSubstr("is down"));
 }
 
 TEST(Verdict, TheDaemonsOfTheLastReleaseCannotTellASlowStart) {
@@ -128,13 +128,13 @@ TEST(Verdict, NamesEachProblem) {
          "there is no quorum, because only 1 of 2 nodes are connected (2 are needed); no group can "
          "run here"},
         {"quorum-ignored", [](auto& s) { s.quorum = {.present = 1, .needed = 2, .ignored = true}; },
-         "Groups are allowed to run anyway"},
+         "an admin has allowed"},
         {"group-down",
          [](auto& s) {
              s.groups[0].state = GroupState::kStopped;
              s.groups[0].reason = "the cause";
          },
-         "10.0.0.5 is not running on any reachable node. Reason: the cause"},
+         "10.0.0.5 is down: the cause"},
         {"group-failed", [](auto& s) { s.groups[0].state = GroupState::kFailed; },
          "10.0.0.5 has failed on node1"},
         {"group-unreachable", [](auto& s) { s.groups[0].unreachable = true; },
@@ -151,19 +151,19 @@ TEST(Verdict, NamesEachProblem) {
          },
          "web.service"},
         {"no-takeover", [](auto& s) { s.groups[0].cannot_run[kB] = "nginx failed"; },
-         "node2 will not take over 10.0.0.5. At an earlier attempt on node2, nginx failed"},
+         "node2 will not take over 10.0.0.5, which failed there earlier: nginx failed"},
         {"health-fails", [](auto& s) { s.groups[0].ill[kB] = "tcp 127.0.0.1:80: refused"; },
-         "10.0.0.5 cannot fail over to node2, because the group's health check is failing on "
-         "node2: tcp 127.0.0.1:80: "
+         "10.0.0.5 cannot fail over to node2, because its health check fails on node2: tcp "
+         "127.0.0.1:80: "
          "refused"},
         {"health-fails", [](auto& s) { s.groups[0].ill[kA] = "refused"; },
-         "10.0.0.5 is running on node1, but its health check is failing"},
+         "10.0.0.5 is down, because its health check fails on node1: refused"},
         {"health-fails",
          [](auto& s) {
              s.groups[0].ill[kA] = "refused";
              s.groups[0].course = {.destination = kA, .hold = 32s};
          },
-         "cannot move to node2 yet, because it must wait 32s after its previous move"},
+         "because it must wait 32s after its previous move"},
         {"health-fails",
          [](auto& s) {
              s.groups[0].ill[kA] = "refused";
@@ -177,7 +177,7 @@ TEST(Verdict, NamesEachProblem) {
              s.groups[0].state = GroupState::kStarting;
              s.groups[0].failed_before[kA] = "start failed: out of date";
          },
-         "is starting on node1, after a failed attempt: start failed: out of date"},
+         "on node1: start failed: out of date"},
         {"no-takeover", [](auto& s) { s.groups[0].failed_before[kB] = "start failed"; },
          "may fail to take over 10.0.0.5"},
         {"no-carrier", [](auto& s) { s.groups[0].cut_off[kB] = "no carrier"; },
@@ -270,7 +270,7 @@ TEST(Verdict, NamesEachProblem) {
         row.happens(status);
         const std::vector<Problem> found = find_problems(status);
         ASSERT_THAT(ids(status), ElementsAre(row.id));
-        EXPECT_THAT(found[0].text, HasSubstr(row.text));
+        EXPECT_THAT(found[0].text + found[0].details, HasSubstr(row.text));
         EXPECT_FALSE(found[0].remedy.empty());
     }
 }
@@ -278,14 +278,14 @@ TEST(Verdict, NamesEachProblem) {
 TEST(Verdict, WarnsThatAnUnreachablePeerMayStillRunTheGroups) {
     ClusterStatus status = healthy();
     status.nodes[1].status = NodeStatus::kDead;
-    const auto remedy = [&] {
+    const auto details = [&] {
         for (const Problem& problem : find_problems(status))
-            if (problem.id == "node-dead") return problem.remedy;
+            if (problem.id == "node-dead") return problem.details;
         return std::string();
     };
-    EXPECT_THAT(remedy(), HasSubstr("node2 may still be running the same groups as node1"));
+    EXPECT_THAT(details(), HasSubstr("node2 may still be running the same groups as node1"));
     status.witness = WitnessSummary{.host = "third"};
-    EXPECT_THAT(remedy(), testing::EndsWith("run 'hactl net' on node1"));
+    EXPECT_EQ(details(), "");
 }
 
 TEST(Verdict, OutagesComeFirstAndGroupsHaveTheirLabels) {

@@ -37,8 +37,9 @@ TEST(MessageCore, ATakeoverIsOneMessage) {
     EXPECT_EQ(message->subject, "web runs on node2, 1.03 s after node1 was lost");
     EXPECT_THAT(message->body, StartsWith("2026-12-24 10:54:37 UTC  node1 is dead\n"));
     EXPECT_THAT(message->body, HasSubstr("\n\nAll groups are now running.\n"));
-    EXPECT_THAT(message->body,
-                HasSubstr("For details, run 'hactl status' and 'hactl timeline' on node2"));
+    EXPECT_THAT(
+        message->body,
+        HasSubstr("For details, run 'hactl status --details' and 'hactl timeline' on node2"));
     EXPECT_EQ(message->health, Health::kAtRisk);
     EXPECT_EQ(core.next_deadline(), kForever);
     core.take(kBack, kBegin + 60s);
@@ -150,6 +151,20 @@ TEST(MessageCore, AnOutageIsToldOnceAlthoughTheVerdictNamesItToo) {
         EXPECT_THAT(core.due(kBegin + 10s)->body,
                     StartsWith("2026-12-24 10:54:37 UTC  web is down: address held\n\n"));
     }
+}
+
+TEST(MessageCore, AnOutageHasTheSentenceOfTheVerdictOnceAndItsRemedy) {
+    MessageCore core;
+    core.take(kBlocked, kBegin);
+    core.take(told(R"("event":"problems","problems":[{"id":"group-down","about":"g",)"
+                   R"("outage":true,"text":"SHORT","remedy":"REMEDY"}])"),
+              kBegin);
+    const auto message = core.due(kBegin + 10s);
+    ASSERT_TRUE(message);
+    EXPECT_EQ(message->subject, "SHORT");
+    EXPECT_EQ(message->body.find("SHORT"), message->body.rfind("SHORT"));
+    EXPECT_THAT(message->body, HasSubstr("REMEDY"));
+    EXPECT_THAT(message->body, Not(HasSubstr("address held")));
 }
 
 TEST(MessageCore, AMonitorHearsOfEachChangeThatLasts) {

@@ -183,10 +183,11 @@ TEST(StatusJson, IsAContract) {
       "id": "group-down",
       "about": "10.0.0.6",
       "outage": true,
-      "text": "10.0.0.6 is not running on any reachable node. Reason: )json"
+      "text": "10.0.0.6 is down: )json"
                                            R"(node2 may not start the group: address held by )"
                                            R"(52:54:00:00:00:01",
-      "remedy": "hactl why 10.0.0.6"
+      "remedy": "hactl why 10.0.0.6",
+      "details": ""
     },
     {
       "id": "link-dead",
@@ -195,14 +196,16 @@ TEST(StatusJson, IsAContract) {
       "text": "link eth1 to node2 is dead; )"
                                            R"(node2 does not hear this node on eth1: )"
                                            R"(is udp/694 open in its firewall?",
-      "remedy": "hactl net"
+      "remedy": "hactl net",
+      "details": ""
     },
     {
       "id": "ping-dead",
       "about": "far-router",
       "outage": false,
       "text": "ping node far-router does not answer: its name cannot be resolved",
-      "remedy": "check that the ping node is on, and check the network cable"
+      "remedy": "check that the ping node is on, and check the network cable",
+      "details": ""
     }
   ],
   "in_progress": []

@@ -14,8 +14,7 @@ using testing::StartsWith;
 TEST(Nagios, GetsTheWorstProblemFirst) {
     const NagiosAnswer answer = nagios(control::two_nodes());
     EXPECT_EQ(answer.state, NagiosState::kCritical);
-    EXPECT_THAT(answer.text,
-                StartsWith("HA CRITICAL: 10.0.0.6 is not running on any reachable node"));
+    EXPECT_THAT(answer.text, StartsWith("HA CRITICAL: 10.0.0.6 is down"));
     EXPECT_THAT(answer.text,
                 HasSubstr(" | active_nodes=2;;;0;2 running_groups=1;;;0;2 problems=3"));
 }
@@ -32,8 +31,7 @@ TEST(Nagios, WarnsWhereNoClientSuffers) {
 TEST(Nagios, TakesNoTextForNumbers) {
     ClusterStatus status = control::two_nodes();
     status.groups.back().label = "a|b";
-    EXPECT_THAT(nagios(status).text,
-                StartsWith("HA CRITICAL: a/b is not running on any reachable node"));
+    EXPECT_THAT(nagios(status).text, StartsWith("HA CRITICAL: a/b is down"));
 }
 
 }  // namespace

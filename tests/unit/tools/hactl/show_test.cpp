@@ -17,7 +17,7 @@ TEST(Show, AHealthyPairWithAFault) {
     EXPECT_EQ(
         show(two_nodes()),
         "3 problems:\n"
-        "  10.0.0.6 is not running on any reachable node. Reason: node2 may not start the group: "
+        "  10.0.0.6 is down: node2 may not start the group: "
         "address held by 52:54:00:00:00:01\n"
         "    hactl why 10.0.0.6\n"
         "  link eth1 to node2 is dead; node2 does not hear this node on eth1: is udp/694 open in "
@@ -42,8 +42,7 @@ TEST(Show, AHealthyPairWithAFault) {
         "Groups\n"
         "  10.0.0.5    running on node1, for 3 min\n"
         "              preferred node (decided by node1)\n"
-        "  10.0.0.6    stopped, to run on node2\n"
-        "              node2 may not start the group: address held by 52:54:00:00:00:01\n");
+        "  10.0.0.6    stopped, to run on node2\n");
 }
 
 TEST(Show, VersionsAndWhereARestartIsDue) {
@@ -133,9 +132,10 @@ TEST(Show, ALonelyNode) {
     EXPECT_EQ(show(status),
               "2 problems:\n"
               "  node1 is starting, and is waiting for node2\n"
-              "    node1 will continue alone once the initdead timeout expires\n"
+              "    start node2, or wait until node1 goes on alone\n"
               "  node1 is on standby, so it will not take over any group\n"
               "    run 'hactl active' on node1\n"
+              "For more, run 'hactl status --details'.\n"
               "\n"
               "This node is node1 (up). It is not a cluster member yet.\n"
               "\n"
@@ -184,17 +184,15 @@ TEST(Show, WhetherThereIsAMajority) {
     status.quorum->ignored = true;
     EXPECT_EQ(second_line(),
               "Quorum: 1 of 2 nodes, 2 needed. There is no majority, but groups may run because an "
-              "admin ran 'hactl quorum ignore'.");
+              "admin allowed it.");
 }
 
 TEST(Show, FitsTheTerminal) {
     const std::string text = show(two_nodes(), {.columns = 80, .colour = true});
-    EXPECT_NE(
-        text.find(
-            "\033[1;31m3 problems:\033[0m\n"
-            "  10.0.0.6 is not running on any reachable node. Reason: node2 may not start the\n"
-            "  group: address held by 52:54:00:00:00:01\n"),
-        std::string::npos)
+    EXPECT_NE(text.find("\033[1;31m3 problems:\033[0m\n"
+                        "  10.0.0.6 is down: node2 may not start the group: address held by\n"
+                        "  52:54:00:00:00:01\n"),
+              std::string::npos)
         << text;
     std::istringstream lines(text);
     for (std::string line; std::getline(lines, line);)
@@ -245,7 +243,7 @@ TEST(WaitingGroups, TellWhatIsNews) {
 TEST(Show, AFenceDeviceThatDoesNotAnswerIsShownWithItsNode) {
     ClusterStatus status = two_nodes();
     status.nodes[0].fence_trouble = "fence_ipmilan (for node2): Connection timed out";
-    EXPECT_NE(show(status).find("fence device does not answer: fence_ipmilan (for node2): "
+    EXPECT_NE(show(status).find("is not responding: fence_ipmilan (for node2): "
                                 "Connection timed out\n"),
               std::string::npos);
 }

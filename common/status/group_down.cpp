@@ -1,0 +1,202 @@
+#include "common/status/group_down.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "common/status/remedies.hpp"
+
+namespace hb {
+namespace {
+
+// "on both nodes: no such file". If the nodes give different causes, those are left to the details.
+std::string where_and_why(const ClusterStatus& status, const std::vector<NodeId>& nodes,
+                          const std::set<std::string>& causes) {
+    const bool is_all = nodes.size() > 1 && nodes.size() == status.nodes.size();
+    const std::string where = !is_all             ? listed_nodes(status, nodes)
+                              : nodes.size() == 2 ? "both nodes"
+                                                  : "all nodes";
+    return causes.size() == 1 && !causes.begin()->empty()
+               ? fmt::format("on {}: {}", where, *causes.begin())
+               : "on " + where;
+}
+
+class DownGroup {
+  public:
+    DownGroup(const ClusterStatus& status, const GroupSummary& group)
+        : status_(status), group_(group), shown_(group.shown()), unheard_(unheard_nodes(status)) {}
+
+    [[nodiscard]] std::string sentence() const {
+        if (has_failed()) return failed_starts_text(status_, group_);
+        const bool is_sure = sees_cluster(status_) && group_.state != GroupState::kUnknown;
+        const std::string head =
+            shown_ + (is_sure ? " is down" : " is not running on any reachable node");
+        if (const std::string why = cause(); !why.empty()) return head + ", because " + why;
+        return head + ": " + (group_.waits_for.empty() ? group_.reason : group_.waits_for);
+    }
+
+    [[nodiscard]] std::string remedy() const {
+        if (has_failed()) return after_failure();
+        const std::optional<NodeId> newer = unheard_with_data();
+        // Fencing may prove that the other copy is no newer.
+        if (newer && (waits_for_data() || lacks_vote()))
+            return fmt::format(
+                "start {0}, which may have newer data. If it is gone for good, run '{1} "
+                "--accept-data-loss'",
+                name(*newer), lost_command(status_));
+        if (is_blocked_by("G5") && unheard_.size() == 1)
+            return fmt::format("if this lasts, switch {0} off, then run 'hactl lost {0}'",
+                               name(unheard_.front()));
+        if (waits_for_unheard()) return start_or_give_up(status_);
+        if (std::string advice = for_data(); !advice.empty()) return advice;
+        if (is_blocked_by("G8") && std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
+            return "remove the group's address from the host that is using it, or choose a free "
+                   "address with 'hactl edit haresources'";
+        // hb-resource is not restarted while one of its calls is stuck in the kernel.
+        for (const auto& [node, state] : group_.by_node)
+            if (group_.cause.kind == CauseKind::kAsking && state == GroupState::kUnknown)
+                return fmt::format("run 'hactl why {0}'. If a disk of {1} hangs, switch {1} off",
+                                   shown_, name(node));
+        return "hactl why " + shown_;
+    }
+
+  private:
+    [[nodiscard]] const std::string& name(NodeId node) const {
+        return status_.nodes.at(rank(node)).name;
+    }
+    [[nodiscard]] bool is_blocked_by(std::string_view rule) const {
+        return group_.blocked_by == rule;
+    }
+    [[nodiscard]] bool has_failed() const {
+        return !group_.cannot_run.empty() && group_.blocked_by.empty() &&
+               group_.state != GroupState::kUnknown;
+    }
+    [[nodiscard]] bool lacks_quorum() const {
+        return status_.quorum && !status_.quorum->held() && !status_.quorum->ignored;
+    }
+    // A node that has been without the vote for a while does not get as far as the gate.
+    [[nodiscard]] bool lacks_vote() const {
+        return is_blocked_by("Q6") ||
+               (is_blocked_by("T9") && status_.witness && status_.witness->vote != status_.self &&
+                status_.witness->word.step() != WitnessWord::Step::kWithout);
+    }
+    [[nodiscard]] bool lacks_data() const {
+        return !group_.no_data.empty() && group_.no_data.size() == group_.by_node.size();
+    }
+    [[nodiscard]] bool waits_for_data() const { return is_blocked_by(kDataRule) || lacks_data(); }
+    [[nodiscard]] bool waits_for_unheard() const {
+        return !unheard_.empty() && (lacks_quorum() || lacks_vote() || is_blocked_by("G1") ||
+                                     is_blocked_by("G5") || is_blocked_by("G10"));
+    }
+
+    [[nodiscard]] std::optional<NodeId> unheard_with_data() const {
+        for (const DataSummary& data : status_.data)
+            for (const CopySummary& copy : data.copies)
+                if (data.group == group_.name && std::ranges::count(unheard_, copy.node) > 0 &&
+                    (!data.record.exists() || data.record.names(copy.node)))
+                    return copy.node;
+        return std::nullopt;
+    }
+
+    [[nodiscard]] std::string cause() const {
+        if (lacks_data()) return "no reachable copy of its data is known to be up to date";
+        if (!waits_for_unheard()) return {};
+        const std::string& self = name(status_.self);
+        if (lacks_quorum()) return "there is no quorum";
+        if (is_blocked_by("G1")) return self + " " + first_wait_text(status_);
+        if (is_blocked_by("G5")) return listed_nodes(status_, unheard_) + " must be fenced first";
+        if (lacks_vote()) return {};  // the node says so itself
+        return fmt::format("{} may still be running it", listed_nodes(status_, unheard_));
+    }
+
+    [[nodiscard]] std::string after_failure() const {
+        std::vector<std::string> commands;
+        for (const auto& entry : group_.cannot_run)
+            commands.push_back(command_for(status_, entry.first, "cleanup " + shown_));
+        return fmt::format("{}, then run {}",
+                           group_.failing_checks.empty() ? "repair the cause" : kRepairOrEditCheck,
+                           fmt::join(commands, " and "));
+    }
+
+    // The nodes that matter are heard, so an admin has to choose among their copies.
+    [[nodiscard]] std::string for_data() const {
+        const auto has_troubled_copy = [this](const DataSummary& data) {
+            return data.group == group_.name &&
+                   std::ranges::any_of(data.copies, [](const CopySummary& copy) {
+                       return copy.report &&
+                              (!copy.report->problem.empty() || !copy.report->caution.empty());
+                   });
+        };
+        if (group_.no_data.size() == status_.nodes.size() &&
+            std::ranges::any_of(status_.data, has_troubled_copy))
+            return fmt::format(
+                "repair the problem that is reported for the data of {0}. If the newest copy is "
+                "gone for good, run 'hactl data force {0}' on the node with the next best",
+                shown_);
+        const auto lacks_first_choice = [this](const DataSummary& data) {
+            return data.group == group_.name && !data.record.exists() &&
+                   std::ranges::all_of(data.copies, [](const CopySummary& copy) {
+                       return copy.report && !copy.report->mirror && !copy.report->has_weak_key &&
+                              copy.report->state == CopyState::kGood;
+                   });
+        };
+        if (!group_.no_data.empty() && std::ranges::any_of(status_.data, lacks_first_choice))
+            return fmt::format("run 'hactl data force {}' on the node whose data you want", shown_);
+        if (!waits_for_data()) return {};
+        return fmt::format(
+            "bring back the newest copy of the data. If it is gone for good, run 'hactl data force "
+            "{}' on the node with the next best",
+            shown_);
+    }
+
+    const ClusterStatus& status_;
+    const GroupSummary& group_;
+    const std::string& shown_;
+    std::vector<NodeId> unheard_;
+};
+
+}  // namespace
+
+Problem why_down(const ClusterStatus& status, const GroupSummary& group) {
+    const DownGroup down(status, group);
+    Problem problem{"group-down", group.name, down.sentence(), down.remedy(), true};
+    if (!problem.text.ends_with(group.reason)) problem.details = group.reason;
+    if (!problem.details.empty() && !group.cannot_run.empty())
+        problem.details += ". The output of resource scripts is in 'journalctl -u ha-suite'";
+    return problem;
+}
+
+std::string failed_starts_text(const ClusterStatus& status, const GroupSummary& group) {
+    std::map<NodeId, std::string> failures = group.cannot_run;
+    failures.insert(group.failed_before.begin(), group.failed_before.end());
+    std::vector<NodeId> nodes;
+    std::set<std::string> causes;
+    for (const auto& [node, why] : failures) {
+        nodes.push_back(node);
+        causes.insert(why);
+    }
+    std::string cause = failing_check_text(status, group, nodes);
+    if (cause.empty()) cause = "it has failed " + where_and_why(status, nodes, causes);
+    return fmt::format("{} is down, because {}", group.shown(), cause);
+}
+
+std::string failing_check_text(const ClusterStatus& status, const GroupSummary& group,
+                               const std::vector<NodeId>& nodes) {
+    std::set<std::string> checks;
+    std::set<std::string> answers;
+    for (const NodeId node : nodes) {
+        const auto found = std::ranges::find(group.failing_checks, node, &FailingCheck::node);
+        if (found == group.failing_checks.end()) return {};
+        checks.insert(found->check);
+        answers.insert(found->said);
+    }
+    if (checks.size() != 1) return {};
+    return fmt::format("the check {} fails {}", *checks.begin(),
+                       where_and_why(status, nodes, answers));
+}
+
+}  // namespace hb

@@ -1,0 +1,64 @@
+#include "common/status/remedies.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+
+namespace hb {
+
+std::string command_for(const ClusterStatus& status, NodeId node, std::string_view words) {
+    const auto knows_option = [&](NodeId one) {
+        const std::string& version = status.nodes.at(rank(one)).release.version;
+        return !version.empty() && version != kUntoldVersion && version != "0.2.0";
+    };
+    const NodeSummary& there = status.nodes.at(rank(node));
+    return there.in_view && knows_option(node) && knows_option(status.self)
+               ? fmt::format("'hactl {} --node {}'", words, there.name)
+               : fmt::format("'hactl {}' on {}", words, there.name);
+}
+
+std::vector<NodeId> unheard_nodes(const ClusterStatus& status) {
+    std::vector<NodeId> unheard;
+    for (std::size_t r = 0; r < status.nodes.size(); ++r) {
+        const NodeSummary& node = status.nodes[r];
+        const bool is_unseen = node.status == NodeStatus::kInit && !node.heard_ago;
+        if (node_id(r) != status.self && (is_unseen || node.status == NodeStatus::kDead))
+            unheard.push_back(node_id(r));
+    }
+    return unheard;
+}
+
+std::string listed_nodes(const ClusterStatus& status, const std::vector<NodeId>& nodes) {
+    std::string text;
+    for (const NodeId node : nodes) {
+        if (!text.empty()) text += node == nodes.back() ? " and " : ", ";
+        text += status.nodes.at(rank(node)).name;
+    }
+    return text;
+}
+
+std::string lost_command(const ClusterStatus& status) {
+    std::string command = "hactl lost";
+    for (const NodeId node : unheard_nodes(status))
+        command += " " + status.nodes.at(rank(node)).name;
+    return command;
+}
+
+std::string start_or_give_up(const ClusterStatus& status) {
+    const std::vector<NodeId> unheard = unheard_nodes(status);
+    if (unheard.empty()) return "run 'hactl net' to see why the nodes are not connected";
+    return fmt::format(
+        "start {}. If {}, run '{}'", listed_nodes(status, unheard),
+        unheard.size() == 1 ? "it is off and stays off" : "they are off and stay off",
+        lost_command(status));
+}
+
+std::string first_wait_text(const ClusterStatus& status) {
+    const std::string whom = listed_nodes(status, unheard_nodes(status));
+    if (!status.first_wait) return "is waiting for " + whom;
+    const auto left = std::max(std::chrono::ceil<std::chrono::seconds>(*status.first_wait), 1s);
+    return fmt::format("waits another {} s for {}", left.count(), whom);
+}
+
+}  // namespace hb

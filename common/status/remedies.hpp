@@ -1,0 +1,31 @@
+// The commands that remedies teach, in the form that works on the node that was asked. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/cluster_status.hpp"
+
+namespace hb {
+
+// "'hactl active --node node2'", or "'hactl active' on node2" if an earlier release is involved.
+[[nodiscard]] std::string command_for(const ClusterStatus& status, NodeId node,
+                                      std::string_view words);
+
+// The nodes that are not heard, and may therefore be off.
+[[nodiscard]] std::vector<NodeId> unheard_nodes(const ClusterStatus& status);
+// "node2 and node3"
+[[nodiscard]] std::string listed_nodes(const ClusterStatus& status,
+                                       const std::vector<NodeId>& nodes);
+
+// "hactl lost node2 node3". Without quorum the command needs all of the missing nodes at once.
+[[nodiscard]] std::string lost_command(const ClusterStatus& status);
+// "start node2. If it is off and stays off, run 'hactl lost node2'". If all nodes are heard, the
+// advice is to look at the network.
+[[nodiscard]] std::string start_or_give_up(const ClusterStatus& status);
+
+// "waits another 25 s for node2"
+[[nodiscard]] std::string first_wait_text(const ClusterStatus& status);
+
+}  // namespace hb

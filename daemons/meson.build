@@ -57,6 +57,8 @@ core_sources += files(
   'hb-resource/ownership/placement.cpp', 'hb-resource/ownership/publication.cpp',
   'hb-resource/ownership/regrouping.cpp', 'hb-resource/ownership/situation.cpp',
   'hb-resource/ownership/starting.cpp', 'hb-resource/ownership/stopping.cpp', 'hb-resource/ownership/stop_times.cpp',
+  'hb-resource/ownership/ownership_requests.cpp', 'hb-resource/ownership/passed_requests.cpp',
+  'hb-resource/ownership/standing_orders.cpp',
   'hb-resource/ownership/watchdog_rules.cpp', 'hb-resource/ownership/witness_support.cpp',
   'hb-ipfail/ipfail_core.cpp', 'hb-ipfail/ipfail_daemon.cpp',
   'hb-fence/fence_core.cpp', 'hb-fence/fence_core_desk.cpp', 'hb-fence/fence_daemon.cpp',

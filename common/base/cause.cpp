@@ -42,7 +42,8 @@ const char* to_string(CauseKind kind) {
                           {kMaintenance, "maintenance"},
                           {kOwnerLacksData, "owner-lacks-data"},
                           {kOwnerSick, "owner-sick"},
-                          {kNoRoute, "no-route"}});
+                          {kNoRoute, "no-route"},
+                          {kStopped, "stopped"}});
 }
 
 // A status shows the cause of a move for as long as the group stays, so a condition that may have
@@ -87,7 +88,8 @@ std::string describe(CauseKind kind, std::string_view owner, std::string_view no
          {kMaintenance, "a group is not started while it is in maintenance"},
          {kOwnerLacksData, "the previous owner's copy of the data could not be used"},
          {kOwnerSick, "the previous owner's host was failing, so it stepped aside"},
-         {kNoRoute, "{node} had lost its default route"}});
+         {kNoRoute, "{node} had lost its default route"},
+         {kStopped, "an admin has stopped the group"}});
     return fmt::format(fmt::runtime(sentence), fmt::arg("owner", owner), fmt::arg("node", node));
 }
 

@@ -51,8 +51,9 @@ enum class CauseKind : std::uint8_t {
     kNoSession,  // R4
     kOwnerSick,  // H3
     kNoRoute,    // H6
+    kStopped,    // only a status has it (O1)
 };
-HB_VALUES(CauseKind, kUnknown, kNoRoute)
+HB_VALUES(CauseKind, kUnknown, kStopped)
 
 struct Cause {
     CauseKind kind{};

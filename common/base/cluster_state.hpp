@@ -23,6 +23,7 @@
 #include "common/base/group_map.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
+#include "common/base/passed_request.hpp"
 #include "common/base/release.hpp"
 #include "common/base/routing.hpp"
 #include "common/base/time.hpp"
@@ -157,6 +158,14 @@ struct Maintenance {
     HB_FIELDS(Maintenance, HB_F(counter, Given{}), HB_F(by), HB_F(on), HB_F(by_admin))
 };
 
+// O1: whether an admin has stopped a group. Of two values, the greater is valid.
+struct RunOrder {
+    std::uint64_t counter = 0;  // 0: the group was never stopped
+    bool is_stopped = false;
+    auto operator<=>(const RunOrder&) const = default;
+    HB_FIELDS(RunOrder, HB_F(counter, Given{}), HB_F(is_stopped))
+};
+
 // That a node held a group in maintenance, and whether it still may (M4). Of two of the same node
 // the greater is newer.
 struct Keeper {
@@ -227,6 +236,8 @@ struct GroupReport {
     std::string old_files;
     std::string no_unit;
     std::string unready;  // the copy of the data is in sync, but would not serve properly
+    RunOrder order;
+    bool is_restarting = false;  // O3
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -237,9 +248,9 @@ struct GroupReport {
               HB_F(trouble_kind, OrUnknown{}), HB_F(last_failure, Shared{}), HB_F(no_arp),
               HB_F(no_data, Shared{}), HB_F(no_session), HB_F(longest_stop), HB_F(is_regrouped),
               HB_F(sick, Shared{}), HB_F(full_disk, Shared{}), HB_F(has_stepped_aside),
-              HB_F(no_route), HB_F(is_unsteady), HB_F(ports, OrNone{}),
-              HB_F(no_files, Shared{}), HB_F(failed_test, Shared{}), HB_F(old_files, Shared{}),
-              HB_F(no_unit, Shared{}), HB_F(unready, Shared{}))
+              HB_F(no_route), HB_F(is_unsteady), HB_F(ports, OrNone{}), HB_F(no_files, Shared{}),
+              HB_F(failed_test, Shared{}), HB_F(old_files, Shared{}), HB_F(no_unit, Shared{}),
+              HB_F(unready, Shared{}), HB_F(order, OrNone{}), HB_F(is_restarting))
 };
 
 // Topic `report`, by hb-resource.
@@ -266,11 +277,18 @@ struct Report {
     RoutingReport routing;
     bool tests_itself = false;      // H1; the releases before 0.3.0 do not
     std::uint32_t lost_routes = 0;  // H6: 1 stands for IPv4, and 2 for IPv6
+    bool takes_orders = false;      // the releases before 0.3.0 know none of the following
+    bool has_unsaved_orders = false;
+    bool standby_persists = false;
+    NodeSet lost;                       // O5: off, by an admin's word
+    std::optional<PassedRequest> asks;  // O4
+    std::vector<PassedAnswer> answers;
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
               HB_F(macs, Most{limits::kMacs}), HB_F(is_removing), HB_F(leftover, Shared{}),
               HB_F(no_ping_answers), HB_F(data, Most{limits::kDataSets}), HB_F(routing, OrNone{}),
-              HB_F(tests_itself), HB_F(lost_routes),
+              HB_F(tests_itself), HB_F(lost_routes), HB_F(takes_orders), HB_F(has_unsaved_orders),
+              HB_F(standby_persists), HB_F(lost), HB_F(asks), HB_F(answers, Most{limits::kNodes}),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

@@ -144,6 +144,7 @@ class Story {
             nobody(summary);
         others_that_cannot(summary);
         second_runs(summary);
+        order(summary);
         maintenance(summary);
         summary.course = course();
         if (const Word* holder = find_holder()) summary.transition = holder->report->transition;
@@ -315,6 +316,21 @@ class Story {
                 summary.troubles.push_back({other.node, TroubleKind::kCopyStays,
                                             "one of its resources runs there too, because that "
                                             "node's haresources has it in another group"});
+    }
+
+    void order(GroupSummary& summary) const {
+        RunOrder newest;
+        for (const Word& word : heard_)
+            newest = std::max(newest, word.report->order);
+        summary.is_stopped = newest.is_stopped;
+        summary.order_known = std::ranges::all_of(heard_, [&](const Word& word) {
+            return word.report->order == newest || !word.node->report->takes_orders;
+        });
+        if (!newest.is_stopped || summary.state != GroupState::kStopped) return;
+        summary.owner.reset();
+        say(summary, CauseKind::kStopped,
+            fmt::format("an admin has stopped the group; 'hactl start {}' starts it",
+                        group_.shown()));
     }
 
     void maintenance(GroupSummary& summary) const {
@@ -501,6 +517,8 @@ NodeSummary compose_node(const NodeView& from, const StatusView& view, MonoTime 
     to.leaving = from.leaving;
     if (from.report) {
         to.standby = from.report->standby;
+        to.standby_persists = from.report->standby_persists;
+        to.has_unsaved_orders = from.report->has_unsaved_orders;
         to.isolated = from.report->isolated;
         to.fence_trouble = from.report->fence_trouble;
         to.is_removing = from.report->is_removing;
@@ -511,6 +529,8 @@ NodeSummary compose_node(const NodeView& from, const StatusView& view, MonoTime 
     const auto self = std::ranges::find(view.nodes, view.self, &NodeView::node);
     if (self != view.nodes.end() && from.status != NodeStatus::kDead)
         to.config_differs = difference(self->config, from.config);
+    to.takes_orders = from.node == view.self || (from.report && from.report->takes_orders);
+    to.is_lost = self != view.nodes.end() && self->report && self->report->lost.contains(from.node);
     to.checks = from.checks;
     to.troubles = from.troubles;
     to.record = from.record;
@@ -572,13 +592,13 @@ std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
 bool has_unseen_peer(const ClusterStatus& status) {
     if (status.quorum || (status.witness && status.witness->vote == status.self)) return false;
     return std::ranges::any_of(status.nodes, [](const NodeSummary& node) {
-        return node.status == NodeStatus::kDead && !node.leaving;
+        return node.status == NodeStatus::kDead && !node.leaving && !node.is_lost;
     });
 }
 
 // A node that has been allowed to start a group has already ruled out another owner.
 bool may_be_served_elsewhere(const GroupSummary& group) {
-    if (group.maintenance) return false;
+    if (group.maintenance || group.is_stopped) return false;
     const bool was_allowed =
         holds(group.state) || !group.cannot_run.empty() || !group.failed_before.empty();
     return group.unreachable || !was_allowed;
@@ -605,7 +625,7 @@ bool lacks_service(const ClusterStatus& status, const GroupSummary& group) {
         const CopySummary* const primary = data.primary();
         return data.group == group.name && primary != nullptr && primary->report->is_blocked;
     };
-    return !group.maintenance &&
+    return !group.maintenance && !group.is_stopped &&
            (!is_served(group) || std::ranges::any_of(status.data, blocks_writes));
 }
 

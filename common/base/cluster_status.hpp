@@ -54,12 +54,17 @@ struct NodeSummary {
     std::vector<HostTrouble> troubles = {};  // none of a node that is not heard
     HostRecord record = {};                  // empty for a node that is not heard
     RoutingReport routing = {};              // the same
+    bool takes_orders = false;               // these three as in Report
+    bool has_unsaved_orders = false;
+    bool standby_persists = false;
+    bool is_lost = false;  // an admin has told the node that was asked that this one is off (O5)
     HB_FIELDS(NodeSummary, HB_F(name, Name{limits::kNodeNameBytes}), HB_F(status), HB_F(in_view),
               HB_F(standby), HB_F(leaving), HB_F(isolated), HB_F(heard_ago),
               HB_F(links, Most{limits::kMedia}), HB_F(fence_trouble),
               HB_F(config_differs, Spread{}), HB_F(checks, Most{limits::kHealthChecks}),
               HB_F(release, Spread{}), HB_F(is_removing), HB_F(leftover), HB_F(no_ping_answers),
-              HB_F(troubles, Most{HostTrouble::kMost}), HB_F(record, Spread{}),
+              HB_F(troubles, Most{HostTrouble::kMost}), HB_F(record, Spread{}), HB_F(takes_orders),
+              HB_F(has_unsaved_orders), HB_F(standby_persists), HB_F(is_lost),
               HB_F(routing, OrNone{}))
 };
 
@@ -167,6 +172,8 @@ struct GroupSummary {
     bool maintenance_by_admin = false;       // as in Maintenance
     // Those that have no member of their own above. common/status/obstacle.hpp reads both.
     std::vector<ObstacleOn> obstacles = {};
+    bool is_stopped = false;   // by an admin (O1)
+    bool order_known = false;  // all nodes that are heard, and take orders, agree on that
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
@@ -183,7 +190,7 @@ struct GroupSummary {
               HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}),
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}),
               HB_F(addresses), HB_F(down_for), HB_F(slow_stop), HB_F(maintenance_by_admin),
-              HB_F(obstacles, Most{32 * limits::kNodes}))
+              HB_F(obstacles, Most{32 * limits::kNodes}), HB_F(is_stopped), HB_F(order_known))
 };
 
 // Appends to `reason` and `remarks`.
@@ -214,11 +221,12 @@ struct WitnessSummary {
     WitnessSilence silence{};                // why it is not heard
     bool behind = false;                     // it is not yet in the round of `word`
     bool cannot_write = false;
+    bool hears_both = false;
     [[nodiscard]] bool counts() const { return word.step() == WitnessWord::Step::kWith && !behind; }
     HB_FIELDS(WitnessSummary, HB_F(host, Name{limits::kEventTextBytes}), HB_F(heard),
               HB_F(word, Spread{}), HB_F(vote), HB_F(doubt), HB_F(round_trip),
               HB_F(longest_round_trip), HB_F(silence, OrUnknown{}), HB_F(behind),
-              HB_F(cannot_write))
+              HB_F(cannot_write), HB_F(hears_both))
 };
 
 // The means by which a replica may replace a primary that is gone (D5).
@@ -281,7 +289,8 @@ struct ClusterStatus {
 // Returns false if the node that was asked cannot know what the other nodes run: it is starting,
 // has no quorum, or lacks a group that a peer beyond its reach may be serving.
 [[nodiscard]] bool sees_cluster(const ClusterStatus& status);
-// Returns true if the group is not served or cannot write its data, outside maintenance.
+// Returns true if the group is not served or cannot write its data, unless an admin has stopped it
+// or put it into maintenance.
 [[nodiscard]] bool lacks_service(const ClusterStatus& status, const GroupSummary& group);
 // Returns true if the node that was asked knows that clients are without the group.
 [[nodiscard]] bool is_down(const ClusterStatus& status, const GroupSummary& group);

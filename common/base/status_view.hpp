@@ -47,6 +47,7 @@ struct WitnessView {
     // The nodes are together, but the witness has no free vote in the round of `word`.
     bool is_behind = false;
     bool cannot_write = false;
+    bool hears_both = false;
 };
 struct StatusView {
     NodeId self{};

@@ -27,6 +27,7 @@ class GroupSearch {
                 lacks_unit(obstacle);
             else
                 look_at_host(obstacle);
+        if (group_.is_stopped && !group_.maintenance) return look_at_stop();
         if (group_.maintenance || !runs_or_will()) return;
         if (group_.state == GroupState::kRunning) look_at_service();
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
@@ -75,6 +76,20 @@ class GroupSearch {
     }
 
     // ---- is it served?
+
+    void look_at_stop() {
+        if (group_.state == GroupState::kFailed) std::ignore = runs_or_will();
+        if (group_.state == GroupState::kFailed || group_.state == GroupState::kUnknown ||
+            !group_.owner)
+            return;
+        const bool obeys = status_.nodes.at(rank(*group_.owner)).takes_orders;
+        warn("group-not-stopped",
+             fmt::format("an admin has stopped {}, but it is still {} {}", shown_,
+                         to_string(group_.state), where()),
+             obeys ? "run 'journalctl -u ha-suite' on " + owner_name()
+                   : fmt::format("upgrade {}, or run 'hactl start {}'", owner_name(), shown_));
+        if (obeys) allow(kLongCall, fmt::format("{} is stopping {}", shown_, where()));
+    }
 
     // False: it is down, and that has been noted.
     [[nodiscard]] bool runs_or_will() {

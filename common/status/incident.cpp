@@ -121,6 +121,14 @@ std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& aft
                             {{"HB_GROUP", group.name}}});
     for (const GroupSummary& group : after.groups) {
         const auto old = std::ranges::find(before.groups, group.name, &GroupSummary::name);
+        if (group.is_stopped && group.state != GroupState::kFailed) {
+            if (old == before.groups.end() || !old->is_stopped || old->state == GroupState::kFailed)
+                news.push_back({"group-stopped",
+                                Level::kNotice,
+                                "an admin has stopped " + group.shown(),
+                                {{"HB_GROUP", group.name}}});
+            continue;
+        }
         if (group.reason.empty() || (old != before.groups.end() && old->reason == group.reason))
             continue;
         const bool runs =

@@ -34,7 +34,10 @@ class NodeSearch {
                 return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
                             fmt::format("run 'systemctl start ha-suite' on {}", n));
             warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
-                 fmt::format("check that {} is on and runs ha-suite. If so, run 'hactl net'", n));
+                 node_.is_lost
+                     ? fmt::format("repair {0} and start it, or run 'hactl node replace {0}'", n)
+                     : fmt::format("check that {} is on and runs ha-suite. If so, run 'hactl net'",
+                                   n));
             out_.back().details = split_warning();
             return;
         }

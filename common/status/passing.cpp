@@ -17,7 +17,8 @@ std::uint64_t key_of(const Problem& problem) {
 }  // namespace
 
 void PassingProblems::fill(ClusterStatus& status, MonoTime now) {
-    has_served_ = has_served_ || (status.view && std::ranges::all_of(status.groups, is_served));
+    const auto is_as_wanted = [](const GroupSummary& g) { return is_served(g) || g.is_stopped; };
+    has_served_ = has_served_ || (status.view && std::ranges::all_of(status.groups, is_as_wanted));
     std::map<std::uint64_t, MonoTime> since;
     status.passing.clear();
     status.knows_passing = true;

@@ -8,12 +8,8 @@
 namespace hb {
 
 std::string command_for(const ClusterStatus& status, NodeId node, std::string_view words) {
-    const auto knows_option = [&](NodeId one) {
-        const std::string& version = status.nodes.at(rank(one)).release.version;
-        return !version.empty() && version != kUntoldVersion && version != "0.2.0";
-    };
     const NodeSummary& there = status.nodes.at(rank(node));
-    return there.in_view && knows_option(node) && knows_option(status.self)
+    return there.in_view && there.takes_orders && status.nodes.at(rank(status.self)).takes_orders
                ? fmt::format("'hactl {} --node {}'", words, there.name)
                : fmt::format("'hactl {}' on {}", words, there.name);
 }

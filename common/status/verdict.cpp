@@ -264,8 +264,10 @@ std::string verdict(const ClusterStatus& status, const Problems& problems) {
     if (!steps.empty())
         return fmt::format("In progress: {} (and {}).", steps.front(),
                            counted(steps.size() - 1, "other operation"));
-    return fmt::format("All well: {}, {}.", counted(status.nodes.size(), "node"),
-                       counted(status.groups.size(), "group"));
+    const auto stopped = std::ranges::count_if(status.groups, &GroupSummary::is_stopped);
+    return fmt::format("All well: {}, {}{}.", counted(status.nodes.size(), "node"),
+                       counted(status.groups.size(), "group"),
+                       stopped == 0 ? "" : fmt::format(" ({} stopped by an admin)", stopped));
 }
 
 }  // namespace hb

@@ -167,6 +167,17 @@ Outcome<std::optional<GroupStory>> Client::why(const GroupName& group) {
 }
 
 Outcome<ipc::AdminAnswer> Client::request(ipc::AdminRequest request, Duration patience) {
+    if (request.node || request.dry_run || request.persist ||
+        request.kind >= ipc::RequestKind::kStop) {
+        // Older daemons would ignore these members, and so carry a dry run out.
+        const auto now = status();
+        if (!now) return std::unexpected(now.error());
+        if (!now->nodes.at(rank(now->self)).takes_orders)
+            return ipc::AdminAnswer{.text =
+                                        "this node still runs an older version, which does not "
+                                        "know this request: run 'hactl upgrade' first"};
+        patience += ipc::kPassedPatience;
+    }
     request.id = next_id_++;
     return ask<ipc::AdminAnswer>(request, kAnswerTime + patience);
 }

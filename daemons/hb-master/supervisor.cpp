@@ -28,6 +28,7 @@ bool may_say(Program from, const ipc::DaemonToMaster& message) {
             return from == Program::kResource;
         }
         bool operator()(const ipc::RememberStopTime&) const { return from == Program::kResource; }
+        bool operator()(const ipc::RememberOrders&) const { return from == Program::kResource; }
         bool operator()(const ipc::CallStarted&) const { return from == Program::kResource; }
         bool operator()(const ipc::CallFinished&) const { return from == Program::kResource; }
         bool operator()(const ipc::LeaveDone&) const { return from == Program::kResource; }

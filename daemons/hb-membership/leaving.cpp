@@ -46,6 +46,7 @@ bool row_unanswered(const Question& q, NodeId leaving, const GroupName& group, c
     const auto ours = q.own.report->groups.find(group);
     // (Nor what a reload took out of our haresources.)
     if (ours == q.own.report->groups.end() || ours->second.maintenance.on) return false;
+    if (ours->second.order.is_stopped) return false;
     const NodeId coordinator = q.accepted.id.coordinator;
     if (coordinator == q.self && row.owner == leaving) {
         // Our own hb-resource has yet to name another, if there is one.

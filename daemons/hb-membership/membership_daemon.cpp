@@ -160,7 +160,8 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
                                             setup_.settings.deadtime, setup_.settings.keepalive),
                                         .silence = witness_silence_,
                                         .behind = view.witness->is_behind,
-                                        .cannot_write = view.witness->cannot_write};
+                                        .cannot_write = view.witness->cannot_write,
+                                        .hears_both = view.witness->hears_both};
     status.data = summarize_data(view, setup_.settings);
     status.pings = pings_here_.summaries(now);
     outages_.explain(status);

@@ -120,7 +120,7 @@ void OutageRecorder::look(const ClusterStatus& status, const IsLost& is_lost, Mo
     set_clock(now, now_ms);
     std::map<GroupName, MonoTime> managed;
     for (const GroupSummary& group : status.groups) {
-        if (group.maintenance) continue;
+        if (group.maintenance || group.is_stopped) continue;
         if (auto known = managed_since_.extract(group.name))
             managed.insert(std::move(known));
         else
@@ -161,7 +161,7 @@ void OutageRecorder::look_at_group(const ClusterStatus& status, const GroupSumma
 
 // The first group that is served ends it. The spells of the others continue the same outage.
 void OutageRecorder::look_at_blackout(const ClusterStatus& status, MonoTime now) {
-    if (status.groups.empty()) blackout_since_.reset();
+    if (std::ranges::all_of(status.groups, &GroupSummary::is_stopped)) blackout_since_.reset();
     if (!blackout_since_ || std::ranges::none_of(status.groups, is_served)) return;
     const MonoTime since = *blackout_since_;
     blackout_since_.reset();

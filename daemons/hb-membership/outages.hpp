@@ -52,6 +52,7 @@ class Outages {
             if (const std::optional<Gone>& gone = group.gone; is_running && gone)
                 gaps_.push_back({name, gone->since, now, gone->with_its_node, gone->from != node});
             turn(node, group, is_running, now);
+            if (said.order.is_stopped || said.is_restarting) group.gone.reset();  // as ordered
         }
         return events;
     }

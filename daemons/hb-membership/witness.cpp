@@ -255,7 +255,8 @@ std::optional<WitnessView> Witness::view() const {
                        .doubt = doubt(),
                        .round_trip = seen_ ? round_trip_of(*seen_).value_or(0ns) : 0ns,
                        .is_behind = is_answered && other().connected() && !has_free_vote,
-                       .cannot_write = is_answered && seen_->frame.cannot_write};
+                       .cannot_write = is_answered && seen_->frame.cannot_write,
+                       .hears_both = is_answered && seen_->frame.hears_both};
 }
 
 MonoTime Witness::next_deadline() const {

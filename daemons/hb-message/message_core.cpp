@@ -114,6 +114,9 @@ void MessageCore::take_group(const Told& told) {
         if (text_of(told.json, "after") == "loss") story.trouble = "failover " + group;
         if (was_away || told.json.contains("interval_ms") || !dead_.empty())
             add("group " + group, story);
+    } else if (told.event == "group-stopped") {
+        is_up(group);  // it is no longer missed
+        add("group " + group, story);
     } else if (told.event == "group-removed" || state == "running") {
         // Where it runs now, its node tells people.
         const bool is_news = told.event == "group-removed" || reader_ == Reader::kMonitor;
@@ -175,7 +178,7 @@ void MessageCore::take_snapshot(const Json& json) {
     std::map<std::string, Away> away;
     each("groups", [&](const Json& group, const std::string& name) {
         const std::string label = text_of(group, "label");
-        if (text_of(group, "state") != "running")
+        if (text_of(group, "state") != "running" && group.value("stopped", Json()) != true)
             away.try_emplace(name, Away{label.empty() ? name : label, kForever, {}});
     });
     for (const auto& [group, known] : std::map(without_node_))
@@ -350,7 +353,7 @@ const std::string& MessageCore::sentence_of(const std::string& key, const Story&
 // A problem that the message has `said` already gets only its remedy.
 std::string MessageCore::state(const std::set<std::string>& said) const {
     std::string text =
-        outages_.empty() ? "All groups are now running.\n" : "There is currently an outage.\n";
+        outages_.empty() ? "There is no outage now.\n" : "There is currently an outage.\n";
     if (!without_node_.empty())
         text = fmt::format("Clients currently cannot reach {}.\n",
                            fmt::join(without_node_ | std::views::values | std::views::take(10) |

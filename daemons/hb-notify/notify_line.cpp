@@ -32,6 +32,7 @@ const Kind* kind_of(std::string_view id) {
         {"group-state", {"group"}},           {"group-failed", {"group"}},
         {"group-reason", {"group-reason"}},   {"group-runs", {"group-runs"}},
         {"group-removed", {"group-removed"}}, {"group-role", {"group-role"}},
+        {"group-stopped", {"group-stopped"}},
     };
     const auto found = kKinds.find(id);
     return found == kKinds.end() ? nullptr : &found->second;
@@ -122,6 +123,7 @@ std::string snapshot_line(const ClusterStatus& status, const Stamp& stamp) {
                           {"label", group.label.empty() ? Json(nullptr) : Json(group.label)},
                           {"owner", group.owner ? Json(name_of(status, *group.owner)) : nullptr},
                           {"state", to_string(group.state)},
+                          {"stopped", group.is_stopped},
                           {"reason", group.reason}});
     json["groups"] = std::move(groups);
     return text_of(json);

@@ -50,6 +50,8 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     result.data_marks = setup.data_marks;
     result.stop_times = setup.stop_times;
     result.untried = host.read_untried();
+    result.orders = result.dropped.o2_disk ? Orders{} : setup.orders;
+    result.has_unsaved_orders = setup.has_unsaved_orders;
     result.is_changing = setup.is_changing;
     result.has_weak_key = setup.has_weak_key;
     for (const config::HealthCheck& check : settings.health)
@@ -345,6 +347,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](UseRouteMetric& m) { agents_->use_route_metric(m.metric); },
             [&](ipc::RememberRouteSerial& m) { host_.tell_master(m); },
             [&](ipc::RememberStopTime& m) { host_.tell_master(m); },
+            [&](ipc::RememberOrders& m) { host_.tell_master(m); },
             [&](ipc::RememberDataMark& m) { host_.tell_master(m); },
             [&](ipc::FilesUse& m) { host_.tell_master(m); },
             [&](LeaveDone& m) {

@@ -41,6 +41,7 @@ class ResourceDaemon final
     [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;
     void on_files_standing(const ipc::FilesStanding& files) noexcept override { handle(files); }
+    void on_orders_kept(const ipc::OrdersKept& kept) noexcept override { handle(kept); }
     void on_stop(skeleton::Host&) noexcept override { handle(StopRequested{}); }
     void on_master_gone(skeleton::Host&) noexcept override { handle(MasterGone{}); }
 

@@ -56,6 +56,7 @@ const char* cause_label(CauseKind kind) {
                           {kOwnerSilent, "the node that had it is silent"},
                           {kAsking, "a node is asking what runs there"},
                           {kUndecided, "the nodes have not decided yet"},
+                          {kStopped, "an admin has stopped it"},
                           {kMaintenance, "no node starts it in maintenance"}});
 }
 
@@ -186,6 +187,8 @@ void write_groups(const ClusterStatus& status, Exposition& out) {
          [](const GroupSummary& g) { return g.state == GroupState::kFailed; });
     each("group_maintenance", "Whether the group is in maintenance.",
          [](const GroupSummary& g) { return g.maintenance; });
+    each("group_stopped", "Whether an admin has stopped the group.",
+         [](const GroupSummary& g) { return g.is_stopped; });
     out.metric("group_excluded", "gauge",
                "Whether the node refuses to run the group, because the group failed to start or "
                "failed a health check on that node.");

@@ -140,6 +140,8 @@ Banner banner_of(const ClusterStatus& status, const Problems& problems, const In
                  std::int64_t now_ms) {
     if (problems.empty()) {
         if (!in_progress(status).empty()) return {"move", verdict(status, problems), ""};
+        if (std::ranges::any_of(status.groups, &GroupSummary::is_stopped))
+            return {"good", verdict(status, problems), ""};
         return {"good", "All well",
                 status.groups.empty()
                     ? "No groups are configured."
@@ -152,7 +154,7 @@ Banner banner_of(const ClusterStatus& status, const Problems& problems, const In
     std::vector<std::string_view> away;
     std::int64_t since_ms = now_ms;
     for (const GroupSummary& group : status.groups) {
-        if (is_served(group) || group.maintenance) continue;
+        if (is_served(group) || group.maintenance || group.is_stopped) continue;
         away.push_back(group.shown());
         since_ms = std::min(since_ms, incidents.away_since(group.name).value_or(now_ms));
     }

@@ -323,8 +323,10 @@ class Cards {
             };
             if (group.owner && state_on(group, *group.owner)) continue;
             if (std::ranges::any_of(group.by_node, has_it)) continue;
-            groups +=
-                group_tile(group, {group.maintenance ? "odd" : "bad", to_string(group.state)}, {});
+            groups += group_tile(
+                group,
+                {group.maintenance || group.is_stopped ? "odd" : "bad", to_string(group.state)},
+                {});
         }
         return groups.empty() ? "" : card("Groups", {"idle", "Not seen running"}, groups);
     }

@@ -101,6 +101,7 @@ class Skeleton final : public Process {
     void carry_out(ipc::ProgramsOnDisk& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::HostTroubles& message, std::vector<UniqueFd>& fds);
     void carry_out(Parcel& message, std::vector<UniqueFd>& fds);
+    void carry_out(ipc::OrdersKept& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::FilesStanding& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::AreYouThere& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::Stop& message, std::vector<UniqueFd>& fds);
@@ -351,6 +352,10 @@ void Skeleton::carry_out(Parcel& message, std::vector<UniqueFd>&) {
 
 void Skeleton::carry_out(ipc::FilesStanding& message, std::vector<UniqueFd>&) {
     if (daemon_) daemon_->on_files_standing(message);
+}
+
+void Skeleton::carry_out(ipc::OrdersKept& message, std::vector<UniqueFd>&) {
+    if (daemon_) daemon_->on_orders_kept(message);
 }
 
 void Skeleton::carry_out(ipc::AreYouThere&, std::vector<UniqueFd>&) {

@@ -93,6 +93,7 @@ class Daemon {
     virtual void on_host_troubles(const ipc::HostTroubles&) noexcept {}
     virtual void on_parcel(const Parcel&) noexcept {}  // hb-comm is to send it
     virtual void on_files_standing(const ipc::FilesStanding&) noexcept {}
+    virtual void on_orders_kept(const ipc::OrdersKept&) noexcept {}
     // The orderly end. By default the process exits 0.
     virtual void on_stop(Host& host) noexcept { host.exit(0); }
     // Nothing will respawn this process. By default it exits 1. (What was sent to the master and to

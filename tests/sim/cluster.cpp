@@ -127,13 +127,18 @@ void Cluster::set_all_cables(NodeId n, bool connected) {
 
 void Cluster::wish(NodeId n, ipc::RequestKind kind, ipc::Scope scope, const GroupName& group,
                    bool stay, std::optional<NodeId> target) {
-    const ipc::AdminRequest request{.id = next_request_++,
-                                    .kind = kind,
-                                    .scope = scope,
-                                    .group = scope == ipc::Scope::kGroup ? group : GroupName(),
-                                    .stay = stay,
-                                    .target = target,
-                                    .force = kind != ipc::RequestKind::kFence};
+    ask(n, {.kind = kind,
+            .scope = scope,
+            .group = scope == ipc::Scope::kGroup ? group : GroupName(),
+            .stay = stay,
+            .target = target,
+            .force = kind != ipc::RequestKind::kFence});
+}
+
+void Cluster::ask(NodeId n, ipc::AdminRequest request) {
+    request.id = next_request_++;
+    const auto& [kind, stay, group, target] =
+        std::tie(request.kind, request.stay, request.group, request.target);
     static constexpr const char* kNames[] = {"?",
                                              "standby",
                                              "active",
@@ -152,11 +157,16 @@ void Cluster::wish(NodeId n, ipc::RequestKind kind, ipc::Scope scope, const Grou
                                              "data force",
                                              "data restart",
                                              "data part",
-                                             "data rebuild in place"};
+                                             "data rebuild in place",
+                                             "stop",
+                                             "start",
+                                             "restart",
+                                             "lost"};
     world_.say(config_.node_name(n), "WISH {}{} {}{}", kNames[static_cast<std::size_t>(kind)],
                stay ? " --stay" : "", group, target ? " to " + config_.node_name(*target) : "");
     disturbed();
     if (kind == ipc::RequestKind::kMoveBack) tell([&](Checker& c) { c.let_go(request.group); });
+    tell([&](Checker& c) { c.asked(request); });
     Node& who = node(n);
     who.post(Kind::kMembership, who.life(Kind::kMembership), 100us,
              [request](Process& p) { static_cast<MembershipProcess&>(p).ask(request); });

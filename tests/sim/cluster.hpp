@@ -65,6 +65,7 @@ class Cluster {
     void wish(NodeId n, ipc::RequestKind kind, ipc::Scope scope = ipc::Scope::kAll,
               const GroupName& group = {}, bool stay = false,
               std::optional<NodeId> target = std::nullopt);
+    void ask(NodeId n, ipc::AdminRequest request);
 
     // ---- watching
     void add(std::unique_ptr<Checker> checker) { checkers_.push_back(std::move(checker)); }

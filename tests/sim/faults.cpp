@@ -21,6 +21,7 @@ Weights all_weights() {
         w[static_cast<std::size_t>(kind)] = weight;
     };
     set(FaultKind::kStandby, 8);
+    set(FaultKind::kOrder, 0);
     set(FaultKind::kStopFails, 1);
     set(FaultKind::kHangs, 1);
     set(FaultKind::kStatusFails, 2);
@@ -154,6 +155,8 @@ void Faults::inject(FaultKind kind) {
         case FaultKind::kMaintenanceOff:
         case FaultKind::kUpgrade:
             return maintenance(kind);
+        case FaultKind::kOrder:
+            return order();
         case FaultKind::kReload:
             return reload();
         case FaultKind::kReloadGroups:
@@ -410,10 +413,35 @@ void Faults::maintenance(FaultKind kind) {
     });
 }
 
+void Faults::order() {
+    using enum ipc::RequestKind;
+    has_ordered_ = true;
+    constexpr std::array kOrders{kStop,    kStop,    kStart,  kRestart,
+                                 kRestart, kStandby, kActive, kLost};
+    ipc::AdminRequest request{.kind = kOrders.at(cluster_.world().prng().below(kOrders.size()))};
+    const NodeId other = any_node();
+    if (request.kind == kStandby || request.kind == kActive) {
+        request.node = other;
+        request.stay = request.persist = request.kind == kStandby;
+    } else if (request.kind == kLost) {
+        if (cluster_.node(other).powered()) return;  // this admin tells the truth
+        request.target = other;
+    } else {
+        request.scope = ipc::Scope::kGroup;
+        request.group = cluster_.config().groups[any_group()].name;
+    }
+    cluster_.ask(any_node(), request);
+}
+
 // An admin ends it, and says of every node that is down and has nothing that it is off.
 void Faults::end_maintenance() {
     for (std::size_t r = 0; r < cluster_.size(); r++) {
         cluster_.wish(node_id(r), ipc::RequestKind::kMaintenanceOff);
+        if (has_ordered_) {
+            cluster_.wish(node_id(r), ipc::RequestKind::kActive);
+            for (const GroupSpec& group : cluster_.config().groups)
+                cluster_.wish(node_id(r), ipc::RequestKind::kStart, ipc::Scope::kGroup, group.name);
+        }
         Node& down = cluster_.node(r);
         const bool off = !down.powered() ||
                          (!down.suite_wanted() && !down.anything_runs() && !down.holds_anything());

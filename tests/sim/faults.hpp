@@ -87,8 +87,9 @@ enum class FaultKind : std::uint8_t {
     kStateDisk,    // the disk of one node's records is slow or full
     kSickHost,     // disks of one node hang
     kDataRestart,  // an admin asks for it, or apt replaces the programs of a database
+    kOrder,        // an admin stops, starts or restarts a group, or commands another node
 };
-inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kDataRestart) + 1;
+inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kOrder) + 1;
 
 using Weights = std::array<unsigned, kFaultKinds>;
 [[nodiscard]] Weights weights(std::initializer_list<std::pair<FaultKind, unsigned>> chosen);
@@ -146,8 +147,10 @@ class Faults {
     void reload_groups();
     void kill_in_a_change(Node& n, WorldTime until);
     void end_maintenance();
+    void order();
 
     Cluster& cluster_;
+    bool has_ordered_ = false;
     bool ended_ = false;
     std::vector<Backup> backups_;
 };

@@ -117,6 +117,9 @@ void MasterProcess::hear(Kind from, const ipc::DaemonToMaster& message) {
                            if (!disk.full) disk.stop_times[m.group] = m.took;
                        });
                    },
+                   [&](const ipc::RememberOrders& m) {
+                       if (!std::exchange(unwritten_orders_, m.orders)) write_orders();
+                   },
                    [&](const ipc::RememberWitness& m) { remember_witness(m.word); },
                    [&](const ipc::RememberData& m) { remember_data(m.file); },
                    [&](const ipc::RememberDataMark& m) { remember_mark(m.mark); },
@@ -242,6 +245,8 @@ ipc::Setup MasterProcess::setup_for(Kind k, const config::Loaded& loaded) const 
     if (k == Kind::kMembership) setup.data = {disk.data, unfinished_data_};
     if (k == Kind::kResource) setup.data_marks = unwritten_marks_.value_or(disk.data_marks);
     if (k == Kind::kResource) setup.stop_times = disk.stop_times;
+    if (k == Kind::kResource) setup.orders = unwritten_orders_.value_or(disk.orders);
+    setup.has_unsaved_orders = unwritten_orders_.has_value();
     if (k == Kind::kMembership) setup.digests = config::digests(loaded.settings);
     return setup;
 }
@@ -307,6 +312,14 @@ void MasterProcess::remember_mark(const DataMark& mark) {
     if (!unwritten_marks_) unwritten_marks_ = node_.disk().data_marks;
     master::put_mark(*unwritten_marks_, mark);
     if (!is_writing) write_marks();
+}
+
+void MasterProcess::write_orders() {
+    after_disk(node_.disk().full ? 3s : 1ms, [this] {
+        if (node_.disk().full) return write_orders();
+        node_.disk().orders = *std::exchange(unwritten_orders_, std::nullopt);
+        send(Kind::kResource, ipc::OrdersKept{node_.disk().orders});
+    });
 }
 
 void MasterProcess::write_marks() {

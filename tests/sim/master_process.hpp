@@ -73,6 +73,7 @@ class MasterProcess final : private master::MasterHost, private master::Settings
     void remember_witness(WitnessWord word);
     void remember_mark(const DataMark& mark);
     void write_marks();
+    void write_orders();
     void remember_data(const ipc::DataFile& file);
     void tell_of_change();
     void look_for_silence();
@@ -92,6 +93,7 @@ class MasterProcess final : private master::MasterHost, private master::Settings
     Timings fresh_files_;
     master::SupervisorCore core_;
     master::Supervisor supervisor_;
+    std::optional<Orders> unwritten_orders_;
     std::optional<std::vector<DataMark>> unwritten_marks_;
     std::optional<ipc::DataFile> unfinished_data_;
     MasterFiles files_;

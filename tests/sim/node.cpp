@@ -92,6 +92,7 @@ void Node::boot(bool lose_disk) {
         disk_.witness = {};
         disk_.route_serial = 0;
         disk_.stop_times.clear();
+        disk_.orders = {};
         disk_.files = {};
         disk_.change = {};
         disk_.data = {};

@@ -55,6 +55,7 @@ struct StateDirectory {
     WitnessWord witness;
     std::uint64_t route_serial = 0;
     std::map<GroupName, Duration> stop_times;
+    Orders orders;
     bool has_vote = false;
     DataEntries data;
     std::vector<DataMark> data_marks;

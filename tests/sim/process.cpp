@@ -48,6 +48,7 @@ void Process::hear_master(const ipc::MasterToDaemon& message) {
                    [&](const ipc::CommitSettings&) { adopt_settings(); },
                    [&](const ipc::AbandonSettings&) { prepared_.reset(); },
                    [&](const ipc::DataKept& m) { shell_->on_data_kept(m); },
+                   [&](const ipc::OrdersKept& m) { shell_->on_orders_kept(m); },
                    [&](const ipc::WitnessKept& m) { shell_->on_witness_kept(m.word); },
                    [&](const ipc::FilesDone& m) { shell_->on_files_done(m); },
                    [&](const ipc::HostTroubles& m) { shell_->on_host_troubles(m); },

@@ -190,6 +190,21 @@ Profile maintenance() {
     return p;
 }
 
+Profile orders() {
+    Profile p = base(2, 3,
+                     {{F::kOrder, 20},
+                      {F::kPowerOff, 5},
+                      {F::kStopStart, 2},
+                      {F::kLeaveTwo, 3},
+                      {F::kAllCables, 2},
+                      {F::kMove, 2},
+                      {F::kMaintenance, 1},
+                      {F::kKillResource, 2},
+                      {F::kKillTwo, 1}});
+    p.max_groups = 2;
+    return p;
+}
+
 Profile maintenance_and_islands() {
     Profile p = quorum_islands();
     p.faults = weights({{F::kMaintenance, 6},

@@ -67,6 +67,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile paused_while_fencing();
 [[nodiscard]] Profile watchdogs_without_quorum();
 [[nodiscard]] Profile maintenance();
+[[nodiscard]] Profile orders();
 [[nodiscard]] Profile maintenance_and_islands();
 [[nodiscard]] Profile upgrades();
 [[nodiscard]] Profile reloads();

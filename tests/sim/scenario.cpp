@@ -14,6 +14,7 @@
 #include "tests/sim/checkers/rest_checker.hpp"
 #include "tests/sim/checkers/route_checker.hpp"
 #include "tests/sim/checkers/start_checker.hpp"
+#include "tests/sim/checkers/stop_checker.hpp"
 #include "tests/sim/checkers/transition_checker.hpp"
 #include "tests/sim/checkers/truth_checker.hpp"
 #include "tests/sim/checkers/verdict_trial.hpp"
@@ -111,6 +112,7 @@ ReachChecker& add_checkers(Cluster& cluster) {
     cluster.add(std::make_unique<LeaveChecker>(cluster));
     cluster.add(std::make_unique<OrderChecker>(cluster));
     cluster.add(std::make_unique<MaintenanceChecker>(cluster));
+    cluster.add(std::make_unique<StopChecker>(cluster));
     cluster.add(std::make_unique<FailureChecker>(cluster));
     cluster.add(std::make_unique<TransitionChecker>(cluster));
     cluster.add(std::make_unique<FilesChecker>(cluster));

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/status/obstacle.hpp"
+#include "common/status/remedies.hpp"
 
 namespace hb::control {
 
@@ -40,6 +41,11 @@ bool is_here(const GroupSummary& group, NodeId self) {
 bool moves_groups(ipc::RequestKind kind) {
     using enum ipc::RequestKind;
     return kind == kStandby || kind == kTakeover || kind == kMove || kind == kMoveBack;
+}
+
+bool runs_or_stops(ipc::RequestKind kind) {
+    using enum ipc::RequestKind;
+    return kind == kStop || kind == kStart || kind == kRestart;
 }
 
 bool is_at_rest(const GroupSummary& group) {
@@ -78,14 +84,16 @@ std::string obstacle(const GroupSummary& group, NodeId node, const ClusterStatus
 
 }  // namespace
 
-Wish::Wish(const ipc::AdminRequest& request, const ClusterStatus& before) : request_(request) {
+Wish::Wish(const ipc::AdminRequest& request, const ClusterStatus& before)
+    : request_(request), node_(request.node.value_or(before.self)) {
     for (const GroupSummary& g : before.groups) {
-        if (!in_scope(g, before.self, request.scope, request.group)) continue;
+        if (!in_scope(g, node_, request.scope, request.group)) continue;
+        if (g.is_stopped && ipc::names_a_destination(request.kind)) continue;
         // Its preferred node is away: it was only unpinned.
         if (request.kind == ipc::RequestKind::kMoveBack &&
             !before.nodes.at(rank(g.preferred)).in_view)
             continue;
-        groups_[g.name] = {g.shown(), is_here(g, before.self)};
+        groups_[g.name] = {g.shown(), is_here(g, node_), g.transition};
     }
 }
 
@@ -120,6 +128,14 @@ bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
             return group.maintenance && group.maintenance_known;
         case ipc::RequestKind::kMaintenanceOff:
             return !group.maintenance && group.maintenance_known;
+        case ipc::RequestKind::kStop:
+            return group.is_stopped && group.order_known && group.state == GroupState::kStopped;
+        case ipc::RequestKind::kStart:
+            return !group.is_stopped && group.order_known && group.state == GroupState::kRunning;
+        case ipc::RequestKind::kRestart:
+            return group.state == GroupState::kRunning &&
+                   group.transition != groups_.at(group.name).transition;
+        case ipc::RequestKind::kLost:
         case ipc::RequestKind::kActive:
         case ipc::RequestKind::kQuorumIgnore:
         case ipc::RequestKind::kFence:
@@ -157,11 +173,11 @@ std::string Wish::removed(const ClusterStatus& now) const {
 std::string Wish::failed_start(const GroupSummary& group, const ClusterStatus& now) const {
     if (group.state != GroupState::kRunning || !group.owner) return {};
     std::vector<NodeId> wanted;
-    if (const std::optional<NodeId> to = destination(group, now.self))
+    if (const std::optional<NodeId> to = destination(group, node_))
         wanted.push_back(*to);
     else
         for (std::size_t r = 0; r < now.nodes.size(); ++r)
-            if (node_id(r) != now.self && now.nodes[r].in_view) wanted.push_back(node_id(r));
+            if (node_id(r) != node_ && now.nodes[r].in_view) wanted.push_back(node_id(r));
     if (wanted.empty() ||
         !std::ranges::all_of(wanted, [&](NodeId node) { return group.cannot_run.contains(node); }))
         return {};
@@ -174,16 +190,17 @@ std::string Wish::failed_start(const GroupSummary& group, const ClusterStatus& n
 // the group has come to rest, so that a failed start is told as one, or when a later request has
 // pinned it.
 bool Wish::is_cancelled(const GroupSummary& group, const ClusterStatus& now) const {
-    if (request_.stay) return !now.nodes.at(rank(now.self)).standby;
-    if (!group.course) return false;
+    if (request_.stay) return !now.nodes.at(rank(node_)).standby;
+    // The course shows only the wishes of the node that was asked.
+    if (!group.course || node_ != now.self) return false;
     const bool has_arrived = is_at_rest(group) && group.owner == group.course->destination;
     if (!has_arrived && !(group.course->pinned && group.cannot_run.empty())) return false;
     const GroupCourse& course = *group.course;
-    const std::optional<NodeId> to = destination(group, now.self);
+    const std::optional<NodeId> to = destination(group, node_);
     if (!to)
-        return course.destination == now.self && group.state == GroupState::kRunning &&
-               !course.move_away && !course.move_to && !now.nodes.at(rank(now.self)).standby;
-    const bool stands = course.move_to == to || (course.wanted && *to == now.self);
+        return course.destination == node_ && group.state == GroupState::kRunning &&
+               !course.move_away && !course.move_to && !now.nodes.at(rank(node_)).standby;
+    const bool stands = course.move_to == to || (course.wanted && *to == node_);
     if (stands || course.destination == *to || group.cannot_run.contains(*to)) return false;
     // A group that is not pinned goes home by auto_failback, without a wish.
     return request_.kind != ipc::RequestKind::kMoveBack || course.pinned ||
@@ -193,11 +210,11 @@ bool Wish::is_cancelled(const GroupSummary& group, const ClusterStatus& now) con
 std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& now) const {
     if (request_.stay)
         return fmt::format("Someone ran 'hactl active' on {} in the meantime",
-                           now.nodes.at(rank(now.self)).name);
-    const std::optional<NodeId> to = destination(group, now.self);
+                           now.nodes.at(rank(node_)).name);
+    const std::optional<NodeId> to = destination(group, node_);
     std::vector<std::string> obstacles;
     for (std::size_t r = 0; r < now.nodes.size(); ++r) {
-        if (to ? node_id(r) != *to : node_id(r) == now.self) continue;
+        if (to ? node_id(r) != *to : node_id(r) == node_) continue;
         obstacles.push_back(obstacle(group, node_id(r), now));
         if (obstacles.back().empty())
             return fmt::format("Run 'hactl why {}' to see what the cluster decided instead",
@@ -209,30 +226,39 @@ std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& 
 // A node that is allowed another attempt is no longer in `cannot_run`, but still reports its error.
 std::string Wish::last_start_error(const GroupSummary& group, const ClusterStatus& now) const {
     if (request_.stay) return {};
-    const std::optional<NodeId> to = destination(group, now.self);
+    const std::optional<NodeId> to = destination(group, node_);
     for (const auto& [node, error] : group.failed_before)
-        if ((to ? node == *to : node != now.self) && obstacle(group, node, now).empty())
+        if ((to ? node == *to : node != node_) && obstacle(group, node, now).empty())
             return fmt::format("the request did not succeed, and {}. At the last attempt on {}, {}",
                                where_it_is(group, now), now.nodes.at(rank(node)).name, error);
     return {};
 }
 
+std::string Wish::failed_order(const GroupSummary& group) const {
+    const bool stops = request_.kind == ipc::RequestKind::kStop;
+    if (group.is_stopped != stops)
+        return fmt::format("someone has {} {} in the meantime", stops ? "started" : "stopped",
+                           group.shown());
+    return !stops && group.cannot_run.size() == group.by_node.size() ? group.reason : "";
+}
+
 std::string Wish::failed(const ClusterStatus& now) const {
     if (std::string gone = removed(now); !gone.empty()) return gone;
     for (const GroupSummary& g : now.groups) {
-        if (!is_open(g, now.self)) continue;
+        if (!is_open(g, node_)) continue;
         if (request_.kind == ipc::RequestKind::kCleanup &&
-            state_here(g, now.self) == GroupState::kFailed)
+            state_here(g, node_) == GroupState::kFailed)
             return fmt::format(
                 "the group {} is still blocked on {}: {}. Fix the cause, then run 'hactl cleanup' "
                 "again",
-                g.shown(), now.nodes.at(rank(now.self)).name, g.reason);
-        if (!moves_groups(request_.kind)) continue;
+                g.shown(), now.nodes.at(rank(node_)).name, g.reason);
+        if (!moves_groups(request_.kind) && !runs_or_stops(request_.kind)) continue;
         for (const auto& [node, state] : g.by_node)
             if (state == GroupState::kFailed)
-                return fmt::format(
-                    "{0} could not stop {1}: {2}. Fix the cause, then run 'hactl cleanup' on {0}",
-                    now.nodes.at(rank(node)).name, g.shown(), g.reason);
+                return fmt::format("{0} could not stop {1}: {2}. Fix the cause, then run {3}",
+                                   now.nodes.at(rank(node)).name, g.shown(), g.reason,
+                                   command_for(now, node, "cleanup"));
+        if (runs_or_stops(request_.kind)) return failed_order(g);
         if (std::string why = failed_start(g, now); !why.empty()) return why;
         if (g.maintenance && is_at_rest(g))
             return fmt::format(
@@ -249,11 +275,19 @@ std::string Wish::failed(const ClusterStatus& now) const {
 
 std::vector<std::string> Wish::missing(const ClusterStatus& now) const {
     std::vector<std::string> missing;
-    const std::string& self = now.nodes.at(rank(now.self)).name;
-    const bool is_on_standby = now.nodes.at(rank(now.self)).standby;
+    const std::string& self = now.nodes.at(rank(node_)).name;
+    const bool is_on_standby = now.nodes.at(rank(node_)).standby;
     if (request_.kind == ipc::RequestKind::kActive && is_on_standby)
         missing.push_back(self + " is still on standby");
     if (request_.stay && !is_on_standby) missing.push_back(self + " is not on standby yet");
+    if (request_.persist && !now.nodes.at(rank(node_)).standby_persists)
+        missing.push_back("the standby of " + self + " does not persist yet");
+    const bool is_for_all =
+        request_.kind == ipc::RequestKind::kStop || request_.kind == ipc::RequestKind::kStart;
+    for (const NodeSummary& node : now.nodes)
+        if (node.in_view && node.has_unsaved_orders &&
+            (is_for_all || (request_.persist && node.name == self)))
+            missing.push_back(node.name + " has not saved the order to its disk yet");
     if (request_.kind == ipc::RequestKind::kFence && request_.target) {
         const NodeSummary& node = now.nodes.at(rank(*request_.target));
         if (node.status != NodeStatus::kDead)
@@ -266,10 +300,11 @@ std::vector<std::string> Wish::missing(const ClusterStatus& now) const {
     std::size_t still_known = 0;
     for (const GroupSummary& g : now.groups) {
         still_known += groups_.count(g.name);
-        if (!is_open(g, now.self)) continue;
+        if (!is_open(g, node_)) continue;
         missing.push_back(state_and_reason(g, now));
     }
-    if (request_.kind == ipc::RequestKind::kStandby && now.is_removing &&
+    if (request_.kind == ipc::RequestKind::kStandby &&
+        (node_ == now.self ? now.is_removing : now.nodes.at(rank(node_)).is_removing) &&
         (request_.scope == ipc::Scope::kAll || still_known < groups_.size()))
         missing.push_back(self +
                           " has not yet stopped the resources that were removed from haresources");

@@ -28,6 +28,7 @@ class Wish {
     struct Meant {
         std::string shown;
         bool was_here = false;
+        TransitionId transition;
     };
 
     [[nodiscard]] bool is_open(const GroupSummary& group, NodeId self) const;
@@ -37,6 +38,7 @@ class Wish {
     [[nodiscard]] std::string removed(const ClusterStatus& now) const;
     [[nodiscard]] std::string failed_start(const GroupSummary& group,
                                            const ClusterStatus& now) const;
+    [[nodiscard]] std::string failed_order(const GroupSummary& group) const;
     [[nodiscard]] bool is_cancelled(const GroupSummary& group, const ClusterStatus& now) const;
     [[nodiscard]] std::string why_cancelled(const GroupSummary& group,
                                             const ClusterStatus& now) const;
@@ -44,6 +46,7 @@ class Wish {
                                                const ClusterStatus& now) const;
 
     ipc::AdminRequest request_;
+    NodeId node_;                        // that carries the request out
     std::map<GroupName, Meant> groups_;  // those of its scope when it was made
 };
 

@@ -34,10 +34,21 @@ enum class RequestKind : std::uint8_t {
     kDataRestart,  // D26
     kDataPart,     // D27: the primary goes on alone for a while, because it is about to be removed
     kDataRebuildInPlace,  // as kDataRebuild, but the old copy is deleted first; only for root
+    kStop,                // O1
+    kStart,
+    kRestart,  // O3
+    kLost,     // O5: `target` is off
 };
-HB_VALUES(RequestKind, kStandby, kDataRebuildInPlace)
+HB_VALUES(RequestKind, kStandby, kLost)
+[[nodiscard]] constexpr bool names_a_destination(RequestKind kind) {
+    return kind == RequestKind::kTakeover || kind == RequestKind::kMove ||
+           kind == RequestKind::kMoveBack;
+}
 enum class Scope : std::uint8_t { kAll = 1, kLocal, kForeign, kGroup };
 HB_VALUES(Scope, kAll, kGroup)
+
+// How long a node waits for the answer to a request that it has passed on.
+inline constexpr Duration kPassedPatience = 20s;
 
 // Answered by an AdminAnswer with the same id.
 struct AdminRequest {
@@ -50,9 +61,12 @@ struct AdminRequest {
     bool force = false;            // for kFence, and for a move to a failing health check
     std::string who = {};  // "root (pid 812)", for the log: said by hb-membership, never by a tool
     bool is_of_change = false;  // the same: a change of all nodes asks, and no admin
+    bool persist = false;       // with `stay`: through reboots
+    bool dry_run = false;       // the request is answered, and not carried out
+    std::optional<NodeId> node = {};  // that is to carry it out, instead of this one (O4)
     HB_MESSAGE(AdminRequest, admin_request, HB_F(id, Given{}), HB_F(kind), HB_F(scope),
                HB_F(group, NameOrNone{limits::kGroupNameBytes}), HB_F(stay), HB_F(target),
-               HB_F(force), HB_F(who), HB_F(is_of_change))
+               HB_F(force), HB_F(who), HB_F(is_of_change), HB_F(persist), HB_F(dry_run), HB_F(node))
 };
 // A group is named with Scope::kGroup only, a node with what is done to one.
 inline std::string_view fault(const AdminRequest& r) {
@@ -60,8 +74,8 @@ inline std::string_view fault(const AdminRequest& r) {
     if (r.scope == Scope::kGroup && r.group.empty()) return "group: missing";
     if (r.scope != Scope::kGroup && !r.group.empty())
         return "group: this type of request must not specify a group";
-    const bool needs_node =
-        r.kind == kMove || r.kind == kFence || r.kind == kFenceConfirm || r.kind == kFenceTest;
+    const bool needs_node = r.kind == kMove || r.kind == kFence || r.kind == kFenceConfirm ||
+                            r.kind == kFenceTest || r.kind == kLost;
     if (needs_node && !r.target) return "target: missing";
     return !needs_node && r.target ? "target: this type of request must not specify a node" : "";
 }

@@ -23,6 +23,7 @@
 #include "common/base/ipc/files.hpp"
 #include "common/base/ipc/group_files.hpp"
 #include "common/base/ipc/program.hpp"
+#include "common/base/orders.hpp"
 #include "common/base/outage_record.hpp"
 #include "common/base/parcel.hpp"
 #include "common/base/reload_outcome.hpp"
@@ -80,6 +81,8 @@ struct Setup {
     std::vector<std::uint64_t> untried_checks = {};  // hb-health only: these have never passed
     std::optional<OutageRecord> outages = {};        // hb-membership only
     std::vector<std::string> page_keys = {};         // hb-resource only, for hb-connections
+    Orders orders = {};                              // hb-resource only
+    bool has_unsaved_orders = false;
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
@@ -91,7 +94,8 @@ struct Setup {
               HB_F(checks, Most{limits::kHealthChecks}), HB_F(data, OrNone{}),
               HB_F(data_password, NameOrNone{kPathBytes}), HB_F(has_weak_key), HB_F(is_changing),
               HB_F(untried_checks, Most{limits::kHealthChecks}), HB_F(route_serial),
-              HB_F(data_marks, Most{limits::kDataSets}), HB_F(outages),
+              HB_F(data_marks, Most{limits::kDataSets}), HB_F(outages), HB_F(orders, OrNone{}),
+              HB_F(has_unsaved_orders),
               HB_F(page_keys, Most{limits::kAuthKeys}, Bytes{limits::kPageKeyBytes}),
               HB_F(stop_times, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
@@ -199,11 +203,17 @@ struct CheckPassed {
     HB_MESSAGE(CheckPassed, check_passed, HB_F(question))
 };
 
+// To hb-resource: these are on disk.
+struct OrdersKept {
+    Orders orders;
+    HB_MESSAGE(OrdersKept, orders_kept, HB_F(orders, OrNone{}))
+};
+
 using MasterToDaemon =
     std::variant<SetupPart, NeighbourChannel, ControlSocket, LogFiles, Stop, LineOpened,
                  SettingsPart, CommitSettings, AbandonSettings, ReloadAnswer, LogLevel, WitnessKept,
                  FilesDone, CheckerChannel, ProgramsOnDisk, HostTroubles, AreYouThere, DataKept,
-                 CheckPassed, Parcel, FilesStanding>;
+                 CheckPassed, Parcel, FilesStanding, OrdersKept>;
 
 // ---- a daemon to hb-master
 
@@ -238,6 +248,11 @@ struct RememberStopTime {
     Duration took{};  // 0: forget it
     HB_MESSAGE(RememberStopTime, remember_stop_time, HB_F(group, Name{limits::kGroupNameBytes}),
                HB_F(took))
+};
+// hb-resource: keep these on disk (O2). Answered by OrdersKept.
+struct RememberOrders {
+    Orders orders;
+    HB_MESSAGE(RememberOrders, remember_orders, HB_F(orders, OrNone{}))
 };
 // hb-membership: keep this on disk (Q2). Answered by WitnessKept.
 struct RememberWitness {
@@ -332,6 +347,6 @@ using DaemonToMaster =
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
                  RememberChecks, CheckerSilent, StillHere, RememberData, RememberDataMark,
                  RememberRouteSerial, RememberStopTime, NextPhase, CheckPassed, RememberOutages,
-                 Parcel, PeersFiles, FilesUse>;
+                 Parcel, PeersFiles, FilesUse, RememberOrders>;
 
 }  // namespace hb::ipc

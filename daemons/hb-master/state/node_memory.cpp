@@ -17,6 +17,12 @@ namespace hb::master {
 namespace {
 
 constexpr std::string_view kPassedHeading = "ha-suite passed checks 1\n";
+constexpr std::string_view kOrdersHeading = "ha-suite orders 1\n";
+
+Result<Orders> parse_orders(std::string_view text) {
+    if (!text.starts_with(kOrdersHeading)) return failure("unknown format");
+    return proto::decode<Orders>(text.substr(kOrdersHeading.size()));
+}
 
 }  // namespace
 
@@ -29,6 +35,7 @@ NodeMemory::NodeMemory(StateStore& store, Prepared& prepared, Send send)
       witness_address_(store.read(StateFile::kWitnessAddress).value_or("")) {
     load_data();
     outages_ = store.load(StateFile::kOutages, proto::decode<OutageRecord>);
+    orders_ = store.load(StateFile::kOrders, parse_orders).value_or(Orders{});
     load_passed_checks(prepared.loaded.settings);
     if (auto marks = store.load(StateFile::kDataMarks, parse_marks_text))
         marks_ = std::move(*marks);
@@ -116,6 +123,7 @@ void NodeMemory::hear(const ipc::DaemonToMaster& message, const config::Settings
             if (std::exchange(outages_, m.record) != m.record)
                 store_.save(StateFile::kOutages, proto::encode(m.record));
         },
+        [&](const ipc::RememberOrders& m) { remember_orders(m.orders); },
         [&](const ipc::RememberChecks& m) { checks_ = m.checks; },
         [&](const ipc::CheckPassed& m) { remember_pass(m); },
         [](const auto&) {}};
@@ -141,6 +149,8 @@ void NodeMemory::fill(ipc::Setup& setup, ipc::Program program) const {
     if (program == ipc::Program::kResource) {
         setup.route_serial = generations_.route_serial();
         setup.data_marks = marks_;
+        setup.orders = orders_;
+        setup.has_unsaved_orders = has_unsaved_orders_;
         setup.stop_times = stop_times_of(settings);
     }
     if (program != ipc::Program::kComm) return;
@@ -193,6 +203,17 @@ void NodeMemory::remember_data(ipc::DataFile file) {
         send_(ipc::Program::kMembership, ipc::DataKept{file});
         // `generations` repeats the word, because an earlier release looks for it there.
         save_generations(file.word.number != 0 && generations_.remember_witness(file.word));
+    });
+}
+
+void NodeMemory::remember_orders(const Orders& orders) {
+    orders_ = orders;
+    has_unsaved_orders_ = true;
+    const std::string text = std::string(kOrdersHeading) + proto::encode(orders);
+    store_.save(StateFile::kOrders, text, [this, text](const std::string& saved) {
+        if (saved != text) return;
+        has_unsaved_orders_ = false;
+        send_(ipc::Program::kResource, ipc::OrdersKept{orders_});
     });
 }
 

@@ -36,6 +36,7 @@ class NodeMemory {
     void save_passed_checks();
     void save_generations(bool have_changed);
     void remember_word(WitnessWord word);
+    void remember_orders(const Orders& orders);
     void remember_data(ipc::DataFile file);
     void remember_stop_time(const ipc::RememberStopTime& news, const config::Settings& settings);
     [[nodiscard]] std::map<GroupName, Duration> stop_times_of(
@@ -53,6 +54,8 @@ class NodeMemory {
     std::string witness_address_;
     std::vector<std::uint64_t> passed_checks_;  // the oldest first
     FileHistory history_;
+    Orders orders_;
+    bool has_unsaved_orders_ = false;
     std::optional<OutageRecord> outages_;
     std::vector<ipc::CheckMemory> checks_;  // only for the next hb-health of this run
 };

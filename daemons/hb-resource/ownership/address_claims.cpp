@@ -154,7 +154,7 @@ AddressClaims::Prospect AddressClaims::prospect(MonoTime now) const {
 bool AddressClaims::is_worth_asking(const Group& g, Prospect& p, MonoTime now) const {
     const GroupAddresses& a = g.addresses;
     if (!known_.view || g.state() != GroupState::kStopped || !a.known || g.maintenance.on ||
-        known_.departure.is_asked() || known_.standby)
+        g.order.is_stopped || known_.departure.is_asked() || known_.standby)
         return false;
     // A node that may start nothing would only cross the question of the one that may (G9).
     const TestOnlyRulesDropped& drop = known_.s.dropped;

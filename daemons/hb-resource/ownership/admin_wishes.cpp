@@ -96,6 +96,19 @@ bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
     return false;
 }
 
+// A new wish replaces the earlier ones.
+void AdminWishes::note(const ipc::AdminRequest& r, const Group& g, const GroupWishes& wish) {
+    if (!r.dry_run) wishes_[g] = wish;
+}
+
+// ---- restart
+
+std::string AdminWishes::why_no_restart(const ipc::AdminRequest& r, const Group& g) const {
+    if (std::string why = refusal_of(known_.s.self, g); !why.empty()) return why;
+    if (r.force || !would_fail_to_start(Obstacles(report_of(known_.s.self, g)))) return {};
+    return fmt::format("the node {}. Use --force to try anyway", doubt_on(known_.s.self, g));
+}
+
 // ---- standby
 
 void AdminWishes::standby(const ipc::AdminRequest& r) {
@@ -112,9 +125,7 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
         } else if (!known_.another_is_eligible(name)) {
             n.refused++;
         } else {
-            wishes_[g].move_away = true;
-            wishes_[g].wanted = false;
-            wishes_[g].drop_move();
+            note(r, g, {.move_away = true, .alone_since = g.wishes.alone_since});
             n.asked++;
         }
     }
@@ -127,9 +138,10 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
         return outbox_.answer(r, true, "still stopping " + number_of_groups(not_stopped));
     if (n.asked == 0)
         return outbox_.answer(r, true, fmt::format("no {} are running on this node", resources(r)));
-    outbox_.say(
-        Level::kInfo, "standby",
-        fmt::format("{} wants to go standby [{}]", known_.name_of(known_.s.self), word(r.scope)));
+    if (!r.dry_run)
+        outbox_.say(Level::kInfo, "standby",
+                    fmt::format("{} wants to go standby [{}]", known_.name_of(known_.s.self),
+                                word(r.scope)));
     std::string text = "releasing " + number_of_groups(n.asked);
     if (n.refused > 0)
         text += fmt::format("; keeping {} on this node, because no other node can take over",
@@ -163,10 +175,7 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
                 "this node cannot run {}: {}{}", g.settings.shown(), why,
                 g.starts.failed ? ". Run 'hactl cleanup' to allow another attempt" : "");
         } else {
-            wishes_[g].wanted = true;
-            wishes_[g].wanted_since = now;
-            wishes_[g].move_away = false;
-            wishes_[g].drop_move();
+            note(r, g, {.wanted = true, .wanted_since = now});
             n.asked++;
         }
     }
@@ -206,10 +215,7 @@ void AdminWishes::move(const ipc::AdminRequest& r, MonoTime now) {
             n.refused++;
             continue;
         }
-        wishes_[g].move_to = target;
-        wishes_[g].move_back = false;
-        wishes_[g].move_since = now;
-        wishes_[g].wanted = wishes_[g].move_away = false;
+        note(r, g, {.move_to = target, .move_since = now});
         n.asked++;
     }
     if (n.asked == 0 && n.refused > 0)
@@ -235,10 +241,7 @@ void AdminWishes::move_back(const ipc::AdminRequest& r, MonoTime now) {
             n.refused++;
             if (!g.row() || !g.row()->pinned || !known_.s.auto_failback()) continue;
         }
-        wishes_[g].move_to = home;
-        wishes_[g].move_back = true;
-        wishes_[g].move_since = now;
-        wishes_[g].wanted = wishes_[g].move_away = false;
+        note(r, g, {.move_to = home, .move_back = true, .move_since = now});
         n.asked++;
     }
     if (n.asked == 0 && n.maintained > 0) return outbox_.answer(r, false, kInMaintenance);
@@ -265,6 +268,9 @@ void AdminWishes::adopt(const Group& g, const GroupReport& r) {
 void AdminWishes::drop_what_is_over(MonoTime now) {
     if (!known_.view || !known_.membership_there) return;
     for (const auto& [name, g] : known_.groups) {
+        if (g.wishes.restart && (g.state() == GroupState::kRunning || g.starts.failed ||
+                                 (g.row() && g.row()->owner != known_.s.self)))
+            wishes_[g].restart = false;
         if (g.wishes.wanted) drop_takeover(g, now);
         if (g.wishes.move_to) drop_move(g, now);
         if (g.wishes.move_away) drop_standby(g, now);

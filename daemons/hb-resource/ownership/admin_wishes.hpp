@@ -24,6 +24,9 @@ class AdminWishes {
     void takeover(const ipc::AdminRequest& r, MonoTime now);
     void move(const ipc::AdminRequest& r, MonoTime now);
     void move_back(const ipc::AdminRequest& r, MonoTime now);
+    // Returns the obstacle that would keep the group from starting here again, or the empty text.
+    [[nodiscard]] std::string why_no_restart(const ipc::AdminRequest& r, const Group& g) const;
+    void note_restart(const Group& g) { wishes_[g].restart = true; }
 
     // True: the request would make a group's service worse, and has been answered.
     [[nodiscard]] bool refuses_for_health(const ipc::AdminRequest& r);
@@ -44,6 +47,7 @@ class AdminWishes {
         std::size_t maintained = 0;
     };
 
+    void note(const ipc::AdminRequest& r, const Group& g, const GroupWishes& wish);
     [[nodiscard]] bool is_in_view(const ipc::AdminRequest& r);
     [[nodiscard]] std::string refusal_of(NodeId node, const Group& g) const;
     [[nodiscard]] GroupReport report_of(NodeId node, const Group& g) const;

@@ -48,9 +48,9 @@ void ClientRoutes::judge(MonoTime now) {
                                              : "IPv4 and IPv6"));
 }
 
-bool ClientRoutes::forget() {
+bool ClientRoutes::forget(bool dry_run) {
     const bool has_lost = lost() != 0;
-    remember(had_ & present_);
+    if (!dry_run) remember(had_ & present_);
     return has_lost;
 }
 

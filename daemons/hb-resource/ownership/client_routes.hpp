@@ -14,7 +14,7 @@ class ClientRoutes {
     void routes_are(const DefaultRoutes& routes, MonoTime now);
     void judge(MonoTime now);
     // An admin says that the lost routes are not needed. Returns whether there were any.
-    bool forget();
+    bool forget(bool dry_run);
 
     [[nodiscard]] std::uint32_t lost() const { return had_ & ~present_; }
     [[nodiscard]] bool lacks_route(const Group& g) const;

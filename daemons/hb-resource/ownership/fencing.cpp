@@ -11,7 +11,11 @@ namespace hb::resource {
 
 namespace {
 constexpr std::uint32_t kAskedTries = 3;  // what an admin asked for is not tried for ever
+
+bool has_failed(const ipc::FenceState& state) {
+    return state.failed > 0 || state.needs_human;
 }
+}  // namespace
 
 Fencing::Fencing(const Situation& known, Outbox& outbox, const Contact& contact,
                  MaintenanceRules& maintenance)
@@ -188,6 +192,18 @@ void Fencing::fence_is_gone() {
     requests_.clear();
 }
 
+void Fencing::confirm(NodeId peer, const std::string& by, MonoTime now) {
+    Peer& p = peers_.at(peer);
+    p.confirmed = known_.peers.at(peer).known_generation;
+    p.confirmed_at = now;
+    p.asked_by.reset();
+    p.wanted = false;
+    maintenance_.release_keeper(peer);
+    const std::string& node = known_.name_of(peer);
+    outbox_.say(Level::kInfo, "fence-confirmed",
+                fmt::format("{} is powered off (confirmed by {})", node, by), {{"HB_NODE", node}});
+}
+
 void Fencing::heard(const ipc::FenceState& m, MonoTime now) {
     const auto it = peers_.find(m.peer);
     if (it == peers_.end()) return;
@@ -197,14 +213,9 @@ void Fencing::heard(const ipc::FenceState& m, MonoTime now) {
     const std::string& node = known_.name_of(m.peer);
     p.state = m;
     if (m.phase == ipc::FencePhase::kConfirmed) {
-        p.confirmed = m.generation;
-        p.confirmed_at = now;
-        p.asked_by.reset();
-        p.wanted = false;
-        maintenance_.release_keeper(m.peer);
-        outbox_.say(Level::kInfo, "fence-confirmed",
-                    fmt::format("{} is powered off (confirmed by {})", node, m.text),
-                    {{"HB_NODE", node}});
+        confirm(m.peer, m.text, now);
+    } else if (p.is_declared_lost && has_failed(m)) {
+        confirm(m.peer, "an admin, because the fence device has failed", now);
     } else if (p.asked_by && m.failed >= kAskedTries) {
         outbox_.say(
             Level::kError, "fence-request-failed",
@@ -222,6 +233,7 @@ void Fencing::heard(const ipc::AdminAnswer& m) {
 void Fencing::peer_changed(const PeerFacts& peer, const ipc::PeerStatus& before) {
     const ipc::PeerStatus& status = peer.status;
     Peer& p = peers_.at(status.peer);
+    if (peer.is_heard() && std::exchange(p.is_declared_lost, false)) p.asked_by.reset();
     if (!p.confirmed) return;
     const bool newer = *p.confirmed != peer.known_generation;
     const bool returned = before.hearing == ipc::Hearing::kSilent && peer.is_heard();
@@ -239,6 +251,40 @@ void Fencing::peer_changed(const PeerFacts& peer, const ipc::PeerStatus& before)
 }
 
 // ---- admins
+
+std::string Fencing::why_not_lost(NodeId peer) const {
+    const std::string& name = known_.name_of(peer);
+    if (known_.peers.at(peer).is_heard()) return name + " is still sending heartbeats";
+    for (const auto& [id, other] : known_.peers)
+        if (other.is_heard() && other.status.hears.contains(peer))
+            return fmt::format("{} still hears {}", known_.name_of(id), name);
+    if (known_.peers.at(peer).old_heartbeat.runs) return name + " still runs Heartbeat";
+    return known_.view && !known_.in_view(peer) && known_.peers.at(peer).status.judged
+               ? ""
+               : fmt::format("this node is still listening for {}", name);
+}
+
+void Fencing::declare_lost(NodeId peer, const std::string& who, MonoTime now) {
+    Peer& p = peers_.at(peer);
+    p.is_declared_lost = true;
+    if (is_fenced(peer)) return;
+    if (!covers(peer) || (p.wanted && p.state && has_failed(*p.state)))
+        return confirm(peer, who, now);
+    p.asked_by = who;
+}
+
+bool Fencing::are_all_missing_lost() const {
+    return std::ranges::all_of(peers_, [this](const auto& peer) {
+        return known_.in_view(peer.first) || peer.second.is_declared_lost;
+    });
+}
+
+NodeSet Fencing::lost() const {
+    NodeSet all;
+    for (const auto& [id, p] : peers_)
+        if (p.is_declared_lost && is_fenced(id)) all.insert(id);
+    return all;
+}
 
 void Fencing::request(const ipc::AdminRequest& r, MonoTime now) {
     if (!r.target || rank(*r.target) >= known_.s.config.nodes.size())
@@ -262,6 +308,7 @@ void Fencing::request(const ipc::AdminRequest& r, MonoTime now) {
                 fmt::format(
                     "{} is still sending heartbeats, which shows that it is not powered off",
                     node));
+        if (r.dry_run) return outbox_.answer(r, true, node + " is now considered powered off");
         maintenance_.release_keeper(target);  // a device may be asked besides (G5)
         if (is_fenced(target))
             return outbox_.answer(r, true, fmt::format("{} is off already", node));
@@ -275,8 +322,10 @@ void Fencing::request(const ipc::AdminRequest& r, MonoTime now) {
                         node));
     if (!peer.is_heard() && is_fenced(target))
         return outbox_.answer(r, true, fmt::format("{} is off", node));
-    peers_.at(target).confirmed.reset();
-    peers_.at(target).asked_by = r.who;
+    if (!r.dry_run) {
+        peers_.at(target).confirmed.reset();
+        peers_.at(target).asked_by = r.who;
+    }
     outbox_.answer(r, true, fmt::format("switching {} off", node));
 }
 
@@ -293,11 +342,13 @@ void Fencing::confirm_without_device(const ipc::AdminRequest& r, MonoTime now) {
     const bool kept = maintenance_.keeps_anything(*r.target);
     const bool other_groups = peer.report && peer.report->haresources != known_.s.haresources &&
                               !known_.in_view(*r.target);
-    maintenance_.release_keeper(*r.target);
-    Peer& p = peers_.at(*r.target);
-    p.confirmed = peer.known_generation;
-    p.confirmed_at = now;
-    p.groups_confirmed = std::max(peer.status.generation, peer.known_generation);
+    if (!r.dry_run) {
+        maintenance_.release_keeper(*r.target);
+        Peer& p = peers_.at(*r.target);
+        p.confirmed = peer.known_generation;
+        p.confirmed_at = now;
+        p.groups_confirmed = std::max(peer.status.generation, peer.known_generation);
+    }
     outbox_.answer(
         r, true,
         fmt::format(

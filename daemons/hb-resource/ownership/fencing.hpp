@@ -30,6 +30,12 @@ class Fencing {
     // ---- what others want
     void request(const ipc::AdminRequest& r, MonoTime now);
     void request_history(const ipc::AdminRequest& r);
+    // O5. Returns the empty text unless a node hears the peer.
+    [[nodiscard]] std::string why_not_lost(NodeId peer) const;
+    // A fence device gets one try. If it fails, as it may without power, the admin's word counts.
+    void declare_lost(NodeId peer, const std::string& who, MonoTime now);
+    [[nodiscard]] bool are_all_missing_lost() const;
+    [[nodiscard]] NodeSet lost() const;  // those that count as off by now
     void gates_want_none() { gates_want_.clear(); }
     void gate_wants(NodeId peer, const std::string& why) { gates_want_.try_emplace(peer, why); }
 
@@ -63,6 +69,7 @@ class Fencing {
         std::optional<ipc::FenceState> state;    // hb-fence's newest word
         std::optional<std::uint64_t> confirmed;  // off, of this generation
         MonoTime confirmed_at{};
+        bool is_declared_lost = false;
         // Off, of this generation, by a human's word: its haresources does not count any more (L9).
         std::optional<std::uint64_t> groups_confirmed;
     };
@@ -76,6 +83,7 @@ class Fencing {
     [[nodiscard]] std::string reason_for(NodeId peer) const;
     [[nodiscard]] bool lingers(NodeId peer, MonoTime now) const;
     void tell_fence();
+    void confirm(NodeId peer, const std::string& by, MonoTime now);
     void ask(const ipc::AdminRequest& r, ipc::FenceRequestKind kind, std::uint64_t generation);
     void confirm_without_device(const ipc::AdminRequest& r, MonoTime now);
 

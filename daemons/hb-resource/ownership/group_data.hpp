@@ -34,6 +34,7 @@ struct GroupWishes {
     std::optional<NodeId> move_to;  // of any group, also of one that runs elsewhere
     bool move_back = false;         // ... to the preferred node, which pins nothing
     std::optional<MonoTime> move_since;
+    bool restart = false;  // O3: from the stop until the group runs again, or cannot
 
     void drop_move() {
         move_to.reset();
@@ -149,6 +150,7 @@ struct GroupData {
     const GroupCopies& copies;
     const GroupSickness& sickness;
     const GroupPorts& ports;
+    const RunOrder& order;
 };
 
 }  // namespace hb::resource

@@ -21,6 +21,10 @@ Remembered MaintenanceRules::recall(const Group& g) {
     return old;
 }
 
+void MaintenanceRules::recall_from_disk(const Group& g, const Maintenance& stored) {
+    if (stored > g.maintenance && !known_.s.dropped.m5_remember) keeping_[g].maintenance = stored;
+}
+
 // N2. The low counter lets every word that an admin has given since then count more.
 void MaintenanceRules::hold_for_change(const Group& g) {
     if (!known_.s.is_changing || g.maintenance.on) return;
@@ -92,8 +96,9 @@ void MaintenanceRules::request(const ipc::AdminRequest& r, bool on) {
         const std::uint64_t counter =
             r.is_of_change ? g.maintenance.counter + 1
                            : std::max(g.maintenance.counter + 2, known_.s.incarnation.generation);
-        set(g, {.counter = counter, .by = known_.s.self, .on = on, .by_admin = by_admin},
-            "requested by " + r.who);
+        if (!r.dry_run)
+            set(g, {.counter = counter, .by = known_.s.self, .on = on, .by_admin = by_admin},
+                "requested by " + r.who);
         for (const auto& [node, keeper] : g.keeping.keepers)
             if (!on && node != known_.s.self && !keeper.released && !known_.in_view(node))
                 kept += fmt::format(
@@ -138,9 +143,10 @@ bool MaintenanceRules::keeps(const Group& g, NodeId node) {
 
 // M4: what this node says of itself. A group that is here again is news to the peers, also if they
 // knew of it before.
-void MaintenanceRules::note_keeping(const Group& g) {
+void MaintenanceRules::note_keeping(const Group& g, NodeSet lost) {
     const bool kept = keeps(g, known_.s.self);
-    if (g.maintenance.on && !g.keeping.others_knew) keeping_[g].others_knew = kept && agreed(g);
+    if (g.maintenance.on && !g.keeping.others_knew)
+        keeping_[g].others_knew = kept && agreed(g, lost);
     if (g.state() == GroupState::kUnknown) return;
     const bool is_here = g.maintenance.on && g.is_active();
     if (!kept || !is_here) keeping_[g].others_knew = false;
@@ -154,9 +160,9 @@ void MaintenanceRules::note_keeping(const Group& g) {
     own.released = !is_here;
 }
 
-void MaintenanceRules::note_keeping() {
+void MaintenanceRules::note_keeping(NodeSet lost) {
     for (const auto& [name, g] : known_.groups)
-        note_keeping(g);
+        note_keeping(g, lost);
 }
 
 std::optional<Memory> MaintenanceRules::news() {
@@ -186,10 +192,10 @@ bool MaintenanceRules::knows(const Report& report, const Group& g) const {
 }
 
 // With quorum, every majority then has a node that knows; without, every node knows.
-bool MaintenanceRules::agreed(const Group& g) const {
+bool MaintenanceRules::agreed(const Group& g, NodeSet lost) const {
     std::size_t know = 1;
     for (const auto& [id, p] : known_.peers)
-        if (p.report && knows(*p.report, g)) know++;
+        if (lost.contains(id) || (p.report && knows(*p.report, g))) know++;
     return known_.s.config.has_quorum() ? 2 * know > known_.s.config.nodes.size()
                                         : know == known_.s.config.nodes.size();
 }

@@ -27,12 +27,13 @@ class MaintenanceRules {
     // ---- groups come and go by a reload
     // Returns the record that was remembered, for the pin in it.
     [[nodiscard]] Remembered recall(const Group& g);
+    void recall_from_disk(const Group& g, const Maintenance& stored);  // O2
     void remember(const Group& g);
     // Does a group run here in maintenance that no line of haresources has any more? (M2)
     [[nodiscard]] bool keeps_removed_groups() const;
 
     // ---- conclusions
-    void note_keeping();
+    void note_keeping(NodeSet lost);  // O5: those nodes need not know
     // Returns true once when a group that was found in part is no longer in maintenance.
     [[nodiscard]] bool tell_agents(const Group& g);
     void hold_for_change(const Group& g);
@@ -55,9 +56,9 @@ class MaintenanceRules {
 
   private:
     void set(const Group& g, const Maintenance& to, const std::string& why);
-    void note_keeping(const Group& g);
+    void note_keeping(const Group& g, NodeSet lost);
     [[nodiscard]] bool knows(const Report& report, const Group& g) const;
-    [[nodiscard]] bool agreed(const Group& g) const;
+    [[nodiscard]] bool agreed(const Group& g, NodeSet lost = {}) const;
     [[nodiscard]] Memory memory() const;
 
     const Situation& known_;

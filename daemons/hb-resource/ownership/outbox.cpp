@@ -2,7 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <iterator>
+
+#include "common/base/assert.hpp"
 
 namespace hb::resource {
 
@@ -23,9 +26,21 @@ void Outbox::say_group(Level level, std::string id, const Group& g, std::string 
 }
 
 void Outbox::answer(const ipc::AdminRequest& r, bool ok, std::string text) {
-    say(ok ? Level::kInfo : Level::kWarn, ok ? "request" : "request-refused",
-        fmt::format("request from {}: {}", r.who, text));
+    if (!r.dry_run)
+        say(ok ? Level::kInfo : Level::kWarn, ok ? "request" : "request-refused",
+            fmt::format("request from {}: {}", r.who, text));
     after_publish(ipc::AdminAnswer{.id = r.id, .ok = ok, .text = std::move(text)});
+}
+
+ipc::AdminAnswer Outbox::take_answer(std::uint64_t id) {
+    const auto found = std::ranges::find_if(after_, [id](const OwnershipAction& action) {
+        const auto* const answer = std::get_if<ipc::AdminAnswer>(&action);
+        return answer != nullptr && answer->id == id;
+    });
+    HB_ASSERT(found != after_.end());
+    ipc::AdminAnswer answer = std::get<ipc::AdminAnswer>(std::move(*found));
+    after_.erase(found);
+    return answer;
 }
 
 void Outbox::move(std::vector<OwnershipAction>& from, std::vector<OwnershipAction>& to) {

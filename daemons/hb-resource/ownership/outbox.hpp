@@ -28,6 +28,8 @@ class Outbox {
 
     // To an admin, and into the log.
     void answer(const ipc::AdminRequest& r, bool ok, std::string text);
+    // Takes back an answer that has just been given, because it is for a peer.
+    [[nodiscard]] ipc::AdminAnswer take_answer(std::uint64_t id);
 
     [[nodiscard]] bool empty() const { return before_.empty() && after_.empty(); }
     void release_before(std::vector<OwnershipAction>& out) { move(before_, out); }

@@ -73,7 +73,8 @@ GroupData Impl::make_data(GroupSlot slot) {
             .reach = connectivity.add_group(slot),
             .copies = replicas.add_group(slot),
             .sickness = sickness.add_group(slot),
-            .ports = ports.add_group(slot)};
+            .ports = ports.add_group(slot),
+            .order = orders.add_group(slot)};
 }
 
 // Acknowledgements come with every frame of every peer. When nothing waits for them they are only
@@ -162,7 +163,7 @@ Report Impl::conclude(MonoTime now) {
         regrouping.complete_what_may(now);
         replicas.act(now);
         leaving.go_on(now);
-        maintenance.note_keeping();
+        maintenance.note_keeping(fencing.lost());
         ports.judge();
         routes.judge(now);
         Report after = publication.make(now);
@@ -184,6 +185,8 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     for (const Group* excused : sickness.examine(now))
         forget_failures(*excused);
     failed_starts.retry(now);
+    serve_peers(now);
+    orders.save_news();
     tell_agents();
     Report report = conclude(now);
     // Nothing from here on changes what is reported.
@@ -227,6 +230,7 @@ MonoTime Impl::next_deadline() const {
     next.at(watchdog.next_deadline(settled_at));
     next.at(replicas.next_deadline(settled_at));
     next.at(groups_due);
+    next.at(passed.next_deadline());
     next.at(routes.next_deadline());
     return next.get();
 }

@@ -86,6 +86,8 @@ struct OwnershipSettings {
     std::uint64_t route_serial = 0;            // R3
     std::map<GroupName, Duration> stop_times;  // L12
     std::set<GroupName> untried = {};          // H8
+    Orders orders = {};                        // O2
+    bool has_unsaved_orders = false;
 
     Duration start_retry{2s};  // T10: first back-off after a failed start, doubles to 60 s
     TestOnlyRulesDropped dropped;
@@ -166,7 +168,7 @@ using OwnershipInput =
                  StopRequested, MasterGone, ipc::GroupsHealth, FenceHere, FenceGone,
                  ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
                  DataOperation, DataOperationCancelled, DriverDone, BgpState, HostTested,
-                 GroupsStuck, PortsSeen, DefaultRoutes, ipc::FilesStanding>;
+                 GroupsStuck, PortsSeen, DefaultRoutes, ipc::FilesStanding, ipc::OrdersKept>;
 
 // ---- actions
 
@@ -243,7 +245,7 @@ using OwnershipAction =
                  EndDriverCall, DataAnswer, PrimaryLost, UseRouteMetric, ipc::RememberRouteSerial,
                  ipc::RememberDataMark, RemoveAddresses, ipc::RememberStopTime, KillGroup,
                  ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
-                 RememberRoutes, TestPlan, Event>;
+                 RememberRoutes, ipc::RememberOrders, TestPlan, Event>;
 
 class OwnershipCore {
   public:

@@ -90,6 +90,7 @@ struct OwnershipCore::Impl {
     void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
     void on(const BgpState& m, MonoTime) { connectivity.bgp_is(m); }
     void on(const ipc::FilesStanding& m, MonoTime) { known.files = m; }
+    void on(const ipc::OrdersKept& m, MonoTime) { orders.kept(m); }
     void on(const PingPlaces& m, MonoTime) { connectivity.ping_nodes_are(m); }
     void on(const FailbackAllowed& m, MonoTime) { table.allow_failback(m.now); }
     void on(const NewSettings& m, MonoTime now);
@@ -100,10 +101,15 @@ struct OwnershipCore::Impl {
     void answered(Group& g, const GroupDone& m, MonoTime now);
     void found_in_part(Group& g, const GroupDone& m);
     void adopt(const Report& old, MonoTime now);
+    void serve_peers(MonoTime now);
+    [[nodiscard]] std::string why_group_is_held(const ipc::AdminRequest& r) const;
+    void restart(const ipc::AdminRequest& r, MonoTime now);
+    void go_on_without(const ipc::AdminRequest& r, MonoTime now);
     void stand_by(const ipc::AdminRequest& r);
     void end_standby(const ipc::AdminRequest& r);
+    [[nodiscard]] bool clean_up_group(const Group& g, bool dry_run);
     void clean_up(const ipc::AdminRequest& r);
-    std::size_t forget_failures(const Group& g);
+    void forget_failures(const Group& g);
     void ignore_quorum(const ipc::AdminRequest& r);
 
     [[nodiscard]] bool can_wait(const OwnershipInput& input) const;
@@ -124,6 +130,8 @@ struct OwnershipCore::Impl {
     ClientRoutes routes{known, outbox};
     Connectivity connectivity{known, outbox, contact, routes};
     AdminWishes wishes{known, outbox, contact, connectivity};
+    StandingOrders orders{known, outbox, wishes};
+    PassedRequests passed{known, outbox};
     MaintenanceRules maintenance{known, outbox, wishes};
     Fencing fencing{known, outbox, contact, maintenance};
     OwnerTable table{known, outbox, contact, connectivity};
@@ -139,10 +147,10 @@ struct OwnershipCore::Impl {
     Holders holders{known, outbox, contact, fencing};
     Starting starting{known, groups, outbox, contact, fencing, claims, watchdog, serials};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
-                          table, stopping, failed_starts, claims};
+                          table, stopping, failed_starts, claims,      orders};
     Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas};
-    Publication publication{known,    contact, connectivity, maintenance, fencing,
-                            replicas, table,   serials,      stop_times};
+    Publication publication{known, contact, connectivity, maintenance, fencing, replicas,
+                            table, serials, stop_times,   orders,      passed};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

@@ -1,6 +1,5 @@
 // OwnershipCore: what the inputs change that concern several of its parts.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -29,6 +28,7 @@ void Impl::on(const ipc::MembershipReady& m, MonoTime now) {
         p = std::move(fresh);
     }
     contact.forget_leases();
+    passed.abandon();
     replicas.membership_is_there();
     if (!m.own_report || !publication.adopt(*m.own_report)) return;
     adopt(*m.own_report, now);
@@ -43,6 +43,7 @@ void Impl::adopt(const Report& old, MonoTime now) {
     contact.ignore_quorum(old.quorum_ignored);
     serials.adopt(old.routing);
     ports.learn(old);
+    orders.learn(old);
     if (old.leaving) leaving.resume(now);
     if (old.view) known.remembered_view = old.view;  // the same view told again keeps the bars (T1)
     for (const auto& [name, g] : known.groups) {
@@ -62,13 +63,6 @@ void Impl::adopt(const Report& old, MonoTime now) {
 }
 
 namespace {
-// The agents say when these have ended.
-bool outlasts_cleanup(TroubleKind kind) {
-    using enum TroubleKind;
-    return kind == kNotMonitored || kind == kCopyRuns || kind == kCopyStays ||
-           kind == kRestarting || kind == kStalled;
-}
-
 // A node that joins, or was in another view since ours, may have owned a group of ours there.
 bool may_merge(const View& before, const View& after) {
     return after.id.number > before.id.number + 1 ||
@@ -90,7 +84,10 @@ void Impl::on(const ipc::ViewChanged& m, MonoTime now) {
             wishes.enter_view(g);
             connectivity.enter_view(g);
         }
-        contact.ignore_quorum(false);
+        // A node that is alone also gets a new view when its hb-membership is respawned.
+        const bool stays_alone =
+            known.view && known.view->members.size() == 1 && m.view.members.size() == 1;
+        if (!stays_alone || fencing.lost().empty()) contact.ignore_quorum(false);
     }
     if (another || !known.view) {
         known.view_since = now;
@@ -131,6 +128,7 @@ void Impl::on(const ipc::PeerReport& m, MonoTime) {
     if (it == known.peers.end()) return;
     it->second.report = m.report;
     maintenance.learn(m.peer, m.report);
+    orders.learn(m.report);
     serials.learn(m.report.routing);
     ports.learn(m.report);
 }
@@ -271,134 +269,16 @@ void Impl::on(const NewSettings& m, MonoTime now) {
     replicas.take_settings(m.other_data_password);
     // Of a group that comes back: what others said of it meanwhile, and in the same view its row.
     for (const auto& [id, p] : known.peers)
-        if (p.report) maintenance.learn(id, *p.report);
+        if (p.report) {
+            maintenance.learn(id, *p.report);
+            orders.learn(*p.report);
+        }
     if (const Table* rules = table.ruling()) connectivity.recall(*rules, known.i_coordinate(), now);
     connectivity.checks_change(old.checked, m.to.checked);
     if (m.other_ping_nodes) {
         contact.ping_nodes_change(m.to, now);
         connectivity.ping_nodes_change(m.to.has_ping_nodes());
     }
-}
-
-// ---- what admins ask for
-
-void Impl::on(const ipc::AdminRequest& r, MonoTime now) {
-    if (known.departure.is_asked())
-        return outbox.answer(r, false, "this node is leaving the cluster");
-    // What was taken out of haresources and does not stop can be cleaned up, too.
-    const bool is_retired = r.kind == ipc::RequestKind::kCleanup && known.retired.contains(r.group);
-    if (r.scope == ipc::Scope::kGroup && !known.groups.contains(r.group) && !is_retired)
-        return outbox.answer(r, false, fmt::format("there is no group named {}", r.group));
-    if (wishes.refuses_for_health(r)) return;
-    switch (r.kind) {
-        case ipc::RequestKind::kStandby:
-            return r.stay ? stand_by(r) : wishes.standby(r);
-        case ipc::RequestKind::kActive:
-            return end_standby(r);
-        case ipc::RequestKind::kTakeover:
-            return wishes.takeover(r, now);
-        case ipc::RequestKind::kMove:
-            return wishes.move(r, now);
-        case ipc::RequestKind::kMoveBack:
-            return wishes.move_back(r, now);
-        case ipc::RequestKind::kCleanup:
-            return clean_up(r);
-        case ipc::RequestKind::kQuorumIgnore:
-            return ignore_quorum(r);
-        case ipc::RequestKind::kFence:
-        case ipc::RequestKind::kFenceConfirm:
-        case ipc::RequestKind::kFenceTest:
-            return fencing.request(r, now);
-        case ipc::RequestKind::kFenceHistory:
-            return fencing.request_history(r);
-        case ipc::RequestKind::kMaintenanceOn:
-            return maintenance.request(r, true);
-        case ipc::RequestKind::kMaintenanceOff:
-            return maintenance.request(r, false);
-        case ipc::RequestKind::kDataRebuild:
-        case ipc::RequestKind::kDataForce:
-        case ipc::RequestKind::kDataRestart:
-        case ipc::RequestKind::kDataPart:
-        case ipc::RequestKind::kDataRebuildInPlace:
-            return replicas.request(r, now);
-    }
-}
-
-void Impl::stand_by(const ipc::AdminRequest& r) {
-    outbox.before_publish(RememberStandby{true});
-    if (std::exchange(known.standby, true))
-        return outbox.answer(r, true, "this node is on standby already");
-    outbox.say(Level::kInfo, "standby",
-               fmt::format("{} wants to go standby [all]", known.name_of(known.s.self)));
-    outbox.answer(
-        r, true,
-        "this node is on standby until you run 'hactl active', or until ha-suite restarts");
-}
-
-void Impl::end_standby(const ipc::AdminRequest& r) {
-    outbox.before_publish(RememberStandby{false});
-    const bool was = std::exchange(known.standby, false);
-    outbox.answer(r, true, was ? "no longer on standby" : "this node is active already");
-}
-
-// Returns how many failures there were.
-std::size_t Impl::forget_failures(const Group& g) {
-    std::size_t count = 0;
-    if (g.starts.failed || !g.starts.last_failure.empty()) {
-        failed_starts.forget(g);
-        count++;
-    }
-    if (g.state() == GroupState::kFailed) {
-        groups.edit(g).enter(GroupState::kUnknown, StateCause::kCleanup);
-        outbox.after_publish(AskGroup{g.settings.name});
-        count++;
-    }
-    return count;
-}
-
-// T13: an admin says that the cause is gone. The agents are asked what is here.
-void Impl::clean_up(const ipc::AdminRequest& r) {
-    std::vector<std::string> forgotten;
-    if (r.scope != ipc::Scope::kGroup && routes.forget())
-        forgotten.emplace_back("the default route that this node had");
-    std::size_t cleared = 0;
-    for (const auto& [name, g] : known.groups) {
-        if (!known.in_scope(g, r)) continue;
-        const std::size_t before = cleared;
-        if (!g.status().trouble.empty()) {
-            if (!outlasts_cleanup(g.status().trouble_kind)) groups.edit(g).clear_trouble();
-            outbox.after_publish(ForgetRestarts{name});
-            cleared++;
-        }
-        cleared += forget_failures(g);
-        if (ports.forget(g)) forgotten.push_back("the TCP ports of " + g.settings.shown());
-        if (stop_times.forget(g) && cleared == before) cleared++;
-    }
-    for (const auto& [name, old] : known.retired) {
-        const Group* const whole = known.whole_of(name);
-        const bool is_meant =
-            known.in_scope(old, r) || (whole != nullptr && known.in_scope(*whole, r));
-        if (old.state() != GroupState::kFailed || !is_meant) continue;
-        groups.edit(old).enter(GroupState::kUnknown, StateCause::kCleanup);
-        outbox.after_publish(AskGroup{name});
-        cleared++;
-    }
-    std::string text =
-        cleared == 0 ? "" : fmt::format("cleaned up {} group{}", cleared, cleared == 1 ? "" : "s");
-    if (!forgotten.empty())
-        text +=
-            fmt::format("{}forgot {}", text.empty() ? "" : ", and ", fmt::join(forgotten, " and "));
-    outbox.answer(r, true, text.empty() ? "nothing to clean up" : text);
-}
-
-void Impl::ignore_quorum(const ipc::AdminRequest& r) {
-    if (!known.s.config.has_quorum() && !contact.witness().counts())
-        return outbox.answer(r, false, "this cluster does not use quorum");
-    contact.ignore_quorum(true);
-    outbox.say(
-        Level::kWarn, "quorum-ignored",
-        fmt::format("quorum is ignored until a node joins or leaves (requested by {})", r.who));
-    outbox.answer(r, true, "quorum is ignored until a node joins or leaves");
 }
 
 }  // namespace hb::resource

@@ -110,6 +110,9 @@ Report Publication::make(MonoTime now) const {
     r.data = replicas_.reports(now);
     r.routing = serials_.report();
     r.tests_itself = true;
+    r.lost = fencing_.lost();
+    orders_.describe(r);
+    passed_.describe(r);
     r.lost_routes = connectivity_.lost_routes();
     if (r.routing.serial != 0) r.routing.bgp = connectivity_.bgp();
     r.groups.reserve(known_.groups.size());
@@ -145,6 +148,8 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
                    return addresses.without_neighbours.contains(place.interface);
                });
     r.maintenance = g.maintenance;
+    r.order = g.order;
+    r.is_restarting = g.wishes.restart;
     r.keepers = g.keeping.keepers;
     connectivity_.describe(g, r);
     r.no_unit = cut(r.no_unit);

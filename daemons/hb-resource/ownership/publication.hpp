@@ -11,9 +11,11 @@
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/owner_table.hpp"
+#include "daemons/hb-resource/ownership/passed_requests.hpp"
 #include "daemons/hb-resource/ownership/replicas.hpp"
 #include "daemons/hb-resource/ownership/route_serials.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
+#include "daemons/hb-resource/ownership/standing_orders.hpp"
 #include "daemons/hb-resource/ownership/stop_times.hpp"
 
 namespace hb::resource {
@@ -23,7 +25,8 @@ class Publication {
     Publication(const Situation& known, const Contact& contact, const Connectivity& connectivity,
                 const MaintenanceRules& maintenance, const Fencing& fencing,
                 const Replicas& replicas, OwnerTable& table, const RouteSerials& serials,
-                const StopTimes& stop_times)
+                const StopTimes& stop_times, const StandingOrders& orders,
+                const PassedRequests& passed)
         : known_(known),
           contact_(contact),
           connectivity_(connectivity),
@@ -32,7 +35,9 @@ class Publication {
           replicas_(replicas),
           table_(table),
           serials_(serials),
-          stop_times_(stop_times) {}
+          stop_times_(stop_times),
+          orders_(orders),
+          passed_(passed) {}
 
     // An hb-membership is there that may know nothing of this process.
     [[nodiscard]] ipc::ResourceHello hello() const;
@@ -66,6 +71,8 @@ class Publication {
     OwnerTable& table_;
     const RouteSerials& serials_;
     const StopTimes& stop_times_;
+    const StandingOrders& orders_;
+    const PassedRequests& passed_;
     Report last_;
     bool published_ = false;
     bool adopted_ = false;

@@ -94,6 +94,7 @@ void Regrouping::take_first_groups() {
     for (const GroupSettings& settings : known_.s.groups) {
         const Group& g = create(settings);
         table_.recall_pin(g, maintenance_.recall(g));
+        maintenance_.recall_from_disk(g, orders_.recall(g));
         maintenance_.hold_for_change(g);
     }
 }
@@ -162,6 +163,7 @@ void Regrouping::add_by_reload(const GroupSettings& settings) {
     const Group& g = create(settings, GroupState::kStopped);  // no life of this node ran it
     table_.assume_lost_bar(g);
     table_.recall_pin(g, maintenance_.recall(g));
+    maintenance_.recall_from_disk(g, orders_.recall(g));
     outbox_.after_publish(AskGroup{settings.name});
     outbox_.say_group(Level::kNotice, "group-added", g,
                       fmt::format("{} has been added to haresources", settings.shown()));

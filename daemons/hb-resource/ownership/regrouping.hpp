@@ -17,6 +17,7 @@
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
+#include "daemons/hb-resource/ownership/standing_orders.hpp"
 #include "daemons/hb-resource/ownership/stopping.hpp"
 
 namespace hb::resource {
@@ -25,7 +26,8 @@ class Regrouping {
   public:
     Regrouping(const Situation& known, GroupList& groups, Outbox& outbox,
                MaintenanceRules& maintenance, const Fencing& fencing, OwnerTable& table,
-               Stopping& stopping, FailedStarts& failed_starts, AddressClaims& claims)
+               Stopping& stopping, FailedStarts& failed_starts, AddressClaims& claims,
+               StandingOrders& orders)
         : known_(known),
           groups_(groups),
           outbox_(outbox),
@@ -34,7 +36,8 @@ class Regrouping {
           table_(table),
           stopping_(stopping),
           failed_starts_(failed_starts),
-          claims_(claims) {}
+          claims_(claims),
+          orders_(orders) {}
 
     // Why not; empty: it may. As OwnershipCore has them.
     [[nodiscard]] std::string may_change(const GroupName& name) const;
@@ -72,6 +75,7 @@ class Regrouping {
     Stopping& stopping_;
     FailedStarts& failed_starts_;
     AddressClaims& claims_;
+    StandingOrders& orders_;
     PerGroup<GroupLine> lines_;
 };
 

@@ -91,11 +91,12 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
     }
     if (meant.empty())
         return outbox_.answer(r, false, "this node holds no replicated data for that group");
-    if (r.kind == kDataForce && contact_.has_no_majority())
+    if (r.kind == kDataForce && contact_.has_no_majority() && !r.dry_run)
         text +=
             " The group will not start yet, because this node has no quorum and no vote from the "
             "witness. 'hactl status' then says how to go on without the missing node.";
-    if (!r.force) return outbox_.after_publish(ipc::AdminAnswer{r.id, true, std::move(text), {}});
+    if (!r.force || r.dry_run)
+        return outbox_.after_publish(ipc::AdminAnswer{r.id, true, std::move(text), {}});
     for (Set* const set : meant) {
         if (r.kind == kDataForce)
             set->data->force(facts_of(*set, now));

@@ -86,6 +86,9 @@ struct TestOnlyRulesDropped {
     bool p2_pending = false;    // a call to a provider outlasts the stop of its group
     bool p3_take_back = false;  // two owners take a provider's address from each other
     bool p4_again = false;      // after a split brain, that address stays with the former owner
+    bool o1_no_start = false;   // a stopped group starts
+    bool o2_disk = false;       // a boot ends the stop
+    bool o4_once = false;       // a passed request is carried out with each report that has it
     DataRulesDropped data;
 };
 

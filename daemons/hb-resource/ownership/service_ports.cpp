@@ -53,7 +53,7 @@ void ServicePorts::learn(const Report& report) {
     }
 }
 
-bool ServicePorts::forget(const Group& g) {
+bool ServicePorts::forget(const Group& g, bool dry_run) {
     Watch& watch = watches_[g];
     if (watch.learned.listened.empty()) return false;
     const bool was_failing =
@@ -62,6 +62,7 @@ bool ServicePorts::forget(const Group& g) {
             return said != nullptr && (said->trouble_kind == TroubleKind::kPortClosed ||
                                        said->trouble_kind == TroubleKind::kPortBlocked);
         });
+    if (dry_run) return was_failing;
     watch.learned = {.resets = watch.learned.resets + 1};
     begin_run(watch);
     return was_failing;

@@ -19,7 +19,7 @@ class ServicePorts {
     // From a peer, or from an earlier life of this process.
     void learn(const Report& report);
     // All nodes begin anew. Returns whether a port was failing.
-    bool forget(const Group& g);
+    bool forget(const Group& g, bool dry_run = false);
     // Notes where each group runs.
     void judge();
     void add_to(TestPlan& plan) const;

@@ -10,7 +10,7 @@ namespace hb::resource {
 Situation::Situation(OwnershipSettings settings, const GroupList& list, MonoTime now)
     : s(std::move(settings)),
       born(now),
-      standby(s.was_on_standby),
+      standby(s.was_on_standby || s.orders.standby),
       groups(list.configured()),
       retired(list.retired()) {
     HB_ASSERT(rank(s.self) < s.config.nodes.size());
@@ -166,6 +166,7 @@ const Group* Situation::whole_of(const GroupName& part) const {
 
 // `local` are the groups whose line names this node, `foreign` all others: Heartbeat's words.
 bool Situation::in_scope(const Group& g, const ipc::AdminRequest& r) const {
+    if (g.order.is_stopped && ipc::names_a_destination(r.kind)) return false;
     switch (r.scope) {
         case ipc::Scope::kAll:
             return true;

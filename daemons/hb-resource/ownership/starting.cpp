@@ -31,6 +31,7 @@ bool Starting::wants_to_start(const Group& g) const {
            g.promise.allows_start(known_.s.self) && g.state() == GroupState::kStopped &&
            !g.starts.failed && !g.sickness.has_stepped_aside && g.addresses.problem.empty() &&
            g.addresses.known && !known_.departure.is_asked() &&
+           (!g.order.is_stopped || known_.s.dropped.o1_no_start) &&
            (!g.maintenance.on || known_.s.dropped.m1_no_start);
 }
 
@@ -217,6 +218,15 @@ GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTim
     for (const PlacedAddress& place : g.addresses.places)
         in.probes.push_back(questions.known_of(place));
     return resource::ask_gate(in, s.dropped);
+}
+
+// The network cannot be asked for addresses that this node has, so G8 and G12 do not count.
+std::string Starting::why_no_second_start(const Group& g, MonoTime now) const {
+    if (!known_.view || !g.row()) return "the nodes are still agreeing on the owners";
+    if (std::string why = start_forbidden(g, now); !why.empty()) return why;
+    if (known_.view->members.size() == known_.s.config.nodes.size()) return {};
+    const GateVerdict v = ask_gate(g, {}, now);
+    return v.open() || v.rule == "G8" || v.rule == "G12" ? g.copies.waits : v.reason;
 }
 
 void Starting::stay_closed(const Group& g, const GateVerdict& v) {

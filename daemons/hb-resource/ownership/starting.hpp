@@ -36,6 +36,8 @@ class Starting {
     void start_what_may(MonoTime now);
     // T9.2 holds for every member: where one does not know the group, no node starts it.
     void name_strangers();
+    // O3: what would keep a running group from starting again; empty: nothing.
+    [[nodiscard]] std::string why_no_second_start(const Group& g, MonoTime now) const;
     // Does a group wait for its start?
     [[nodiscard]] bool is_waiting() const;
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;

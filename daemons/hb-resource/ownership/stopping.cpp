@@ -73,7 +73,7 @@ void Stopping::remove_addresses(const Group& g) {
 }
 
 bool Stopping::may_go_on(const Group& g) const {
-    return !contact_.is_lost() && !known_.departure.is_asked() &&
+    return !contact_.is_lost() && !g.order.is_stopped && !known_.departure.is_asked() &&
            (!g.row() || g.row()->owner == known_.s.self);
 }
 
@@ -124,6 +124,7 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     if (!g.copies.must_stop.empty()) return stop(g, StateCause::kMustStop, g.copies.must_stop);
     // M2, M3
     if (is_leaving || (g.maintenance.on && !maintenance_.another_has_it(g))) return;
+    if (g.order.is_stopped) return stop(g, StateCause::kMustStop, "an admin has stopped the group");
     if (g.row() && g.row()->owner != known_.s.self)
         return stop(g, StateCause::kMustStop,
                     fmt::format("the group is now assigned to {} ({})",

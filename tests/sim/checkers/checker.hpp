@@ -5,6 +5,7 @@
 #pragma once
 
 #include "common/base/cluster_state.hpp"
+#include "common/base/ipc/admin.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
 #include "tests/sim/kind.hpp"
 
@@ -38,6 +39,7 @@ class Checker {
     virtual void told(NodeId, NodeId /*peer*/, const Report&) {}
     // ... and by a device or a human that it is off.
     virtual void told_off(NodeId, NodeId /*peer*/) {}
+    virtual void asked(const ipc::AdminRequest&) {}
     // An admin looked at the group there: hb-resource forgets what failed.
     virtual void forgiven(NodeId, const GroupName&) {}
     // An admin asked that it need not stay where it was moved to; empty: none need.

@@ -74,6 +74,7 @@ std::vector<Codec> all_codecs() {
         codec<ChecksTopic>("ChecksTopic"),
         codec<WitnessFrame>("WitnessFrame"),
         codec<BgpState>("BgpState"),
+        codec<Orders>("Orders"),
         codec<OutageRecord>("OutageRecord"),
         codec<Tree>("Tree"),
         codec<TreeRecord>("TreeRecord"),

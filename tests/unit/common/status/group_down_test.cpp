@@ -29,7 +29,7 @@ class GroupDown : public testing::Test {
         status_.pings.clear();
         status_.nodes[1].links.clear();
         for (NodeSummary& node : status_.nodes)
-            node.release.version = "0.3.0";
+            node.takes_orders = true;
         group().label = "web";
         group().reason = "THE LONG REASON";
     }
@@ -95,13 +95,21 @@ TEST_F(GroupDown, ACheckOnTheOwnerIsBlamedOnlyForItsOwnFailure) {
     }
 }
 
+TEST_F(GroupDown, AStoppedGroupIsAProblemOnlyWhileItRuns) {
+    group().is_stopped = true;
+    status_.nodes[0].takes_orders = false;
+    EXPECT_EQ(first().id, "group-not-stopped");
+    stop();
+    group().owner.reset();
+    EXPECT_TRUE(all_findings(status_).empty());
+    EXPECT_FALSE(is_down(status_, group()));
+}
+
 TEST_F(GroupDown, NoRemedyGivesAnEarlierReleaseAnOptionThatItLacks) {
     for (NodeSummary& node : status_.nodes) {
-        for (const char* version : {"", "0.1.0", "0.2.0"}) {
-            node.release.version = version;
-            EXPECT_EQ(command_for(status_, kB, "active"), "'hactl active' on node2");
-        }
-        node.release.version = "0.10.0";
+        node.takes_orders = false;
+        EXPECT_EQ(command_for(status_, kB, "active"), "'hactl active' on node2");
+        node.takes_orders = true;
     }
     EXPECT_EQ(command_for(status_, kB, "active"), "'hactl active --node node2'");
 }

@@ -36,7 +36,7 @@ TEST(MessageCore, ATakeoverIsOneMessage) {
     ASSERT_TRUE(message);
     EXPECT_EQ(message->subject, "web runs on node2, 1.03 s after node1 was lost");
     EXPECT_THAT(message->body, StartsWith("2026-12-24 10:54:37 UTC  node1 is dead\n"));
-    EXPECT_THAT(message->body, HasSubstr("\n\nAll groups are now running.\n"));
+    EXPECT_THAT(message->body, HasSubstr("\n\nThere is no outage now.\n"));
     EXPECT_THAT(
         message->body,
         HasSubstr("For details, run 'hactl status --details' and 'hactl timeline' on node2"));
@@ -44,6 +44,14 @@ TEST(MessageCore, ATakeoverIsOneMessage) {
     EXPECT_EQ(core.next_deadline(), kForever);
     core.take(kBack, kBegin + 60s);
     EXPECT_EQ(core.due(kBegin + 61s)->health, Health::kGood);
+}
+
+TEST(MessageCore, AnAdminsStopIsToldButIsNoOutage) {
+    MessageCore core;
+    core.take(kBlocked, kBegin);
+    core.take(told(R"("event":"group-stopped","group":"g","text":"stopped")"), kBegin + 1s);
+    EXPECT_EQ(core.due(kBegin + 60s).value().health, Health::kGood);
+    EXPECT_EQ(core.next_deadline(), kForever);
 }
 
 TEST(MessageCore, WhatPassesByItselfIsNotTold) {
@@ -135,7 +143,7 @@ TEST(MessageCore, AGroupThatRunsAndIsNotServedIsAnOutage) {
     ASSERT_TRUE(message);
     EXPECT_EQ(message->subject, "clients cannot reach web");
     EXPECT_EQ(message->health, Health::kOutage);
-    EXPECT_THAT(message->body, Not(HasSubstr("All groups are now running")));
+    EXPECT_THAT(message->body, Not(HasSubstr("There is no outage now")));
     core.take(kNoProblem, kBegin + 60s);
     const auto end = core.due(kBegin + 61s);
     ASSERT_TRUE(end);

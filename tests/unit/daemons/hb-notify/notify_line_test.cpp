@@ -95,6 +95,7 @@ TEST(NotifyLine, SnapshotAndNews) {
     EXPECT_EQ(said["groups"][0], (json{{"name", "g"},
                                        {"label", nullptr},
                                        {"owner", "node1"},
+                                       {"stopped", false},
                                        {"state", "running"},
                                        {"reason", "its preferred node"}}));
 
@@ -104,6 +105,11 @@ TEST(NotifyLine, SnapshotAndNews) {
     const json reason = json::parse(*event_line(news[0], kStamp));
     EXPECT_EQ(reason["event"], "group-reason");
     EXPECT_EQ(reason["reason"], "b failed");
+    ClusterStatus stopped = status_of("another reason", 3);
+    stopped.groups[0].is_stopped = true;
+    const std::vector<Event> ordered = news_of(status_of("a", 3), stopped);
+    ASSERT_EQ(ordered.size(), 1u);
+    EXPECT_EQ(json::parse(*event_line(ordered[0], kStamp))["event"], "group-stopped");
     ClusterStatus without = status_of("a", 3);
     without.groups.clear();
     const std::vector<Event> removed = news_of(status_of("a", 3), without);

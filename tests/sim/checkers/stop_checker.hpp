@@ -1,0 +1,56 @@
+// O1 to O4: once every node has said that a stop is on its disk, no node starts the group until an
+// admin asks for that. No group is restarted more often than admins have asked.
+//
+// NOT promised: anything after a state directory was lost or restored.
+#pragma once
+
+#include <map>
+
+#include "tests/sim/cluster.hpp"
+
+namespace hb::sim {
+
+class StopChecker final : public Checker {
+  public:
+    explicit StopChecker(Cluster& cluster) : cluster_(cluster) {}
+
+    void asked(const ipc::AdminRequest& request) override {
+        if (request.kind == ipc::RequestKind::kRestart) groups_[request.group].restarts_left++;
+    }
+
+    void reported(NodeId node, const Report& report) override {
+        for (const auto& [name, said] : report.groups) {
+            if (said.order.counter == 0 && !groups_.contains(name)) continue;
+            Book& book = groups_[name];
+            if (said.order > book.newest) {
+                book.newest = said.order;
+                book.saved = {};
+            }
+            if (said.order == book.newest && !report.has_unsaved_orders) book.saved.insert(node);
+            const bool stops = said.is_restarting && said.state == GroupState::kStopping;
+            if (!std::exchange(book.is_stopping[node], stops) && stops && --book.restarts_left < 0)
+                cluster_.violated("O4 at most once", name + " is restarted once too often");
+        }
+    }
+
+    void starts(NodeId node, const GroupName& group) override {
+        const auto book = groups_.find(group);
+        if (book != groups_.end() && book->second.newest.is_stopped &&
+            book->second.saved.size() == cluster_.size() && !cluster_.node(node).disk().was_lost)
+            cluster_.violated("O1 stays stopped",
+                              cluster_.config().node_name(node) + " starts " + group);
+    }
+
+  private:
+    struct Book {
+        RunOrder newest;
+        NodeSet saved;
+        int restarts_left = 0;
+        std::map<NodeId, bool> is_stopping;
+    };
+
+    Cluster& cluster_;
+    std::map<GroupName, Book> groups_;
+};
+
+}  // namespace hb::sim

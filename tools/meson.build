@@ -3,6 +3,7 @@ tool_sources += files(
   'control/names.cpp', 'control/private_line.cpp',
   'control/line_cipher.cpp', 'control/line_door.cpp', 'control/subscription.cpp',
   'control/wish.cpp',
+  'hactl/lost.cpp', 'hactl/lost_plan.cpp', 'hactl/request_commands.cpp', 'hactl/sign_of_life.cpp',
 )
 tool_sources += files(
   'hactl/check.cpp', 'hactl/check_agents.cpp', 'hactl/check_pings.cpp', 'hactl/commands.cpp',

@@ -100,6 +100,7 @@ lab_stories = {
   'ocf agents': {'file': 'ocf_agents_test.cpp', 'cases': 'OcfAgents.*', 'timeout': 300, 'parts': 2, 'long': true},
   'old commands': {'file': 'old_commands_test.cpp', 'cases': 'OldCommands.*:InitScript.*'},
   'orderly stop': {'file': 'orderly_stop_test.cpp', 'cases': 'OrderlyStop.*'},
+  'orders': {'file': 'orders_test.cpp', 'cases': 'AdminOrders.*', 'timeout': 400},
   'other users': {'file': 'other_users_test.cpp', 'cases': 'OtherUsers.*'},
   'ping nodes': {'file': 'ping_nodes_test.cpp', 'cases': 'PingNodes.*', 'timeout': 300},
   'postgresql': {'file': 'postgresql_test.cpp', 'cases': 'Postgresql.*:PostgresqlSetUp.*', 'timeout': 900, 'parts': 3, 'long': true},

@@ -347,5 +347,22 @@ TEST_F(Postgresql, replication_goes_on_with_a_new_key) {
     EXPECT_EQ(db().judge_whole().primary, 2U);
 }
 
+TEST_F(Postgresql, is_stopped_and_restarted_and_goes_on_without_a_lost_host) {
+    run(Arbiter::kNone);
+    hactl(2, {"stop", "db"});
+    hactl(2, {"status", "--check", "--wait"});
+    expect_no_writes();
+    hactl(2, {"start", "db"});
+    db().wait_whole();
+    hactl(2, {"restart", "db"});
+    ASSERT_EQ(db().judge_whole().primary, 1U);
+    node(1).power_off();
+    db().wait("node1 is dead", [&] { return cluster().node_status(2, 1) == "dead"; });
+    EXPECT_THAT(hactl(2, {"lost", "node1", "--yes"}, 3), HasSubstr("--accept-data-loss"));
+    hactl(2, {"lost", "node1", "--yes", "--accept-data-loss"});
+    EXPECT_EQ(db().wait_writes(), 2U);
+    db().judge(2);
+}
+
 }  // namespace
 }  // namespace hb::lab

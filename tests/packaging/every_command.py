@@ -28,6 +28,7 @@ CALLS = [
     (3, 'fence node2'), (3, 'fence test node2'), (3, 'fence confirm node2'), (3, 'fence history'),
     (0, 'standby nginx'), (0, 'takeover --group nginx'), (0, 'standby --stay'), (0, 'active'),
     (0, 'move nginx node2'), (0, 'move nginx --back'), (0, 'failback'), (2, 'standby all --group nginx'),
+    (0, 'stop nginx'), (0, 'start nginx'), (0, 'restart nginx'), (3, 'lost node2 --yes'),
     (0, 'maintenance on'), (0, 'maintenance off'), (0, 'key rotate'), (0, 'witness add 10.77.0.3'),
     (0, 'witness remove'), (0, 'apply'), (0, 'status --check --wait'),
     (3, 'node replace node2 --dry-run'), (3, 'node reset --dry-run'),

@@ -70,4 +70,12 @@ std::expected<NodeId, std::string> find_node(const ClusterStatus& status, const 
     return std::unexpected(unknown("node", text, known));
 }
 
+std::expected<std::optional<NodeId>, std::string> find_node_if_named(const ClusterStatus& status,
+                                                                     const std::string& name) {
+    if (name.empty()) return std::nullopt;
+    const auto node = find_node(status, name);
+    if (!node) return std::unexpected(node.error());
+    return *node;
+}
+
 }  // namespace hb::control

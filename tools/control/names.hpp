@@ -17,4 +17,8 @@ namespace hb::control {
 [[nodiscard]] std::expected<NodeId, std::string> find_node(const ClusterStatus& status,
                                                            const std::string& text);
 
+// The empty name stands for no node.
+[[nodiscard]] std::expected<std::optional<NodeId>, std::string> find_node_if_named(
+    const ClusterStatus& status, const std::string& name);
+
 }  // namespace hb::control

@@ -30,8 +30,8 @@ std::optional<IpAddress> asker_for(const IpAddress& address, const LocalInterfac
 
 }  // namespace
 
-std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>& addresses,
-                                          const HostFacts& here) {
+std::vector<AddressAnswer> ask_for_addresses(const std::vector<config::AddressSpec>& addresses,
+                                             const HostFacts& here) {
     auto listener = NetListener::open();
     if (!listener || addresses.empty()) return {};
     for (int round = 0; round < kTimesAsked; round++) {
@@ -43,14 +43,22 @@ std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>
         }
         listener->listen(runtime::now() + kAnswerWithin, [](const HeardPacket&) {});
     }
-    std::vector<std::string> problems;
+    std::vector<AddressAnswer> answers;
     for (const config::AddressSpec& spec : addresses)
         if (const LocalInterface* const interface = interface_for(spec, here))
             for (const MacAddress& mac : listener->answers(interface->index, spec.address))
-                problems.push_back(
-                    fmt::format("{0} is already in use on {2} by the host with MAC address {1}. "
-                                "Choose a free address, or first remove the address from that host",
-                                spec.address.to_string(), mac.to_string(), interface->name));
+                answers.push_back({spec.address, mac, interface->name});
+    return answers;
+}
+
+std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>& addresses,
+                                          const HostFacts& here) {
+    std::vector<std::string> problems;
+    for (const auto& [address, mac, interface] : ask_for_addresses(addresses, here))
+        problems.push_back(
+            fmt::format("{0} is already in use on {2} by the host with MAC address {1}. "
+                        "Choose a free address, or first remove the address from that host",
+                        address.to_string(), mac.to_string(), interface));
     return problems;
 }
 

@@ -13,6 +13,14 @@
 
 namespace hb::hactl {
 
+struct AddressAnswer {
+    IpAddress address;
+    MacAddress by;
+    std::string interface;
+};
+[[nodiscard]] std::vector<AddressAnswer> ask_for_addresses(
+    const std::vector<config::AddressSpec>& addresses, const HostFacts& here);
+
 // A sentence for each address that a host answers for. One that cannot be asked for counts as free:
 // the suite asks again before it takes it.
 [[nodiscard]] std::vector<std::string> addresses_in_use(

@@ -130,12 +130,18 @@ control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_
                "nodes could run the same group.\n");
     if (dry_run) return "Dry run: this node would cancel the change. Nothing has changed.";
     if (const auto agreed = ask_admin(is_sure); !agreed) return std::unexpected(agreed.error());
-    const std::string path = config::cancel_path(run_dir, {.id = own.change, .author = {}});
-    if (const auto written = runtime::replace_state_file(path, "cancel\n"); !written)
-        return std::unexpected(Trouble{ExitCode::kRefused, written.error().text});
+    if (const auto asked = ask_to_cancel(run_dir, own.change); !asked)
+        return std::unexpected(asked.error());
     // The suite of a node that was joining stops for good, so there is no status to wait for.
     return "This node is restoring its previous configuration. To wait until it has finished, run "
            "'hactl status --check --wait'.";
+}
+
+control::Outcome<void> ask_to_cancel(const std::string& run_dir, std::uint64_t change) {
+    const std::string path = config::cancel_path(run_dir, {.id = change, .author = {}});
+    if (const auto written = runtime::replace_state_file(path, "cancel\n"); !written)
+        return std::unexpected(Trouble{ExitCode::kRefused, written.error().text});
+    return {};
 }
 
 }  // namespace hb::hactl

@@ -48,4 +48,8 @@ class ChangeRun {
 [[nodiscard]] control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_sure,
                                                           bool dry_run = false);
 
+// The same without a question.
+[[nodiscard]] control::Outcome<void> ask_to_cancel(const std::string& run_dir,
+                                                   std::uint64_t change);
+
 }  // namespace hb::hactl

@@ -66,4 +66,14 @@ void check_pings(const config::Settings& settings, config::Diagnostics& diagnost
                                 member));
 }
 
+std::optional<std::string> first_to_answer(const std::vector<std::string>& addresses) {
+    if (addresses.empty()) return std::nullopt;
+    try {
+        const auto answered = who_answers({{.members = addresses, .is_group = true}}, 1);
+        return answered.empty() ? std::nullopt : std::optional(addresses.at(*answered.begin()));
+    } catch (const std::runtime_error&) {
+        return std::nullopt;
+    }
+}
+
 }  // namespace hb::hactl

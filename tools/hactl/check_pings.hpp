@@ -9,4 +9,7 @@ namespace hb::hactl {
 
 void check_pings(const config::Settings& settings, config::Diagnostics& diagnostics);
 
+// Returns one of the addresses that answer a ping, if any does.
+[[nodiscard]] std::optional<std::string> first_to_answer(const std::vector<std::string>& addresses);
+
 }  // namespace hb::hactl

@@ -16,6 +16,7 @@
 #include "common/base/text.hpp"
 #include "common/log/format.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/status/remedies.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/control/names.hpp"
 #include "tools/control/subscription.hpp"
@@ -128,21 +129,24 @@ std::expected<About, std::string> understand(const RequestOptions& options,
     if (!node || !is_about_here) return std::unexpected(group.error());
     if (*node == status.self) return About{};
     return std::unexpected(
-        fmt::format("this command acts only on the local node, {}. Run it on {} instead, or move a "
-                    "single group with 'hactl move GROUP NODE'",
-                    name_of(status, status.self), name_of(status, *node)));
+        options.kind == ipc::RequestKind::kStandby
+            ? fmt::format("{0} is a node, not a group: run 'hactl standby --node {0}'",
+                          name_of(status, *node))
+            : fmt::format("this command acts only on the local node, {}. To move a group to {}, "
+                          "run 'hactl move GROUP {}'",
+                          name_of(status, status.self), name_of(status, *node),
+                          name_of(status, *node)));
 }
 
-// A cleanup concerns only this node.
-void name_failures_elsewhere(const ClusterStatus& status) {
+// A cleanup concerns only one node.
+void name_failures_elsewhere(const ClusterStatus& status, NodeId cleaned) {
     for (const GroupSummary& group : status.groups)
         for (const auto& [node, state] : group.by_node)
-            if (node != status.self &&
+            if (node != cleaned &&
                 (state == GroupState::kFailed || group.cannot_run.contains(node)))
-                fmt::print(stderr,
-                           "hactl: {0} has failed on {1}. To clear the failure, run 'hactl "
-                           "cleanup' on {1}\n",
-                           group.shown(), name_of(status, node));
+                fmt::print(stderr, "hactl: {} has failed on {}. To clear the failure, run {}\n",
+                           group.shown(), name_of(status, node),
+                           command_for(status, node, "cleanup"));
 }
 
 // Waits until the wish has come true.
@@ -168,10 +172,10 @@ bool is_undone_by_change(const RequestOptions& options, const ClusterStatus& sta
 
 // A cleanup also forgets failed starts, which its wish does not wait for.
 bool changes_anything(const ipc::AdminRequest& request, const ClusterStatus& before) {
+    const NodeId node = request.node.value_or(before.self);
     const auto has_failed = [&](const GroupSummary& group) {
-        return group.cannot_run.contains(before.self) ||
-               group.failed_before.contains(before.self) ||
-               (group.slow_stop && group.slow_stop->node == before.self);
+        return group.cannot_run.contains(node) || group.failed_before.contains(node) ||
+               (group.slow_stop && group.slow_stop->node == node);
     };
     return !Wish(request, before).missing(before).empty() ||
            (request.kind == ipc::RequestKind::kCleanup &&
@@ -183,7 +187,7 @@ std::string moves_between(const ClusterStatus& before, const ClusterStatus& afte
     for (const GroupSummary& group : after.groups) {
         const auto was = std::ranges::find(before.groups, group.name, &GroupSummary::name);
         if (is_served(group) && group.owner && was != before.groups.end() &&
-            was->owner != group.owner)
+            (was->owner != group.owner || was->transition != group.transition))
             text += fmt::format("{} runs on {}.\n", group.shown(), name_of(after, *group.owner));
     }
     return text;
@@ -315,12 +319,10 @@ ExitCode run_request(const RequestOptions& options) {
     if (!client) return failed(client.error());
     const auto before = client->status();
     if (!before) return failed(before.error());
-    std::optional<NodeId> target;
-    if (!options.target.empty()) {
-        const auto found = control::find_node(*before, options.target);
-        if (!found) return failed({ExitCode::kRefused, "refused: " + found.error()});
-        target = *found;
-    }
+    const auto target = control::find_node_if_named(*before, options.target);
+    const auto node = control::find_node_if_named(*before, options.node);
+    if (!target || !node)
+        return failed({ExitCode::kRefused, "refused: " + (target ? node : target).error()});
     if (is_undone_by_change(options, *before))
         return failed({ExitCode::kRefused,
                        "refused: a cluster-wide configuration change is still in progress"});
@@ -333,8 +335,11 @@ ExitCode run_request(const RequestOptions& options) {
                                     .scope = about->scope,
                                     .group = about->group,
                                     .stay = options.stay,
-                                    .target = target,
-                                    .force = options.force};
+                                    .target = *target,
+                                    .force = options.force,
+                                    .persist = options.persist,
+                                    .dry_run = options.dry_run,
+                                    .node = *node};
     warn_of_what_stays(request, *before);
     const auto answer = client->request(request, patience);
     if (!answer) return failed(answer.error());
@@ -346,10 +351,13 @@ ExitCode run_request(const RequestOptions& options) {
                            : show_fence_history(*before, answer->history));
         return ExitCode::kDone;
     }
-    if (!options.json) print(answer->text + "\n");
+    if (!options.json)
+        print((options.dry_run ? "Dry run; nothing was changed. The answer would be: " : "") +
+              answer->text + "\n");
     has_changed = changes_anything(request, *before);
-    if (options.kind == ipc::RequestKind::kCleanup) name_failures_elsewhere(*before);
-    if (options.wait)
+    if (options.kind == ipc::RequestKind::kCleanup)
+        name_failures_elsewhere(*before, node->value_or(before->self));
+    if (options.wait && !options.dry_run)
         if (const auto done = wait(options, Wish(request, *before), std::move(*client)); !done)
             return failed(done.error());
     const std::optional<ClusterStatus> after = control::present_status(options.run_dir);

@@ -47,6 +47,9 @@ struct RequestOptions {
     bool json = false;
     bool wait = true;
     Duration timeout = 60s;
+    bool persist = false;
+    bool dry_run = false;
+    std::string node = {};  // that is to carry the request out; empty: this one
 };
 [[nodiscard]] ExitCode run_request(const RequestOptions& options);
 

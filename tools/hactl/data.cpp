@@ -24,18 +24,19 @@ using control::ExitCode;
 constexpr Duration kLookAtDataAgain = 50ms;
 
 ExitCode wait_for_force(control::Client& client, const ClusterStatus& before,
-                        const GroupSummary& group, Duration patience) {
+                        const GroupSummary& group, std::optional<NodeId> node, Duration patience) {
     const MonoTime until = runtime::now() + patience;
     for (;; std::this_thread::sleep_for(kLookAtDataAgain)) {
         const auto status = client.status();
         if (!status) return data_fails(status.error());
         const auto now = std::ranges::find(status->groups, group.name, &GroupSummary::name);
         if (now == status->groups.end()) return ExitCode::kNotYet;
-        const bool is_written = is_forced(before, *status, group.name);
+        const bool is_written = is_forced(before, *status, group.name, node);
         if (is_written && now->state == GroupState::kRunning && now->owner) {
             fmt::print("{} runs on {}.\n", group.shown(), name_of(*status, *now->owner));
             return ExitCode::kDone;
         }
+        if (is_written && now->is_stopped) return ExitCode::kDone;
         if (runtime::now() < until) continue;
         return data_fails(
             {ExitCode::kNotYet, is_written
@@ -93,11 +94,13 @@ ExitCode data_fails(const control::Trouble& trouble) {
     return trouble.code;
 }
 
-bool is_forced(const ClusterStatus& before, const ClusterStatus& now, const GroupName& group) {
+bool is_forced(const ClusterStatus& before, const ClusterStatus& now, const GroupName& group,
+               std::optional<NodeId> node) {
     return std::ranges::all_of(now.data, [&](const DataSummary& data) {
         const auto old = std::ranges::find(before.data, data.name, &DataSummary::name);
         return data.group != group || old == before.data.end() ||
-               (data.record.id.era != old->record.id.era && data.record.names(now.self));
+               (data.record.id.era != old->record.id.era &&
+                data.record.names(node.value_or(now.self)));
     });
 }
 
@@ -159,8 +162,10 @@ ExitCode run_data(const DataOptions& options) {
     Problems problems;
     for (const DataSummary& data : status->data)
         add_data_problems(*status, data, problems);
-    const bool has_primaries = std::ranges::all_of(
-        status->data, [](const DataSummary& data) { return data.primary() != nullptr; });
+    const bool has_primaries = std::ranges::all_of(status->data, [&](const DataSummary& data) {
+        const auto group = std::ranges::find(status->groups, data.group, &GroupSummary::name);
+        return data.primary() != nullptr || (group != status->groups.end() && group->is_stopped);
+    });
     fmt::print("{}", options.json ? data_json(*status) + "\n" : show_data(*status, problems));
     return problems.empty() && has_primaries ? ExitCode::kDone : ExitCode::kTrouble;
 }
@@ -176,6 +181,9 @@ ExitCode run_data_change(const DataOptions& options, ipc::RequestKind kind) {
         return data_fails({ExitCode::kRefused,
                            fmt::format("refused: {} has no replicated data", (*group)->shown())});
     ipc::AdminRequest request = request_about((*group)->name, kind, false);
+    const auto node = control::find_node_if_named(*before, options.node);
+    if (!node) return data_fails(refusal(node.error()).error());
+    request.node = *node;
     const auto stake = client->request(request);
     if (!stake) return data_fails(stake.error());
     if (!stake->ok) return data_fails({ExitCode::kRefused, "refused: " + stake->text});
@@ -196,7 +204,8 @@ ExitCode run_data_change(const DataOptions& options, ipc::RequestKind kind) {
     if (!done) return data_fails(done.error());
     if (!done->ok) return data_fails({ExitCode::kRefused, "refused: " + done->text});
     if (kind == ipc::RequestKind::kDataForce)
-        return wait_for_force(*client, *before, **group, std::chrono::seconds(options.timeout));
+        return wait_for_force(*client, *before, **group, request.node,
+                              std::chrono::seconds(options.timeout));
     if (is_restart) return wait_for_restart(options, *before, (*group)->name);
     fmt::print("The rebuild has begun; 'hactl data' shows its progress.\n");
     return ExitCode::kDone;

@@ -22,6 +22,7 @@ struct DataOptions {
     std::string command = {};  // of a restore
     std::string time = {};
     std::string config_dir = kConfigDir;
+    std::string node = {};  // whose copy is meant; empty: this one
 };
 
 [[nodiscard]] control::ExitCode run_data(const DataOptions& options);
@@ -41,9 +42,9 @@ control::ExitCode data_fails(const control::Trouble& trouble);
                                                       const ipc::AdminRequest& request);
 [[nodiscard]] bool await_status(const std::string& run_dir, Duration patience,
                                 const std::function<bool(const ClusterStatus&)>& is_wanted);
-// Has every set of the group's data begun a new era on this node?
+// Has every set of the group's data begun a new era on that node, or else on this one?
 [[nodiscard]] bool is_forced(const ClusterStatus& before, const ClusterStatus& now,
-                             const GroupName& group);
+                             const GroupName& group, std::optional<NodeId> node = {});
 
 struct OwnDatabase {
     ClusterStatus status;

@@ -283,6 +283,8 @@ ExitCode run_join(const JoinOptions& options) {
     warn_of_containers(checked.settings, here->name, options.config_dir, "join");
     // A suite that runs here has these same files, so this host is a member already.
     if (!control::present_status(options.run_dir)) {
+        // An order from an earlier cluster would stop a group of this one.
+        ::unlink(state_path(options.state_dir, StateFile::kOrders).c_str());
         auto marked = mark_group_files_as_new(checked.settings, options.state_dir);
         if (marked) marked = mark_groups_as_untried(checked.settings, here->name, options.run_dir);
         if (!marked) return cannot_join(marked.error().text, ExitCode::kRefused);

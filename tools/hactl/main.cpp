@@ -13,6 +13,7 @@
 #include "tools/hactl/net.hpp"
 #include "tools/hactl/node.hpp"
 #include "tools/hactl/notify.hpp"
+#include "tools/hactl/request_commands.hpp"
 #include "tools/hactl/set_up.hpp"
 #include "tools/hactl/timeline.hpp"
 #include "tools/hactl/upgrade.hpp"
@@ -28,31 +29,6 @@ namespace {
 int code(ExitCode exit_code) {
     return static_cast<int>(exit_code);
 }
-
-// Which groups: one, by its name, or all, local, foreign.
-struct ScopeArguments {
-    std::string word = "all";
-    std::string group;
-
-    void add_to(CLI::App& command) {
-        // From version 2.4 on, CLI11 refuses a positional argument with the name of an option.
-        auto* scope =
-            command.add_option("groups", word,
-                               "which groups to move: a group name, 'all', 'local' (groups that "
-                               "prefer this node) or 'foreign' (groups that prefer another node)");
-        scope->type_name(
-            "GROUP or one of {all,local,foreign}");  // bash completion reads the braces
-        command.add_option("--group", group, "only this group")->excludes(scope);
-    }
-    void fill(RequestOptions& request) const {
-        request.scope = !group.empty()      ? ipc::Scope::kGroup
-                        : word == "all"     ? ipc::Scope::kAll
-                        : word == "local"   ? ipc::Scope::kLocal
-                        : word == "foreign" ? ipc::Scope::kForeign
-                                            : ipc::Scope::kGroup;
-        if (request.scope == ipc::Scope::kGroup) request.group = group.empty() ? word : group;
-    }
-};
 
 void add_bgp(CLI::App& app, BgpOptions& options) {
     CLI::App* bgp = app.add_subcommand(
@@ -88,7 +64,6 @@ struct Arguments {
     TimelineOptions timeline;
     DiffOptions diff{.config_dir = kConfigDir, .run_dir = {}, .node = {}};
     KeyRotateOptions key_rotate{.config_dir = kConfigDir, .run_dir = {}};
-    RequestOptions request;
     CheckOptions check{.config_dir = kConfigDir, .path = {}, .node = {}, .print = {}, .peer = {}};
     std::string explain;
     ImportOptions import{.config_dir = kConfigDir,
@@ -104,7 +79,6 @@ struct Arguments {
     WitnessOptions witness{.config_dir = kConfigDir, .words = {}};
     KeygenOptions keygen{.method = "hmac-sha256", .output = {}};
     DataOptions data;
-    ScopeArguments scope;
     unsigned timeout = 60;
     InitOptions init{.config_dir = kConfigDir, .run_dir = {}, .wanted = {}};
     JoinOptions join{.config_dir = kConfigDir, .run_dir = {}, .host = {}, .secret = {}};
@@ -357,9 +331,10 @@ void add_data(CLI::App& app, DataOptions& o) {
     };
     constexpr const char* kShowsLoss = "only show which data may be lost; change nothing";
     constexpr const char* kShowsPlan = "only show what would happen; change nothing";
-    add("rebuild", "replace this node's data with a fresh copy from the primary", kShowsLoss)
-        ->add_flag("--delete-first", o.deletes_first,
-                   "delete the old copy first, because two copies do not fit on the disk");
+    CLI::App* rebuild =
+        add("rebuild", "replace this node's data with a fresh copy from the primary", kShowsLoss);
+    rebuild->add_flag("--delete-first", o.deletes_first,
+                      "delete the old copy first, because two copies do not fit on the disk");
     CLI::App* force = add("force",
                           "force the cluster to continue with only this node's copy of the data; "
                           "recent writes may be lost",
@@ -373,6 +348,8 @@ void add_data(CLI::App& app, DataOptions& o) {
         ->required();
     restore->add_option("--to", o.time, "recover up to this time, such as '2026-05-01 14:30+02'");
     add("remove", "give the database back to the distribution, running on this node", kShowsPlan);
+    for (CLI::App* command : {rebuild, force})
+        command->add_option("--node", o.node, "act on the copy of that node instead");
     for (CLI::App* command : {force, restart, restore})
         command->add_option("--timeout", o.timeout, "the maximum time to wait, in seconds")
             ->capture_default_str()
@@ -389,11 +366,6 @@ ExitCode run_data_command(const CLI::App& data, const DataOptions& options) {
     return data.got_subcommand("remove") ? run_data_remove(options) : run_data(options);
 }
 
-void add_force(CLI::App& command, Arguments& arguments) {
-    command.add_flag("--force", arguments.request.force,
-                     "move the group even if a health check fails on the target node");
-}
-
 void add_notify(CLI::App& app, NotifyOptions& o) {
     CLI::App* notify = app.add_subcommand("notify", "test the notifications");
     notify->require_subcommand(1);
@@ -407,17 +379,6 @@ void add_notify(CLI::App& app, NotifyOptions& o) {
         ->capture_default_str();
 }
 
-void add_wait(CLI::App& command, Arguments& arguments) {
-    if (command.get_name() != "fence")
-        command.add_flag("--json", arguments.request.json, "print JSON");
-    command.add_flag("--wait,!--no-wait", arguments.request.wait,
-                     "wait until the request has been carried out (default). With --no-wait, "
-                     "return as soon as the request is accepted");
-    command.add_option("--timeout", arguments.timeout, "the maximum time to wait, in seconds")
-        ->capture_default_str()
-        ->check(CLI::Range(1U, 86400U));
-}
-
 int run(int argc, char** argv) {
     Arguments arguments;
     CLI::App app{
@@ -428,6 +389,7 @@ int run(int argc, char** argv) {
     app.add_option("--run-dir", arguments.run_dir, "the directory that contains ha-suite's sockets")
         ->capture_default_str();
     app.fallthrough();
+    wrap_help(app);
 
     add_set_up(app, arguments);
     add_nodes(app, arguments.node);
@@ -465,98 +427,7 @@ int run(int argc, char** argv) {
     why->add_option("group", arguments.why.group, "the group (optional if there is only one)");
     why->add_flag("--json", arguments.why.json, "print JSON");
 
-    CLI::App* standby =
-        app.add_subcommand("standby", "move the groups that run on this node to other nodes");
-    arguments.scope.add_to(*standby);
-    standby
-        ->add_flag("--stay", arguments.request.stay,
-                   "keep this node on standby (running no groups) until you run 'hactl active'")
-        ->excludes(standby->get_option("groups"))
-        ->excludes(standby->get_option("--group"));
-    add_force(*standby, arguments);
-    add_wait(*standby, arguments);
-
-    CLI::App* active =
-        app.add_subcommand("active", "take this node off standby, so that it can run groups again");
-    add_wait(*active, arguments);
-
-    CLI::App* takeover =
-        app.add_subcommand("takeover", "move groups from other nodes to this node");
-    arguments.scope.add_to(*takeover);
-    add_force(*takeover, arguments);
-    add_wait(*takeover, arguments);
-
-    CLI::App* move = app.add_subcommand("move",
-                                        "move a group to a node and keep it there (pin it); use "
-                                        "--back to return the group to its preferred node");
-    move->add_option("group", arguments.scope.group, "the group to move")->required();
-    CLI::Option* target =
-        move->add_option("node", arguments.request.target, "the node to move the group to");
-    bool back = false;
-    move->add_flag("--back", back,
-                   "move the group back to its preferred node, and remove the pin that an earlier "
-                   "'hactl move' set")
-        ->excludes(target);
-    add_force(*move, arguments);
-    add_wait(*move, arguments);
-
-    CLI::App* failback =
-        app.add_subcommand("failback", "move groups back to their preferred nodes now");
-    failback->add_option("group", arguments.scope.group, "only this group (default: all)");
-    add_force(*failback, arguments);
-    add_wait(*failback, arguments);
-
-    CLI::App* cleanup =
-        app.add_subcommand("cleanup",
-                           "clear the start and stop failures that this node has recorded, and "
-                           "check the resources again; use this after a repair");
-    cleanup->add_option("group", arguments.scope.group, "only this group (default: all)");
-    add_wait(*cleanup, arguments);
-
-    CLI::App* maintenance = app.add_subcommand(
-        "maintenance",
-        "suspend the management of groups while you work on ha-suite or on a service");
-    maintenance->require_subcommand(1);
-    CLI::App* maintenance_on =
-        maintenance->add_subcommand("on",
-                                    "stop managing the groups: ha-suite will not start, stop or "
-                                    "move them. The groups keep running even if you stop ha-suite");
-    CLI::App* maintenance_off = maintenance->add_subcommand(
-        "off", "end maintenance, so that ha-suite manages the groups again");
-    for (CLI::App* command : {maintenance_on, maintenance_off}) {
-        command->add_option("group", arguments.scope.group, "only this group (default: all)");
-        add_wait(*command, arguments);
-    }
-
-    CLI::App* quorum = app.add_subcommand(
-        "quorum", "let groups run even though this node cannot reach a majority of the nodes");
-    quorum->require_subcommand(1);
-    CLI::App* ignore = quorum->add_subcommand(
-        "ignore",
-        "allow groups to run without quorum until a node joins or leaves; use this only if you are "
-        "sure that the unreachable nodes are powered off");
-
-    CLI::App* fence =
-        app.add_subcommand("fence", "fence a node (switch it off), or test the fence devices");
-    fence->require_subcommand(0, 1);
-    fence->add_option("node", arguments.request.target, "the node to fence");
-    fence->add_flag("--force", arguments.request.force,
-                    "fence the node even if it is still sending heartbeats");
-    add_wait(*fence, arguments);
-    CLI::App* confirm = fence->add_subcommand(
-        "confirm",
-        "confirm that a node is powered off, so that the takeover can continue. If the node is in "
-        "fact still running, a group may end up on two nodes");
-    confirm
-        ->add_option("node", arguments.request.target, "the node that you know to be powered off")
-        ->required();
-    CLI::App* test = fence->add_subcommand(
-        "test", "query a node's power state through its fence devices; changes nothing");
-    test->add_option("node", arguments.request.target, "the node whose fence devices are tested")
-        ->required();
-    CLI::App* history =
-        fence->add_subcommand("history", "list the fencing actions that this node has carried out");
-    history->add_flag("--json", arguments.request.json, "print JSON");
+    RequestCommands requests(app);
 
     CLI::App* check = app.add_subcommand("check", "check the configuration for errors");
     check
@@ -754,10 +625,9 @@ int run(int argc, char** argv) {
         return code(text.empty() ? ExitCode::kUsage : ExitCode::kDone);
     }
     arguments.status.run_dir = arguments.why.run_dir = arguments.events.run_dir =
-        arguments.request.run_dir = arguments.net.run_dir = arguments.log_level.run_dir =
-            arguments.reload.run_dir = arguments.init.run_dir = arguments.join.run_dir =
-                arguments.apply.run_dir = arguments.diff.run_dir = arguments.key_rotate.run_dir =
-                    arguments.run_dir;
+        arguments.net.run_dir = arguments.log_level.run_dir = arguments.reload.run_dir =
+            arguments.init.run_dir = arguments.join.run_dir = arguments.apply.run_dir =
+                arguments.diff.run_dir = arguments.key_rotate.run_dir = arguments.run_dir;
     arguments.notify.run_dir = arguments.data.run_dir = arguments.node.run_dir =
         arguments.rehearse.run_dir = arguments.timeline.run_dir = arguments.check.run_dir =
             arguments.run_dir;
@@ -776,7 +646,7 @@ int run(int argc, char** argv) {
     if (app.got_subcommand("timeline")) return code(run_timeline(arguments.timeline));
     if (app.got_subcommand("diff")) return code(run_diff(arguments.diff));
     if (app.got_subcommand("key")) return code(run_key_rotate(arguments.key_rotate));
-    arguments.status.timeout = arguments.request.timeout = std::chrono::seconds(arguments.timeout);
+    arguments.status.timeout = std::chrono::seconds(arguments.timeout);
     if (nagios) return static_cast<int>(run_nagios(arguments.run_dir));
     if (status->parsed()) return code(run_status(arguments.status));
     if (why->parsed()) return code(run_why(arguments.why));
@@ -794,34 +664,7 @@ int run(int argc, char** argv) {
     if (log_level->parsed()) return code(run_log_level(arguments.log_level));
     if (reload->parsed()) return code(run_reload(arguments.reload));
     if (events->parsed()) return code(run_events(arguments.events));
-
-    if (move->parsed() && arguments.request.target.empty() && !back) {
-        std::fprintf(stderr, "hactl move: specify the node to move the group to, or use --back\n");
-        return code(ExitCode::kUsage);
-    }
-    if (fence->parsed()) {
-        arguments.request.kind = confirm->parsed()   ? ipc::RequestKind::kFenceConfirm
-                                 : test->parsed()    ? ipc::RequestKind::kFenceTest
-                                 : history->parsed() ? ipc::RequestKind::kFenceHistory
-                                                     : ipc::RequestKind::kFence;
-        if (arguments.request.target.empty() && !history->parsed()) {
-            std::fprintf(stderr, "hactl fence: specify the node to fence\n");
-            return code(ExitCode::kUsage);
-        }
-        return code(run_request(arguments.request));
-    }
-    arguments.scope.fill(arguments.request);
-    if (move->parsed())
-        arguments.request.kind = back ? ipc::RequestKind::kMoveBack : ipc::RequestKind::kMove;
-    if (failback->parsed()) arguments.request.kind = ipc::RequestKind::kMoveBack;
-    if (standby->parsed()) arguments.request.kind = ipc::RequestKind::kStandby;
-    if (active->parsed()) arguments.request.kind = ipc::RequestKind::kActive;
-    if (takeover->parsed()) arguments.request.kind = ipc::RequestKind::kTakeover;
-    if (cleanup->parsed()) arguments.request.kind = ipc::RequestKind::kCleanup;
-    if (ignore->parsed()) arguments.request.kind = ipc::RequestKind::kQuorumIgnore;
-    if (maintenance_on->parsed()) arguments.request.kind = ipc::RequestKind::kMaintenanceOn;
-    if (maintenance_off->parsed()) arguments.request.kind = ipc::RequestKind::kMaintenanceOff;
-    return code(run_request(arguments.request));
+    return code(requests.run(arguments.run_dir));
 }
 
 }  // namespace

@@ -40,9 +40,10 @@ bool all_run(const ClusterStatus& status) {
     return std::ranges::all_of(
                status.nodes,
                [](const NodeSummary& n) { return n.status == NodeStatus::kActive; }) &&
-           std::ranges::all_of(
-               status.groups,
-               [](const GroupSummary& g) { return g.state == GroupState::kRunning; }) &&
+           std::ranges::all_of(status.groups,
+                               [](const GroupSummary& g) {
+                                   return g.state == GroupState::kRunning || g.is_stopped;
+                               }) &&
            std::ranges::all_of(status.data, [](const DataSummary& data) {
                return data.record.set.size() == 2 ||
                       std::ranges::any_of(data.copies, [](const CopySummary& copy) {

@@ -150,6 +150,8 @@ std::string node_text(const ClusterStatus& status, std::size_t r) {
     // What a node said last of itself is no news when it is gone.
     if (node.status == NodeStatus::kDead) return text + (node.leaving ? ", shut down cleanly" : "");
     if (node.standby) text += ", on standby";
+    if (node.standby_persists) text += " (also through reboots)";
+    if (node.is_lost) text += ", declared lost";
     if (node.leaving) text += ", leaving";
     if (node.isolated) text += ", isolated";
     if (!node.release.version.empty()) text += ", version " + node.release.version;

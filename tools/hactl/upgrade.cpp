@@ -120,7 +120,8 @@ class UpgradeRun {
         what += plan_.away.empty()
                     ? "The groups keep running, but cannot fail over meanwhile"
                     : "Not all nodes are up, so groups that need a quorum or the witness may stop";
-        if (self().standby) what += ". The restart ends a 'hactl standby --stay'";
+        if (self().standby && !self().standby_persists)
+            what += ". The restart ends a 'hactl standby --stay'";
         return with_consent(what, [this] {
             Done good = check_own_files();  // this restart reads the files on disk
             return good ? own_restart_.run(status_) : good;

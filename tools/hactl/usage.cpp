@@ -43,18 +43,39 @@ struct CommandsOfTask {
     std::string_view names;
 };
 constexpr CommandsOfTask kTasks[] = {
-    {"Everyday work",
-     "status why timeline move standby active maintenance cleanup edit apply data rehearse"},
-    {"Setting up", "init join import node witness key bgp"},
-    {"Finding a fault", "check diff health net notify events loglevel"},
-    {"When a host is lost", "fence quorum"},
+    {"The commands that you need most",
+     "status edit apply move stop start restart standby active maintenance upgrade lost"},
+    {"Setting up and replacing hosts", "init join witness node key import bgp"},
+    {"Finding and repairing a fault", "why timeline check diff health net events loglevel cleanup"},
+    {"Replicated data", "data"},
+    {"Testing", "rehearse notify fence"},
     {"Looking things up", "help explain"},
 };
 
 std::string help_entry(const std::string& name, const std::string& description) {
     constexpr std::string_view kIndent = "                 ";
+    if (description.empty()) return "  " + name + "\n";
+    if (name.size() + 3 > kIndent.size()) return "  " + name + "\n" + wrapped(description, kIndent);
     return wrapped(description, kIndent).replace(2, name.size(), name);
 }
+
+// CLI11 does not wrap lines.
+class NarrowFormatter final : public CLI::Formatter {
+  public:
+    std::string make_description(const CLI::App* app) const override {
+        return wrapped(app->get_description(), "");
+    }
+    std::string make_subcommand(const CLI::App* command) const override {
+        return help_entry(command->get_name(), command->get_description());
+    }
+    std::string make_option(const CLI::Option* option, bool is_positional) const override {
+        std::string name = make_option_name(option, is_positional);
+        if (option->get_items_expected_max() > 0) name += " " + option->get_type_name();
+        const std::string usual = option->get_default_str();
+        return help_entry(
+            name, option->get_description() + (usual.empty() ? "" : " (default: " + usual + ")"));
+    }
+};
 
 }  // namespace
 
@@ -82,6 +103,10 @@ std::string wrapped(std::string_view text, std::string_view indent) {
     return result + '\n';
 }
 
+void wrap_help(CLI::App& app) {
+    app.formatter(std::make_shared<NarrowFormatter>());
+}
+
 std::string list_of_commands(const CLI::App& app) {
     std::string text = wrapped(app.get_description(), "") +
                        fmt::format("Usage: {} COMMAND [OPTIONS]\n", app.get_name());
@@ -94,7 +119,7 @@ std::string list_of_commands(const CLI::App& app) {
                 std::erase(left, command);
             }
     }
-    text += "\nOther commands:\n";
+    text += "\nSingle steps and older forms:\n";
     for (const CLI::App* command : left)
         text += help_entry(command->get_name(), command->get_description());
     text += "\nOptions:\n";

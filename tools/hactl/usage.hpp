@@ -24,4 +24,7 @@ namespace hb::hactl {
 // The help of a command, named by its words ("maintenance", "on"); empty: there is no such command.
 [[nodiscard]] std::string help_of(const CLI::App& app, const std::vector<std::string>& command);
 
+// The help of the commands that are added afterwards fits 80 columns.
+void wrap_help(CLI::App& app);
+
 }  // namespace hb::hactl

@@ -139,6 +139,10 @@ Outcome<Report> rehearse(const Options& options) {
     if (!status) return std::unexpected(status.error());
     if (auto upgraded = hactl::expect_upgraded_daemons(*status); !upgraded)
         return std::unexpected(upgraded.error());
+    for (const GroupSummary& group : status->groups)
+        if (group.is_stopped)
+            return cannot_rehearse(fmt::format(
+                "an admin has stopped {0}: run 'hactl start {0}' first", group.shown()));
     config::Loaded loaded = config::load_directory(options.config_dir);
     wipe(loaded);
     if (!loaded.ok())

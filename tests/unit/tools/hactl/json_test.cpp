@@ -39,6 +39,8 @@ TEST(StatusJson, IsAContract) {
       "status": "active",
       "in_view": true,
       "standby": false,
+      "standby_persists": false,
+      "lost": false,
       "leaving": false,
       "isolated": false,
       "heard_ms_ago": null,
@@ -58,6 +60,8 @@ TEST(StatusJson, IsAContract) {
       "status": "active",
       "in_view": true,
       "standby": false,
+      "standby_persists": false,
+      "lost": false,
       "leaving": false,
       "isolated": false,
       "heard_ms_ago": 250,
@@ -143,6 +147,7 @@ TEST(StatusJson, IsAContract) {
         "node2": "stopped"
       },
       "maintenance": false,
+      "stopped": false,
       "transition": null,
       "may_run_twice": false,
       "slow_stop": null,
@@ -167,6 +172,7 @@ TEST(StatusJson, IsAContract) {
         "node2": "stopped"
       },
       "maintenance": false,
+      "stopped": false,
       "transition": null,
       "may_run_twice": false,
       "slow_stop": null,

@@ -7,10 +7,10 @@ import pathlib
 import re
 
 
-def fit(shipped):
+def fit(shipped: dict[str, pathlib.Path]) -> None:
     """Takes the installed path of each file, by its path in the source tree."""
     for source, page in shipped.items():
-        def fitted(link):
+        def fitted(link: re.Match[str]) -> str:
             text, file, anchor = link.groups()
             target = os.path.normpath(os.path.join(os.path.dirname(source), file))
             if target in shipped:

@@ -3,7 +3,8 @@
 
     lint.py BUILD_DIRECTORY [FILE]...
 
-clang-format and the checks of clang-tidy for C++, shellcheck for shell scripts, flake8 for Python. Several
+clang-format and the checks of clang-tidy for C++, shellcheck for shell scripts, flake8 for Python, and
+mypy for Python outside the tests. Several
 files are read as one, since most of the time goes into headers. clangd makes these checks: unlike
 clang-tidy it leaves out what a file includes, and needs a quarter of the time. The build directory says with which
 flags a file is compiled. The last line is "N passed, N failed": a file and a tool each. Exit code 77, with the
@@ -149,15 +150,15 @@ def together(names, build, flags):
     return files
 
 
-def tool_for(name):
-    """As a command, or None."""
+def tools_for(name):
+    """Each as a command."""
     if name.endswith(CODE):
-        return ('clang-format-19', '--dry-run', '--Werror')
+        return [('clang-format-19', '--dry-run', '--Werror')]
     if name.endswith('.py') or 'python' in shebang(name):
-        return ('flake8',)
+        return [('flake8',)] + ([] if name.startswith('tests/') else [('mypy', '--strict')])
     if name.endswith('.sh') or shebang(name).startswith(('#!/bin/sh', '#!/bin/bash')):
-        return ('shellcheck',)
-    return None
+        return [('shellcheck',)]
+    return []
 
 
 def run(command, folder):
@@ -168,8 +169,8 @@ def one_by_one(names, build):
     """How many are clean, and the jobs for the others. A tool first gets all its files at once, since
     most of its time goes into starting."""
     clean, todo = 0, []
-    for tool in sorted(set(map(tool_for, names)) - {None}):
-        its = [name for name in names if tool_for(name) == tool]
+    for tool in sorted({tool for name in names for tool in tools_for(name)}):
+        its = [name for name in names if tool in tools_for(name)]
         if run([*tool, *(ROOT / name for name in its)], build).returncode == 0:
             clean += len(its)
         else:

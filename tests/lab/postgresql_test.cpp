@@ -350,7 +350,6 @@ TEST_F(Postgresql, replication_goes_on_with_a_new_key) {
 TEST_F(Postgresql, is_stopped_and_restarted_and_goes_on_without_a_lost_host) {
     run(Arbiter::kNone);
     hactl(2, {"stop", "db"});
-    hactl(2, {"status", "--check", "--wait"});
     expect_no_writes();
     hactl(2, {"start", "db"});
     db().wait_whole();

@@ -430,7 +430,16 @@ void Faults::order() {
         request.scope = ipc::Scope::kGroup;
         request.group = cluster_.config().groups[any_group()].name;
     }
-    cluster_.ask(any_node(), request);
+    const NodeId asked = any_node();
+    cluster_.ask(asked, request);
+    if (asked == other) return;
+    // While no answer arrives, a passed request stays in the report.
+    const auto deafen = [this, asked, other](bool is_cut) {
+        for (std::size_t l = 0; l < cluster_.network().links(); l++)
+            cluster_.network().set_cut(other, asked, link_id(l), is_cut);
+    };
+    deafen(true);
+    undo(cluster_.config().deadtime / 3, [deafen] { deafen(false); });
 }
 
 // An admin ends it, and says of every node that is down and has nothing that it is off.

@@ -282,8 +282,8 @@ class Story {
     void others_that_cannot(GroupSummary& summary) const {
         for (const Word& word : heard_) {
             const GroupReport& r = *word.report;
-            if (r.port_silent && !r.no_carrier && r.state == GroupState::kStopped &&
-                summary.state == GroupState::kRunning)
+            if (r.port_silent && !r.no_carrier && !word.node->report->standby &&
+                r.state == GroupState::kStopped && summary.state == GroupState::kRunning)
                 add_remark(summary, fmt::format("the group will move back to {0} when the switch "
                                                 "port of {0} starts forwarding packets",
                                                 word.node->name));

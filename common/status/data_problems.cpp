@@ -117,7 +117,7 @@ class DataSearch {
              : std::ranges::any_of(data_.copies, stands_alone)
                  ? "this warning clears when DRBD is connected again on both nodes"
                  : "if a node or link is down, bring it back; the other copy then catches up "
-                   "automatically (see 'hactl data')");
+                   "automatically while the group runs (see 'hactl data')");
         out_.back().details = std::move(others);
     }
 

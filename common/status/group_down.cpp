@@ -41,7 +41,14 @@ class DownGroup {
 
     [[nodiscard]] std::string remedy() const {
         if (has_failed()) return after_failure();
+        if (all_stand_by()) return "run " + command_for(status_, status_.self, "active");
+        if (is_only_cut_off(status_)) return start_or_give_up(status_);
         const std::optional<NodeId> newer = unheard_with_data();
+        if (newer && lacks_data() && has_only_empty_copies())
+            return fmt::format(
+                "start {}, which has the data. If it is gone for good, restore a "
+                "backup; see 'hactl help data restore'",
+                name(*newer));
         // Fencing may prove that the other copy is no newer.
         if (newer && (waits_for_data() || lacks_vote()))
             return fmt::format(
@@ -75,13 +82,31 @@ class DownGroup {
         return !group_.cannot_run.empty() && group_.blocked_by.empty() &&
                group_.state != GroupState::kUnknown;
     }
+    [[nodiscard]] bool all_stand_by() const {
+        return std::ranges::all_of(status_.nodes, [](const NodeSummary& node) {
+            return !node.in_view || (node.standby && !node.leaving);
+        });
+    }
+    [[nodiscard]] bool has_only_empty_copies() const {
+        return std::ranges::any_of(status_.data, [this](const DataSummary& data) {
+            return data.group == group_.name &&
+                   std::ranges::any_of(
+                       data.copies,
+                       [](const CopySummary& copy) { return copy.report.has_value(); }) &&
+                   std::ranges::all_of(data.copies, [](const CopySummary& copy) {
+                       return !copy.report || copy.report->is_empty == true;
+                   });
+        });
+    }
     [[nodiscard]] bool lacks_quorum() const {
         return status_.quorum && !status_.quorum->held() && !status_.quorum->ignored;
     }
     // A node that has been without the vote for a while does not get as far as the gate.
     [[nodiscard]] bool lacks_vote() const {
         return is_blocked_by("Q6") ||
-               (is_blocked_by("T9") && status_.witness && status_.witness->vote != status_.self &&
+               ((is_blocked_by("T9") ||
+                 (group_.blocked_by.empty() && group_.cause.kind == CauseKind::kWaits)) &&
+                status_.witness && status_.witness->vote != status_.self &&
                 status_.witness->word.step() != WitnessWord::Step::kWithout);
     }
     [[nodiscard]] bool lacks_data() const {
@@ -103,6 +128,7 @@ class DownGroup {
     }
 
     [[nodiscard]] std::string cause() const {
+        if (all_stand_by()) return "every reachable node is on standby";
         if (lacks_data()) return "no reachable copy of its data is known to be up to date";
         if (!waits_for_unheard()) return {};
         const std::string& self = name(status_.self);

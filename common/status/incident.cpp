@@ -189,7 +189,8 @@ bool is_incident(const Event& event) {
 
 bool is_told(const Event& event) {
     static const std::set<std::string_view> kDecisions = {
-        "row", "group-stopping", "gate-closed", "files-taken", "reload-done", "config-agrees"};
+        "row",           "group-stopping", "gate-closed",   "files-taken", "reload-done",
+        "config-agrees", "stop-ordered",   "start-ordered", "standby"};
     return event.level != Level::kDebug &&
            (is_incident(event) || kDecisions.contains(event.id) ||
             (event.id == "group-state" && field_of(event, "HB_STATE") == "starting"));

@@ -35,7 +35,9 @@ class NodeSearch {
                             fmt::format("run 'systemctl start ha-suite' on {}", n));
             warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
                  node_.is_lost
-                     ? fmt::format("repair {0} and start it, or run 'hactl node replace {0}'", n)
+                     ? fmt::format("start {0} only while it can reach this node, or run 'hactl "
+                                   "node replace {0}'",
+                                   n)
                      : fmt::format("check that {} is on and runs ha-suite. If so, run 'hactl net'",
                                    n));
             out_.back().details = split_warning();

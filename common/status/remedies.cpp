@@ -41,9 +41,14 @@ std::string lost_command(const ClusterStatus& status) {
     return command;
 }
 
+bool is_only_cut_off(const ClusterStatus& status) {
+    return status.witness && status.witness->hears_both && !unheard_nodes(status).empty();
+}
+
 std::string start_or_give_up(const ClusterStatus& status) {
     const std::vector<NodeId> unheard = unheard_nodes(status);
-    if (unheard.empty()) return "run 'hactl net' to see why the nodes are not connected";
+    if (unheard.empty() || is_only_cut_off(status))
+        return "run 'hactl net' to see why the nodes are not connected";
     return fmt::format(
         "start {}. If {}, run '{}'", listed_nodes(status, unheard),
         unheard.size() == 1 ? "it is off and stays off" : "they are off and stay off",

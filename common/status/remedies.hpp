@@ -27,5 +27,7 @@ namespace hb {
 
 // "waits another 25 s for node2"
 [[nodiscard]] std::string first_wait_text(const ClusterStatus& status);
+// The witness hears the peer that this node does not hear.
+[[nodiscard]] bool is_only_cut_off(const ClusterStatus& status);
 
 }  // namespace hb

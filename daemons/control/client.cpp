@@ -175,7 +175,7 @@ Outcome<ipc::AdminAnswer> Client::request(ipc::AdminRequest request, Duration pa
         if (!now->nodes.at(rank(now->self)).takes_orders)
             return ipc::AdminAnswer{.text =
                                         "this node still runs an older version, which does not "
-                                        "know this request: run 'hactl upgrade' first"};
+                                        "know this request: run 'hactl upgrade --this-node' first"};
         patience += ipc::kPassedPatience;
     }
     request.id = next_id_++;

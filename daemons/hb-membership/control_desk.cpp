@@ -167,7 +167,7 @@ void ControlDesk::ask(ClientId id, Client& client, const ipc::AdminRequest& requ
     ipc::AdminRequest passed = request;
     passed.id = ours;
     passed.who = describe(client.caller);
-    passed.is_of_change = false;
+    passed.is_of_change = request.is_of_change && client.caller.uid == 0;
     if (resource_here_) {
         out.emplace_back(std::move(passed));
         return;

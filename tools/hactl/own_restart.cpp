@@ -96,7 +96,8 @@ control::Outcome<void> OwnRestart::set_maintenance(bool on) const {
             {.kind = on ? ipc::RequestKind::kMaintenanceOn : ipc::RequestKind::kMaintenanceOff,
              .scope = ipc::Scope::kGroup,
              .group = group.name,
-             .target = {}});
+             .target = {},
+             .is_of_change = true});  // so it ends at a boot, as the note does
         if (!answer) return std::unexpected(answer.error());
         if (!answer->ok)
             return std::unexpected(Trouble{ExitCode::kRefused, "refused: " + answer->text});
@@ -105,7 +106,8 @@ control::Outcome<void> OwnRestart::set_maintenance(bool on) const {
         const bool is_moving =
             group.state == GroupState::kStarting || group.state == GroupState::kStopping;
         return group.maintenance_known && !(on && is_moving) &&
-               (group.maintenance == on || !held_.contains(group.name));
+               (group.maintenance == on || group.maintenance_by_admin ||
+                !held_.contains(group.name));
     };
     return await_restart_step(
         run_dir_, on ? "maintenance to begin" : "maintenance to end",

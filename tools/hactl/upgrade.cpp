@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
 #include <utility>
 
@@ -116,6 +117,13 @@ class UpgradeRun {
     [[nodiscard]] Done restart_this_node() {
         if (!is_due_here()) return {};
         if (Done good = check_own_files(); !good) return good;
+        if (std::ranges::any_of(status_.nodes, &NodeSummary::is_lost) &&
+            (status_.quorum
+                 ? !status_.quorum->held()
+                 : status_.witness && status_.witness->word.step() != WitnessWord::Step::kWithout))
+            return refuse(
+                "the groups run only because of 'hactl lost', and a restart would stop "
+                "them. Bring the lost node back, or replace it, first");
         std::string what = fmt::format("restart ha-suite on {}. ", self().name);
         what += plan_.away.empty()
                     ? "The groups keep running, but cannot fail over meanwhile"

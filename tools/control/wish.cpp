@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "common/status/group_down.hpp"
 #include "common/status/obstacle.hpp"
 #include "common/status/remedies.hpp"
 
@@ -82,6 +83,16 @@ std::string obstacle(const GroupSummary& group, NodeId node, const ClusterStatus
            in_words(*first, detail_of(first->kind, group, node));
 }
 
+// A node that has just died still counts as available when the stop is accepted.
+std::string who_may_miss(const ipc::AdminRequest& request, const ClusterStatus& now) {
+    const auto away = std::ranges::find(now.nodes, false, &NodeSummary::in_view);
+    if (request.kind != ipc::RequestKind::kStop || away == now.nodes.end()) return {};
+    return fmt::format(
+        "{0} is unreachable and may not know of the stop, so it could start the group. It learns "
+        "of the stop when it reaches this node",
+        away->name);
+}
+
 }  // namespace
 
 Wish::Wish(const ipc::AdminRequest& request, const ClusterStatus& before)
@@ -93,7 +104,7 @@ Wish::Wish(const ipc::AdminRequest& request, const ClusterStatus& before)
         if (request.kind == ipc::RequestKind::kMoveBack &&
             !before.nodes.at(rank(g.preferred)).in_view)
             continue;
-        groups_[g.name] = {g.shown(), is_here(g, node_), g.transition};
+        groups_[g.name] = {g.shown(), is_here(g, node_), g.transition, g.owner};
     }
 }
 
@@ -134,6 +145,7 @@ bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
             return !group.is_stopped && group.order_known && group.state == GroupState::kRunning;
         case ipc::RequestKind::kRestart:
             return group.state == GroupState::kRunning &&
+                   group.owner == groups_.at(group.name).owner &&
                    group.transition != groups_.at(group.name).transition;
         case ipc::RequestKind::kLost:
         case ipc::RequestKind::kActive:
@@ -234,16 +246,23 @@ std::string Wish::last_start_error(const GroupSummary& group, const ClusterStatu
     return {};
 }
 
-std::string Wish::failed_order(const GroupSummary& group) const {
+std::string Wish::failed_order(const GroupSummary& group, const ClusterStatus& now) const {
     const bool stops = request_.kind == ipc::RequestKind::kStop;
     if (group.is_stopped != stops)
         return fmt::format("someone has {} {} in the meantime", stops ? "started" : "stopped",
                            group.shown());
-    return !stops && group.cannot_run.size() == group.by_node.size() ? group.reason : "";
+    if (request_.kind == ipc::RequestKind::kRestart && group.state == GroupState::kRunning &&
+        group.owner != groups_.at(group.name).owner)
+        return "the group did not start again on its node; " + state_and_reason(group, now);
+    if (stops || group.cannot_run.empty() || group.cannot_run.size() < group.by_node.size())
+        return {};
+    const Problem down = why_down(now, group);
+    return down.text + "\n  " + down.remedy;
 }
 
 std::string Wish::failed(const ClusterStatus& now) const {
     if (std::string gone = removed(now); !gone.empty()) return gone;
+    if (std::string doubt = who_may_miss(request_, now); !doubt.empty()) return doubt;
     for (const GroupSummary& g : now.groups) {
         if (!is_open(g, node_)) continue;
         if (request_.kind == ipc::RequestKind::kCleanup &&
@@ -258,7 +277,7 @@ std::string Wish::failed(const ClusterStatus& now) const {
                 return fmt::format("{0} could not stop {1}: {2}. Fix the cause, then run {3}",
                                    now.nodes.at(rank(node)).name, g.shown(), g.reason,
                                    command_for(now, node, "cleanup"));
-        if (runs_or_stops(request_.kind)) return failed_order(g);
+        if (runs_or_stops(request_.kind)) return failed_order(g, now);
         if (std::string why = failed_start(g, now); !why.empty()) return why;
         if (g.maintenance && is_at_rest(g))
             return fmt::format(
@@ -297,6 +316,8 @@ std::vector<std::string> Wish::missing(const ClusterStatus& now) const {
                             node.name, to_string(node.status)));
     }
     if (std::string gone = removed(now); !gone.empty()) missing.push_back(std::move(gone));
+    if (std::string doubt = who_may_miss(request_, now); !doubt.empty())
+        missing.push_back(std::move(doubt));
     std::size_t still_known = 0;
     for (const GroupSummary& g : now.groups) {
         still_known += groups_.count(g.name);

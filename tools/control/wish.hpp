@@ -29,6 +29,7 @@ class Wish {
         std::string shown;
         bool was_here = false;
         TransitionId transition;
+        std::optional<NodeId> owner;
     };
 
     [[nodiscard]] bool is_open(const GroupSummary& group, NodeId self) const;
@@ -38,7 +39,8 @@ class Wish {
     [[nodiscard]] std::string removed(const ClusterStatus& now) const;
     [[nodiscard]] std::string failed_start(const GroupSummary& group,
                                            const ClusterStatus& now) const;
-    [[nodiscard]] std::string failed_order(const GroupSummary& group) const;
+    [[nodiscard]] std::string failed_order(const GroupSummary& group,
+                                           const ClusterStatus& now) const;
     [[nodiscard]] bool is_cancelled(const GroupSummary& group, const ClusterStatus& now) const;
     [[nodiscard]] std::string why_cancelled(const GroupSummary& group,
                                             const ClusterStatus& now) const;

@@ -20,6 +20,7 @@
 #include "common/status/verdict.hpp"
 #include "tools/control/names.hpp"
 #include "tools/control/subscription.hpp"
+#include "tools/hactl/group_files.hpp"
 #include "tools/hactl/json.hpp"
 #include "tools/hactl/not_running.hpp"
 #include "tools/hactl/report_json.hpp"
@@ -294,6 +295,12 @@ namespace {
 
 void warn_of_what_stays(const ipc::AdminRequest& request, const ClusterStatus& status) {
     using enum ipc::RequestKind;
+    for (const DataSummary& data : status.data)
+        if (request.kind == kStop && data.group == request.group)
+            fmt::print(stderr,
+                       "note: {} stays up on each node as a read-only replica. Before you work on "
+                       "its files, also run 'hactl maintenance on', and shut it down\n",
+                       data.name);
     if (std::ranges::count(std::array{kStandby, kTakeover, kMove, kMoveBack}, request.kind) == 0)
         return;
     for (const DataSummary& data : status.data) {
@@ -317,6 +324,7 @@ ExitCode run_request(const RequestOptions& options) {
     };
     auto client = Client::connect(options.run_dir);
     if (!client) return failed(client.error());
+    if (options.kind == ipc::RequestKind::kRestart) await_tests_of_files(options.run_dir);
     const auto before = client->status();
     if (!before) return failed(before.error());
     const auto target = control::find_node_if_named(*before, options.target);

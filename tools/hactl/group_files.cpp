@@ -238,4 +238,12 @@ GroupDifferences compare_group_files(const DiffOptions& options) {
     return all;
 }
 
+void await_tests_of_files(const std::string& run_dir) {
+    status_when(run_dir, kComparedWithin, [](const ClusterStatus& status) {
+        return std::ranges::none_of(status.nodes, [](const NodeSummary& node) {
+            return std::ranges::any_of(node.record.group_files.groups, &GroupFilesState::is_busy);
+        });
+    });
+}
+
 }  // namespace hb::hactl

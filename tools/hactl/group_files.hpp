@@ -23,6 +23,9 @@ namespace hb::hactl {
 [[nodiscard]] control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
                                                                 ReloadOutcome outcome);
 
+// Waits until the nodes have tested the edits that they have noticed.
+void await_tests_of_files(const std::string& run_dir);
+
 struct PathDifference {
     std::string node;
     std::string path;

@@ -55,6 +55,17 @@ TEST(Wish, StandbyIsAboutWhatRanHere) {
     EXPECT_TRUE(wish.missing(now).empty());
 }
 
+TEST(Wish, AStopIsNotDoneIfANodeMayHaveMissedIt) {
+    ClusterStatus now = two_nodes();
+    const Wish wish = wish_of(RequestKind::kStop, Scope::kGroup, "10.0.0.5", now);
+    place(now, 0, kA, kOff, kOff);
+    now.groups[0].is_stopped = now.groups[0].order_known = true;
+    EXPECT_THAT(wish.missing(now), IsEmpty());
+    now.nodes[1].in_view = false;
+    EXPECT_THAT(wish.missing(now), ElementsAre(HasSubstr("node2")));
+    EXPECT_THAT(wish.failed(now), HasSubstr("node2"));
+}
+
 TEST(Wish, StandbyOfAScope) {
     for (const auto& [scope, moved] :
          {std::pair(Scope::kLocal, 0), std::pair(Scope::kForeign, 1)}) {

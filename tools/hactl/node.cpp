@@ -22,6 +22,7 @@
 #include "tools/hactl/consent.hpp"
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/invitation.hpp"
+#include "tools/hactl/lost_plan.hpp"
 #include "tools/hactl/net.hpp"
 #include "tools/hactl/node_edits.hpp"
 #include "tools/hactl/proposal.hpp"
@@ -67,8 +68,14 @@ class NodeCommand {
             return nothing_to_do(name_ + " is already a node of this cluster");
         if (auto valid = check_name(name_); !valid) return valid;
         const config::ChangeNotice notice{.author = {}, .joining = name_};
-        if (auto agreed = prepare(with({name_, {}}), notice, {}); !agreed || options_.dry_run)
-            return agreed;
+        // The addresses of the new host are not known yet, but a link must lead somewhere.
+        Files trial = with({name_, {}});
+        for (const config::Medium& medium : settings_.media)
+            if (settings_.nodes.size() == 1 && !medium.peer.empty() && medium.peer != name_)
+                trial["ha.cf"].text += fmt::format(
+                    "\n{} {} {}\n", medium.kind == config::MediumKind::kUcast ? "ucast" : "ucast6",
+                    medium.interface, name_);
+        if (auto agreed = prepare(trial, notice, {}); !agreed || options_.dry_run) return agreed;
         if (auto joined = invite_by_change("node add", notice,
                                            [this](const HostFacts& host) { return with(host); });
             !joined)
@@ -88,6 +95,7 @@ class NodeCommand {
         if (is_taken) return node_refusal(name + " is already a node of this cluster");
         if (auto valid = check_name(name); !valid) return valid;
         if (auto gone = expect_old_host_gone(); !gone) return gone;
+        if (auto settled = expect_current_data(); !settled) return settled;
         find_links();
         std::string risk = fmt::format(
             "Make sure that the old host {} is off, and that ha-suite is never started there with "
@@ -225,6 +233,21 @@ class NodeCommand {
             "ha-suite is still running on {0}. Run 'systemctl disable --now ha-suite' on {0}, "
             "which moves its groups away. Then run this command on a node that stays",
             name_));
+    }
+
+    // Afterwards nothing would show that the newest data is on the old host.
+    [[nodiscard]] Outcome<void> expect_current_data() const {
+        const auto old = control::find_node(status_, name_);
+        if (!old || status_.nodes.at(rank(*old)).is_lost) return {};
+        NodeSet off;
+        off.insert(*old);
+        if (std::ranges::count(plan_without(status_, off).requests, ipc::RequestKind::kDataForce,
+                               &ipc::AdminRequest::kind) == 0)
+            return {};
+        return node_refusal(
+            fmt::format("{0} may have newer data than the other nodes. Start {0}, or first run "
+                        "'hactl lost {0} --accept-data-loss'",
+                        name_));
     }
 
     [[nodiscard]] Files with_successor(const HostFacts& host, bool keeps_old_links) const {

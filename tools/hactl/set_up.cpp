@@ -263,7 +263,8 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
                 group.shown(), name_of(*last, *group.owner), group.shown());
     if (last->witness && !last->witness->heard)
         fmt::print(
-            "If 'hactl init' printed an 'hb-witness add' command, run that command on the witness "
+            "If the other host printed an 'hb-witness add' command, run that command on the "
+            "witness "
             "now.\n");
     return problems.empty() || is_set_up(*last) ? ExitCode::kDone : ExitCode::kNotYet;
 }

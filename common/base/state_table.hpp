@@ -34,6 +34,7 @@ enum class StateFile : std::uint8_t {
     kUntried,
     kRoutes,
     kStandby,
+    kLost,
 };
 
 // Each value includes those before it. Only the last one is kept in the state directory.
@@ -91,6 +92,7 @@ inline constexpr auto kStateTable = [] {
         {kUntried, "untried", kRestart},
         {kRoutes, "routes", kRestart},
         {kStandby, "standby", kCrash},
+        {kLost, "lost", kCrash},
     });
 }();
 

@@ -329,7 +329,8 @@ void MembershipCore::Impl::on(const ipc::WitnessSeen& seen, MonoTime now, Action
     witness.heard(seen);
     settle(now, out);
     if (resource_there && seen.acknowledged_sent)
-        out.emplace_back(ipc::WitnessLease{*seen.acknowledged_sent, seen.acknowledged_deadtime});
+        out.emplace_back(ipc::WitnessLease{*seen.acknowledged_sent, seen.acknowledged_deadtime,
+                                           witness.has_heard_both(now)});
 }
 
 void MembershipCore::Impl::on(const WitnessWordKept& kept, MonoTime now, Actions& out) {

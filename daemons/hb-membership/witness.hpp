@@ -41,6 +41,9 @@ class Witness {
     // The next step waits for the other node to acknowledge a frame.
     [[nodiscard]] bool waits_for_other() const;
     [[nodiscard]] WitnessWord word() const { return word_; }
+    [[nodiscard]] bool has_heard_both(MonoTime now) const {
+        return is_whole_for(settings_.deadtime, now);
+    }
     [[nodiscard]] ipc::WitnessStanding standing() const;
     [[nodiscard]] bool is_heard(MonoTime now) const;
     // For the other node (Q12). None: ha.cf names no witness.

@@ -49,6 +49,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     result.route_serial = setup.route_serial;
     result.data_marks = setup.data_marks;
     result.stop_times = setup.stop_times;
+    result.lost = host.read_lost();
     result.untried = host.read_untried();
     result.orders = result.dropped.o2_disk ? Orders{} : setup.orders;
     result.has_unsaved_orders = setup.has_unsaved_orders;
@@ -339,6 +340,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](LeaveAlone& m) { agents_->leave_alone(m.group, m.on); },
             [&](Remember& m) { log_if_failed(memory_->write_memory(m.memory)); },
             [&](RememberStandby& m) { log_if_failed(memory_->write_standby(m.is_on)); },
+            [&](RememberLost& m) { log_if_failed(memory_->write_lost(m.nodes)); },
             [&](AnnounceGroup& m) { agents_->announce(m.group); },
             [&](KeepAnnouncing& m) { agents_->keep_announcing(m.on); },
             [&](ipc::GroupHolders& m) { agents_->holders_are(m); },

@@ -134,6 +134,17 @@ TEST_F(AdminOrders, lost_is_refused_until_the_host_is_off_and_then_needs_no_vote
     cluster().respawn(2, "hb-membership");
     hactl(2, {"lost", "node1", "--dry-run"});
     nothing_moved();
+    node(2).signal(cluster().master(2), SIGKILL);
+    cluster().wait("the suite has ended", [&] { return !cluster().has_processes(2); });
+    cluster().start(2);
+    cluster().wait_owner(2);
+}
+
+TEST_F(AdminOrders, a_single_node_with_ucast_links_can_get_a_peer_again) {
+    ClusterConfig config = with_web(1);
+    config.media = {"ucast eth1 10.77.1.1"};
+    run_cluster(config);
+    hactl(1, {"node", "add", "node2", "--dry-run"});
 }
 
 TEST_F(AdminOrders, lost_needs_all_missing_nodes_and_ends_maintenance_and_standby) {

@@ -44,6 +44,7 @@ struct OnHost {
     resource::Memory memory;
     std::vector<config::Group> groups;
     bool standby = false;  // an admin's stop ends it, too
+    NodeSet lost;
 };
 
 struct StateDirectory {

@@ -80,7 +80,10 @@ void Node::end_master() {
 
 void Node::master_exits(bool restarts) {
     world_.say(name_, "suite ends");
-    if (!suite_.wanted) on_host_.standby = false;
+    if (!suite_.wanted) {
+        on_host_.standby = false;
+        on_host_.lost = {};
+    }
     end_master();
     if (restarts && suite_.wanted)
         world_.after(100ms, [this, master = suite_.master] {

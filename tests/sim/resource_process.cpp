@@ -32,6 +32,11 @@ class RunDirectory final : public resource::HostMemory {
   public:
     explicit RunDirectory(OnHost& kept) : kept_(kept) {}
     [[nodiscard]] Result<resource::Memory> read_memory() const override { return kept_.memory; }
+    [[nodiscard]] NodeSet read_lost() const override { return kept_.lost; }
+    [[nodiscard]] Result<void> write_lost(NodeSet nodes) override {
+        kept_.lost = nodes;
+        return {};
+    }
     [[nodiscard]] Result<void> write_memory(const resource::Memory& memory) override {
         kept_.memory = memory;
         return {};

@@ -87,6 +87,43 @@ TEST_F(WitnessScene, WhatOneNodeGivesUpTheOtherStarts) {
     EXPECT_EQ(owner(), "b");
 }
 
+// O5. The witness has voted for b, which the admin then declares lost on a.
+class LostWithTheVote : public Scene {
+  protected:
+    void returns_behind_a_cut(bool drops_rule) {
+        settled(2, [drops_rule](ClusterConfig& c) {
+            c.witness = true;
+            c.keepalive = 150ms;
+            c.groups.front().has_address = false;
+            c.drop_resource.o5_witness = drops_rule;
+        });
+        run_for(4s);
+        node('a').power_off();
+        run_for(4s);
+        node('b').power_off();
+        node('a').boot();
+        run_for(10s);
+        ASSERT_EQ(owner(), "");
+        cluster_->ask(id('a'), {.kind = ipc::RequestKind::kLost, .target = id('b')});
+        run_for(3s);
+        ASSERT_EQ(owner(), "a");
+        split();
+        node('b').boot();
+        run_for(10s);
+    }
+};
+
+TEST_F(LostWithTheVote, TheSurvivorStopsWhenTheWitnessHearsTheLostNode) {
+    returns_behind_a_cut(false);
+    EXPECT_EQ(owner(), "b");
+}
+
+TEST_F(LostWithTheVote, WithoutTheRuleBothRunTheGroup) {
+    returns_behind_a_cut(true);
+    EXPECT_TRUE(cluster_->violation()) << owner();
+    cluster_.reset();
+}
+
 // Of what is lost and comes back: "-a" power off, "+a" on, "!a" on with a new disk, "~a" paused,
 // "^a" goes on, ".a" stopped in order, "a|b" cut (w: the witness), "a<b" only what b sends is lost,
 // "=" all cables whole. After each word some deadtimes pass; behind a comma none do.

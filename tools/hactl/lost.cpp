@@ -138,7 +138,7 @@ class LostCommand {
             shown.push_back(group(name).shown());
         return fmt::format(
             "{} stays down, because the remaining copy of its data is empty or unusable. Bring {} "
-            "back, or restore a backup",
+            "back, or restore a backup (for PostgreSQL, see 'hactl help data restore')",
             fmt::join(shown, ", "), names());
     }
 
@@ -195,10 +195,10 @@ class LostCommand {
                         Trouble{ExitCode::kNotYet,
                                 names() + " is not confirmed to be off; see 'hactl status'"});
                 // The witness may have voted by now.
-                if (std::ranges::none_of(plan_without(status_, lost()).requests,
-                                         [&](const auto& r) {
-                                             return may_lose_data(r) && r.group == request.group;
-                                         }))
+                const LostPlan now = plan_without(status_, lost());
+                if (!now.lacks_vote && std::ranges::none_of(now.requests, [&](const auto& r) {
+                        return may_lose_data(r) && r.group == request.group;
+                    }))
                     continue;
             }
             if (const auto done = ask_suite(options_.run_dir, request); !done)
@@ -223,8 +223,13 @@ class LostCommand {
                 left.push_back(each.shown() + " is not in service yet: " + each.reason);
         if (!plan_.without_data.empty()) left.push_back(lack_of_data());
         if (plan_.lacks_quorum || plan_.lacks_vote)
-            fmt::print("If this host restarts before {} is back, run this command again.\n",
-                       names());
+            fmt::print("After a restart of ha-suite or of this host, run this command again.\n");
+        if (plan_.lacks_quorum || plan_.lacks_vote ||
+            std::ranges::any_of(plan_.requests, may_lose_data))
+            fmt::print(
+                "Switch {0} on only while it can reach this node. Otherwise it may start "
+                "alone, and serve its old data.\n",
+                names());
         for (const std::string& name : names_)
             fmt::print("If {0} is gone for good, run 'hactl node replace {0}'.\n", name);
         if (left.empty()) return {};

@@ -37,7 +37,7 @@ class LostPlanner {
                 plan_.requests.push_back(
                     {.kind = ipc::RequestKind::kLost, .target = off, .node = member});
         for (const GroupSummary& group : status_.groups)
-            if (!group.is_stopped && !goes_on(status_, group.name)) add_group(group);
+            if (!goes_on(status_, group.name)) add_group(group);
         if (!plan_.waiting.empty() &&
             std::ranges::all_of(members_, [this](NodeId id) { return node(id).standby; }))
             plan_.requests.push_back({.kind = ipc::RequestKind::kActive});
@@ -67,11 +67,17 @@ class LostPlanner {
             fmt::join(missing, " "));
     }
 
-    // Predicts D2, D3 and D5. The nodes decide, so a wrong answer here loses no data.
+    // Q13: this node's records may come from a backup, and the other node may have gone on alone.
+    [[nodiscard]] bool is_doubted_by_witness() const {
+        return plan_.lacks_vote && (status_.witness->word.step() == WitnessWord::Step::kNone ||
+                                    lost_.contains(status_.witness->vote.value_or(status_.self)));
+    }
+
+    // Predicts D2, D3 and D5, by which the nodes decide.
     [[nodiscard]] bool is_provably_current(const DataSummary& data, NodeId id) const {
         const DataRecord& record = data.record;
         const DataMember* const other = record.beside(id);
-        if (!record.names(id)) return false;
+        if (!record.names(id) || is_doubted_by_witness()) return false;
         if (other == nullptr || !lost_.contains(other->node)) return true;
         if (record.yielded.contains(id)) return false;
         if (record.yielded.contains(other->node)) return true;
@@ -118,6 +124,8 @@ class LostPlanner {
             if (!request.node) return plan_.without_data.push_back(group.name);
             plan_.requests.push_back(request);
         }
+        // Its data is settled all the same, because `hactl start` asks nothing.
+        if (group.is_stopped) return;
         plan_.waiting.push_back(group.name);
         if (!group.maintenance || (plan_.cancels_change && !group.maintenance_by_admin)) return;
         request.kind = ipc::RequestKind::kMaintenanceOff;

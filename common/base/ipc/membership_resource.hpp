@@ -107,7 +107,9 @@ struct WitnessStanding {
 struct WitnessLease {
     MonoTime sent{};
     Duration deadtime{};  // as of Lease
-    HB_MESSAGE(WitnessLease, witness_lease, HB_F(sent), HB_F(deadtime, DeadtimeOrNone{}))
+    bool hears_both = false;  // the witness has heard both nodes for a deadtime (O5)
+    HB_MESSAGE(WitnessLease, witness_lease, HB_F(sent), HB_F(deadtime, DeadtimeOrNone{}),
+               HB_F(hears_both))
 };
 
 // The request of another node's admin tool that concerns us, carried by that node's report, is not

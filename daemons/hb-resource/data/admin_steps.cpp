@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace hb::resource {
 namespace {
 
@@ -67,18 +69,20 @@ Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& o
               "be moved aside. To serve it instead, run 'hactl data force'."
         : own.state == CopyState::kForeign ? " The existing local database will be moved aside."
         : own.state == CopyState::kSplit && own.mirror
-            ? " All data written on this node since the split brain will be lost immediately."
+            ? " All data written to the replaced copy since the split brain will be lost "
+              "immediately."
         : own.mirror && !own.mirror->is_connected()
-            ? " DRBD is not connected. Any data that exists only on this node will be lost "
+            ? " DRBD is not connected. Any data that exists only in the replaced copy will be lost "
               "immediately."
         : own.needs_admin || own.state == CopyState::kAhead
-            ? " Any data that exists only on this node will be lost once the new copy is in sync."
+            ? " Any data that exists only in the replaced copy will be lost once the new copy is "
+              "in sync."
         : !facts.is_member() ? ""
         : facts.spec.needs_two
             ? " Because copies=2 is set, writes will be blocked until the rebuild finishes."
             : " Until the rebuild finishes, there will be only one copy of the data.";
-    return fmt::format("The copy of {} on this node will be replaced by a fresh copy from {}.{}",
-                       name, primary->name, fate);
+    return fmt::format("The copy of {} on {} will be replaced by a fresh copy from {}.{}", name,
+                       facts.own_name, primary->name, fate);
 }
 
 Result<std::string> stake_of_force(const DataFacts& facts, const DataReport& own) {
@@ -91,10 +95,13 @@ Result<std::string> stake_of_force(const DataFacts& facts, const DataReport& own
         return failure(fmt::format("the copy of {} on this node {}", name, describe(own.state)));
     const bool is_in_sync =
         facts.is_member() && own.state == CopyState::kGood && own.caution.empty();
-    if (is_in_sync && facts.record().set.size() == 1)
+    // Without the vote, the record may be one from a backup.
+    const bool lacks_vote =
+        facts.witness_counts && std::ranges::any_of(facts.peers, &DataPeer::is_absent);
+    if (is_in_sync && facts.record().set.size() == 1 && !lacks_vote)
         return failure(fmt::format("this node already has the only up-to-date copy of {}", name));
     std::string text = fmt::format(
-        "The copy of {} on this node will be declared the only up-to-date copy.{}", name,
+        "The copy of {} on {} will be declared the only up-to-date copy.{}", name, facts.own_name,
         own.state == CopyState::kForeign ? " This copy holds a different database from the one "
                                            "that the cluster has been serving."
                                          : "");

@@ -30,6 +30,7 @@ struct DataFacts {
     const config::DataSpec& spec;
     const DataRulesDropped& dropped;
     NodeId self{};
+    std::string_view own_name = {};  // for an admin, who may be asking from another node
     MonoTime now{};
     DataEntry entry = {};  // on disk
     // hb-membership has all wishes of this node and writes nothing, so `entry` will not change for

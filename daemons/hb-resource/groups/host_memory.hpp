@@ -21,6 +21,9 @@ class HostMemory {
     [[nodiscard]] virtual Result<void> write_groups(const std::vector<config::Group>& groups) = 0;
     [[nodiscard]] virtual bool read_standby() const = 0;
     [[nodiscard]] virtual Result<void> write_standby(bool is_on) = 0;
+    // O5: the nodes that an admin has declared lost.
+    [[nodiscard]] virtual NodeSet read_lost() const { return {}; }
+    [[nodiscard]] virtual Result<void> write_lost(NodeSet /*nodes*/) { return {}; }
     // H8: the groups that have not run on this host since `hactl join`.
     [[nodiscard]] virtual std::set<GroupName> read_untried() const { return {}; }
     [[nodiscard]] virtual Result<void> note_tried(const GroupName& /*group*/) { return {}; }

@@ -22,11 +22,8 @@ class RunDirectory final : public HostMemory {
     // `nodes`: by rank, of ha.cf.
     RunDirectory(std::string path, std::vector<std::string> nodes)
         : path_(std::move(path)), nodes_(std::move(nodes)) {
-        const std::string text = runtime::read_state_file(state_path(path_, StateFile::kUntried))
-                                     .value_or(std::nullopt)
-                                     .value_or("");
-        for (const std::string_view line : split(text, '\n'))
-            if (!line.empty()) untried_.emplace(line);
+        for (const std::string& line : lines_of(StateFile::kUntried))
+            untried_.emplace(line);
     }
 
     [[nodiscard]] Result<Memory> read_memory() const override {
@@ -57,8 +54,30 @@ class RunDirectory final : public HostMemory {
             text.append(name).append("\n");
         return write_run_file(path_, StateFile::kUntried, text);
     }
+    [[nodiscard]] NodeSet read_lost() const override {
+        const std::set<std::string> names = lines_of(StateFile::kLost);
+        NodeSet lost;
+        for (std::size_t r = 0; r < nodes_.size(); ++r)
+            if (names.contains(nodes_[r])) lost.insert(node_id(r));
+        return lost;
+    }
+    [[nodiscard]] Result<void> write_lost(NodeSet lost) override {
+        std::string text;
+        for (const NodeId node : lost)
+            text.append(nodes_.at(rank(node))).append("\n");
+        return write_run_file(path_, StateFile::kLost, text);
+    }
 
   private:
+    [[nodiscard]] std::set<std::string> lines_of(StateFile file) const {
+        const std::string text =
+            runtime::read_state_file(state_path(path_, file)).value_or(std::nullopt).value_or("");
+        std::set<std::string> lines;
+        for (const std::string_view line : split(text, '\n'))
+            if (!line.empty()) lines.emplace(line);
+        return lines;
+    }
+
     std::string path_;
     std::vector<std::string> nodes_;
     std::set<GroupName> untried_;

@@ -19,9 +19,13 @@ bool has_failed(const ipc::FenceState& state) {
 
 Fencing::Fencing(const Situation& known, Outbox& outbox, const Contact& contact,
                  MaintenanceRules& maintenance)
-    : known_(known), outbox_(outbox), contact_(contact), maintenance_(maintenance) {
+    : known_(known),
+      outbox_(outbox),
+      contact_(contact),
+      maintenance_(maintenance),
+      remembered_lost_(known.s.lost) {
     for (const auto& [id, p] : known.peers)
-        peers_[id];
+        peers_[id].is_declared_lost = known.s.lost.contains(id);
 }
 
 bool Fencing::covers(NodeId peer, NodeId by) const {
@@ -273,7 +277,32 @@ void Fencing::declare_lost(NodeId peer, const std::string& who, MonoTime now) {
     p.asked_by = who;
 }
 
+void Fencing::keep_losses(MonoTime now) {
+    NodeSet all;
+    for (const auto& [id, p] : peers_) {
+        if (!p.is_declared_lost || p.asked_by) continue;
+        all.insert(id);
+        if (!is_fenced(id) && why_not_lost(id).empty()) confirm(id, "an admin, earlier", now);
+    }
+    if (std::exchange(remembered_lost_, all) != all) outbox_.before_publish(RememberLost{all});
+}
+
+bool Fencing::witness_hears_the_lost() {
+    for (auto& [id, p] : peers_) {
+        if (!std::exchange(p.is_declared_lost, false)) continue;
+        p.confirmed.reset();
+        p.asked_by.reset();
+        const std::string& node = known_.name_of(id);
+        outbox_.say(Level::kError, "fence-disproved",
+                    fmt::format("the witness hears {0}, so {0} no longer counts as lost", node),
+                    {{"HB_NODE", node}});
+        return true;
+    }
+    return false;
+}
+
 bool Fencing::are_all_missing_lost() const {
+    if (known_.view->members.size() > peers_.size()) return false;
     return std::ranges::all_of(peers_, [this](const auto& peer) {
         return known_.in_view(peer.first) || peer.second.is_declared_lost;
     });
@@ -317,7 +346,7 @@ void Fencing::request(const ipc::AdminRequest& r, MonoTime now) {
     if (peer.is_heard() && !r.force)
         return outbox_.answer(
             r, false,
-            fmt::format("{} is still running. Run 'hactl standby' on that node to move its groups "
+            fmt::format("{0} is still running. Run 'hactl standby --node {0}' to move its groups "
                         "away cleanly, or use --force to power it off anyway",
                         node));
     if (!peer.is_heard() && is_fenced(target))

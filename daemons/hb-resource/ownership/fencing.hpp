@@ -34,7 +34,11 @@ class Fencing {
     [[nodiscard]] std::string why_not_lost(NodeId peer) const;
     // A fence device gets one try. If it fails, as it may without power, the admin's word counts.
     void declare_lost(NodeId peer, const std::string& who, MonoTime now);
-    [[nodiscard]] bool are_all_missing_lost() const;
+    // Carries the declarations over a crash, and over the restart in a change of all nodes.
+    void keep_losses(MonoTime now);
+    // Withdraws the declaration. Returns false if there was none.
+    [[nodiscard]] bool witness_hears_the_lost();
+    [[nodiscard]] bool are_all_missing_lost() const;  // false if none is missing
     [[nodiscard]] NodeSet lost() const;  // those that count as off by now
     void gates_want_none() { gates_want_.clear(); }
     void gate_wants(NodeId peer, const std::string& why) { gates_want_.try_emplace(peer, why); }
@@ -95,6 +99,7 @@ class Fencing {
     std::map<NodeId, std::string> gates_want_;  // for which group
     bool there_ = false;                        // hb-fence
     std::string trouble_;
+    NodeSet remembered_lost_;
     std::optional<ipc::FenceWishes> told_;
     std::set<std::uint64_t> requests_;  // not answered yet
 };

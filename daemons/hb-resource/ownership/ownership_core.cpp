@@ -177,6 +177,8 @@ Report Impl::conclude(MonoTime now) {
 void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     judge_at.reset();
     greet();
+    serve_peers(now);
+    follow_losses(now);
     contact.judge(known.holds_anything(), now);
     claims.forget_conflicts(now);
     regrouping.block_what_waits();
@@ -185,7 +187,6 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     for (const Group* excused : sickness.examine(now))
         forget_failures(*excused);
     failed_starts.retry(now);
-    serve_peers(now);
     orders.save_news();
     tell_agents();
     Report report = conclude(now);

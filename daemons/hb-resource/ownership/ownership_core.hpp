@@ -88,6 +88,7 @@ struct OwnershipSettings {
     std::set<GroupName> untried = {};          // H8
     Orders orders = {};                        // O2
     bool has_unsaved_orders = false;
+    NodeSet lost = {};  // O5
 
     Duration start_retry{2s};  // T10: first back-off after a failed start, doubles to 60 s
     TestOnlyRulesDropped dropped;
@@ -217,6 +218,9 @@ struct Remember {  // all of it, instead of what was remembered before
 struct RememberStandby {
     bool is_on = false;
 };
+struct RememberLost {  // O5
+    NodeSet nodes;
+};
 struct AnnounceGroup {  // gratuitous ARP again, for an owner that stays
     GroupName group;
 };
@@ -240,7 +244,7 @@ struct LeaveDone {
 using OwnershipAction =
     std::variant<ipc::ResourceHello, ipc::Publish, ipc::AdminAnswer, ipc::Watch, ipc::FenceWishes,
                  ipc::FenceRequest, StartGroup, StopGroup, EndStart, AskGroup, GroupReleased,
-                 CompleteGroup, ForgetRestarts, LeaveAlone, Remember, RememberStandby,
+                 CompleteGroup, ForgetRestarts, LeaveAlone, Remember, RememberStandby, RememberLost,
                  AnnounceGroup, KeepAnnouncing, LeaveDone, ipc::DataWishes, DriverCall,
                  EndDriverCall, DataAnswer, PrimaryLost, UseRouteMetric, ipc::RememberRouteSerial,
                  ipc::RememberDataMark, RemoveAddresses, ipc::RememberStopTime, KillGroup,

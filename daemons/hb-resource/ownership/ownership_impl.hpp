@@ -54,7 +54,7 @@ struct OwnershipCore::Impl {
     void on(const ipc::Lease& m, MonoTime now) { contact.acknowledged(m, now); }
     void on(const ipc::AdminRequest& m, MonoTime now);
     void on(const ipc::WitnessStanding& m, MonoTime) { contact.witness().stands(m); }
-    void on(const ipc::WitnessLease& m, MonoTime now) { contact.witness().acknowledged(m, now); }
+    void on(const ipc::WitnessLease& m, MonoTime now);
     void on(const ipc::DataStanding& m, MonoTime) { replicas.heard(m); }
     // ---- hb-comm
     void on(const ipc::CommReady& m, MonoTime now);
@@ -104,6 +104,7 @@ struct OwnershipCore::Impl {
     void serve_peers(MonoTime now);
     [[nodiscard]] std::string why_group_is_held(const ipc::AdminRequest& r) const;
     void restart(const ipc::AdminRequest& r, MonoTime now);
+    void follow_losses(MonoTime now);
     void go_on_without(const ipc::AdminRequest& r, MonoTime now);
     void stand_by(const ipc::AdminRequest& r);
     void end_standby(const ipc::AdminRequest& r);

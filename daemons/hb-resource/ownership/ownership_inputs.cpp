@@ -84,10 +84,7 @@ void Impl::on(const ipc::ViewChanged& m, MonoTime now) {
             wishes.enter_view(g);
             connectivity.enter_view(g);
         }
-        // A node that is alone also gets a new view when its hb-membership is respawned.
-        const bool stays_alone =
-            known.view && known.view->members.size() == 1 && m.view.members.size() == 1;
-        if (!stays_alone || fencing.lost().empty()) contact.ignore_quorum(false);
+        contact.ignore_quorum(false);
     }
     if (another || !known.view) {
         known.view_since = now;
@@ -111,6 +108,13 @@ void Impl::on(const ipc::ViewChanged& m, MonoTime now) {
     known.view_told = true;
     known.remembered_view.reset();
     known.view_installed = m.installed;
+}
+
+// O5: a lost node that returns behind a cut may still have the witness's vote, and start alone.
+void Impl::on(const ipc::WitnessLease& m, MonoTime now) {
+    contact.witness().acknowledged(m, now);
+    if (m.hears_both && !known.s.dropped.o5_witness && fencing.witness_hears_the_lost())
+        contact.ignore_quorum(false);
 }
 
 void Impl::on(const ipc::PeerStatus& m, MonoTime) {

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "daemons/hb-resource/ownership/ownership_impl.hpp"
@@ -108,12 +109,17 @@ void Impl::stand_by(const ipc::AdminRequest& r) {
                        fmt::format("{} wants to go standby [all]", known.name_of(known.s.self)));
     }
     const std::string where = r.node ? " --node " + known.name_of(known.s.self) : "";
-    outbox.answer(r, true,
-                  fmt::format("this node is on standby {}until you run 'hactl active{}', {}",
-                              was ? "already, " : "", where,
-                              persists ? "also through reboots"
-                                       : "or until you restart ha-suite or the host. To keep it "
-                                         "through reboots, use --persist"));
+    const bool keeps_some = std::ranges::any_of(known.groups, [this](const auto& g) {
+        return g.second.is_ours() && !known.another_is_eligible(g.first);
+    });
+    outbox.answer(
+        r, true,
+        fmt::format("this node is on standby {}until you run 'hactl active{}', {}{}",
+                    was ? "already, " : "", where,
+                    persists ? "also through reboots"
+                             : "or until you restart ha-suite or the host. To keep it "
+                               "through reboots, use --persist",
+                    keeps_some ? ". Its groups stay until another node can run them" : ""));
 }
 
 void Impl::end_standby(const ipc::AdminRequest& r) {
@@ -209,6 +215,14 @@ void Impl::restart(const ipc::AdminRequest& r, MonoTime now) {
 }
 
 // O5. Quorum and the witness are set aside only when every missing node has been declared lost.
+void Impl::follow_losses(MonoTime now) {
+    fencing.keep_losses(now);
+    if (!known.view || !fencing.are_all_missing_lost()) return;
+    const bool lacks_majority = known.s.config.has_quorum() &&
+                                2 * known.view->members.size() <= known.s.config.nodes.size();
+    if (lacks_majority || contact.witness().counts()) contact.ignore_quorum(true);
+}
+
 void Impl::go_on_without(const ipc::AdminRequest& r, MonoTime now) {
     const NodeId lost = r.target.value_or(known.s.self);
     if (known.peers.find(lost) == known.peers.end())
@@ -221,10 +235,6 @@ void Impl::go_on_without(const ipc::AdminRequest& r, MonoTime now) {
                    fmt::format("going on without {} (requested by {})", name, r.who),
                    {{"HB_NODE", name}});
         fencing.declare_lost(lost, r.who, now);
-        const bool lacks_majority = known.s.config.has_quorum() && known.view &&
-                                    2 * known.view->members.size() <= known.s.config.nodes.size();
-        if ((lacks_majority || contact.witness().counts()) && fencing.are_all_missing_lost())
-            contact.ignore_quorum(true);
     }
     outbox.answer(
         r, true,

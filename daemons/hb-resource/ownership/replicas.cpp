@@ -138,6 +138,7 @@ bool Replicas::is_older(NodeId peer, const config::DataSpec& spec) const {
 DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
     const OwnershipSettings& s = known_.s;
     DataFacts facts{.spec = set.spec, .dropped = s.dropped.data, .self = s.self, .now = now};
+    facts.own_name = known_.name_of(s.self);
     const DataEntry* const entry = find_entry(standing_.entries, set.spec.name);
     facts.entry = entry != nullptr ? *entry : DataEntry{.name = set.spec.name, .record = {}};
     facts.is_settled = known_.membership_there && !must_repeat_wishes_ && !standing_.is_writing &&

@@ -89,6 +89,7 @@ struct TestOnlyRulesDropped {
     bool o1_no_start = false;   // a stopped group starts
     bool o2_disk = false;       // a boot ends the stop
     bool o4_once = false;       // a passed request is carried out with each report that has it
+    bool o5_witness = false;    // a node stays lost although the witness hears it
     DataRulesDropped data;
 };
 

@@ -77,10 +77,20 @@ TEST_F(WithoutHost, leaves_alone_what_runs_in_maintenance) {
     EXPECT_FALSE(has(ipc::RequestKind::kMaintenanceOff));
 }
 
-TEST_F(WithoutHost, leaves_a_stopped_group_stopped) {
+TEST_F(WithoutHost, believes_the_witness_more_than_its_own_record) {
+    record().set = {{kLeft, 1}};
+    status_.witness = WitnessSummary{.word = {1}};
+    EXPECT_FALSE(forces());
+    status_.witness->vote = kGone;
+    EXPECT_TRUE(forces());
+    status_.witness = WitnessSummary{};
+    EXPECT_TRUE(forces());
+}
+
+TEST_F(WithoutHost, settles_the_data_of_a_stopped_group_and_leaves_it_stopped) {
     record().yielded.insert(kLeft);
     status_.groups[0].is_stopped = true;
-    EXPECT_FALSE(forces());
+    EXPECT_TRUE(forces());
     EXPECT_TRUE(plan().waiting.empty());
 }
 

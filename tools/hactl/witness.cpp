@@ -117,12 +117,13 @@ ExitCode apply_witness_line(const WitnessOptions& options) {
         {.run_dir = options.run_dir, .names = {"ha.cf"}, .config_dir = options.config_dir});
 }
 
-// What the status says for a moment may still stem from the key or the process before.
+// What the status says for a moment may still stem from the key or the process before, and the
+// other node takes each step a little later.
 bool witness_comes_to(bool (*holds)(const ClusterStatus&), const std::string& run_dir,
                       Duration patience, Duration steady) {
     std::fflush(stdout);
     MonoTime since = runtime::now();
-    for (const MonoTime end = since + patience; runtime::now() < end;
+    for (const MonoTime end = since + patience + steady; runtime::now() < end;
          std::this_thread::sleep_for(100ms)) {
         const auto status = control::present_status(run_dir);
         if (!status || !holds(*status))
@@ -145,7 +146,7 @@ ExitCode finish_adding(const WitnessOptions& options, const config::Loaded& old,
 ExitCode finish_removing(const WitnessOptions& options, const config::Loaded& old) {
     if (const ExitCode code = apply_witness_line(options); code != ExitCode::kDone) return code;
     if (!witness_comes_to([](const ClusterStatus& status) { return !status.witness; },
-                          options.run_dir, kWitnessIsLeftWithin, 0s))
+                          options.run_dir, kWitnessIsLeftWithin, old.settings.deadtime))
         return no("the nodes still rely on the witness, so keep it running: see 'hactl status'",
                   ExitCode::kNotYet);
     fmt::print("The nodes no longer use a witness.\n");

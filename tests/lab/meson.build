@@ -92,7 +92,9 @@ lab_stories = {
   'load balancer': {'file': 'load_balancer_test.cpp', 'cases': 'LoadBalancer.*', 'timeout': 300},
   'log level': {'file': 'loglevel_test.cpp', 'cases': 'LogLevel.*'},
   'maintenance': {'file': 'maintenance_test.cpp', 'cases': 'Maintenance.*'},
-  'many scripts': {'file': 'many_scripts_test.cpp', 'cases': 'ManyScripts.*'},
+  # A script that waits for a processor behind 200 others may hold the lock of a page of libc. All hosts
+  # share that page, so a daemon that another story respawns would wait for longer than its deadtime.
+  'many scripts': {'file': 'many_scripts_test.cpp', 'cases': 'ManyScripts.*', 'alone': true},
   'messages': {'file': 'messages_test.cpp', 'cases': 'Messages.*'},
   'nats': {'file': 'nats_test.cpp', 'cases': 'Nats.*'},
   'node change': {'file': 'node_change_test.cpp', 'cases': 'NodeChange.*:Each/NodeChangeDeath.*', 'timeout': 900, 'parts': 4, 'long': true},
@@ -155,11 +157,14 @@ stories = []
 foreach name, story : lab_stories
   stories += story['cases']
   parts = story.get('parts', 1)
+  is_alone = story.get('alone', false)
+  priority = story.get('long', false) ? 10 : 0
   foreach part : range(parts)
     test(parts == 1 ? name : '@0@ @1@'.format(name, part + 1), lab_test,
       args: '--gtest_filter=' + story['cases'],
       env: {'GTEST_TOTAL_SHARDS': parts.to_string(), 'GTEST_SHARD_INDEX': part.to_string()},
-      suite: 'lab', protocol: 'gtest', priority: story.get('long', false) ? 10 : 0, timeout: story.get('timeout', 180))
+      is_parallel: not is_alone, priority: is_alone ? -10 : priority,
+      suite: 'lab', protocol: 'gtest', timeout: story.get('timeout', 180))
   endforeach
 endforeach
 

@@ -1,5 +1,7 @@
 // Frames that are old, repeated, forged or of somebody else (section 8 of
 // docs/internals/protocol.md).
+#include <gmock/gmock.h>
+
 #include "tests/unit/daemons/hb-comm/comm_net.hpp"
 
 namespace hb::comm {

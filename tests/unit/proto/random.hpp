@@ -278,7 +278,8 @@ class Random {
         r.group.clear();
         if (r.scope == ipc::Scope::kGroup) fill(r.group, Name{limits::kGroupNameBytes});
         r.target.reset();
-        if (r.kind == kMove || r.kind == kFence || r.kind == kFenceConfirm || r.kind == kFenceTest)
+        if (r.kind == kMove || r.kind == kFence || r.kind == kFenceConfirm ||
+            r.kind == kFenceTest || r.kind == kLost)
             fill(r.target.emplace());
     }
     static void mend(GroupStory& s) { in_order(s.words, &GroupWord::node); }

@@ -4,8 +4,8 @@
     mariadb_vm.py BUILD_DIRECTORY KERNEL_DIRECTORY [SUITE]
 
 The suite's packages are in BUILD_DIRECTORY/debs. SUITE names the Debian of the hosts, by default trixie. The
-commands come from docs/guide/drbd.md and docs/guide/mariadb.md. Because the hosts are emulated, they begin with all packages
-installed, and as a pair with long timers. The last line is "N passed, N failed".
+commands come from docs/guide/drbd.md and docs/guide/mariadb.md. Because the hosts are emulated, they begin with
+all packages installed, and as a pair with long timers. The last line is "N passed, N failed".
 """
 import base64
 import contextlib

@@ -60,9 +60,9 @@ struct AdminRequest {
     std::optional<NodeId> target;  // for kMove and the first three of fencing
     bool force = false;            // for kFence, and for a move to a failing health check
     std::string who = {};  // "root (pid 812)", for the log: said by hb-membership, never by a tool
-    bool is_of_change = false;  // a change of all nodes asks, or root's `hactl upgrade`
-    bool persist = false;       // with `stay`: through reboots
-    bool dry_run = false;       // the request is answered, and not carried out
+    bool is_of_change = false;        // a change of all nodes asks, or root's `hactl upgrade`
+    bool persist = false;             // with `stay`: through reboots
+    bool dry_run = false;             // the request is answered, and not carried out
     std::optional<NodeId> node = {};  // that is to carry it out, instead of this one (O4)
     HB_MESSAGE(AdminRequest, admin_request, HB_F(id, Given{}), HB_F(kind), HB_F(scope),
                HB_F(group, NameOrNone{limits::kGroupNameBytes}), HB_F(stay), HB_F(target),

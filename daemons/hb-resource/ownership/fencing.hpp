@@ -39,7 +39,7 @@ class Fencing {
     // Withdraws the declaration. Returns false if there was none.
     [[nodiscard]] bool witness_hears_the_lost();
     [[nodiscard]] bool are_all_missing_lost() const;  // false if none is missing
-    [[nodiscard]] NodeSet lost() const;  // those that count as off by now
+    [[nodiscard]] NodeSet lost() const;               // those that count as off by now
     void gates_want_none() { gates_want_.clear(); }
     void gate_wants(NodeId peer, const std::string& why) { gates_want_.try_emplace(peer, why); }
 

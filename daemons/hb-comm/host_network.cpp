@@ -55,6 +55,7 @@ HostNetwork::HostNetwork(skeleton::Process& process, const ipc::Setup& setup)
       setup_(setup),
       self_(setup.self),
       node_names_(setup.settings.nodes),
+      cluster_(wire::cluster_digest(node_names_)),
       session_(new_session(setup)),
       keys_(first_ring(setup)),
       short_way_(setup.settings.keepalive),
@@ -261,8 +262,12 @@ void HostNetwork::datagram(LinkId link, const Datagram& arrived) {
     if (!opened) return bad_frame(link, from, wire::to_string(opened.error()));
     if (opened->header.sender != self_ && rank(opened->header.sender) < node_names_.size()) {
         if (!media_[index(link)]->hear(opened->header, to)) return;
-        peer_ways_.heard(opened->header.sender, link, from);
-        peer_keys_.heard(opened->header.sender, wire::key_index_of(bytes), bytes, process_.now());
+        // A node that has just been removed still sends, under a rank that is now another node's.
+        if (opened->header.cluster == cluster_) {
+            peer_ways_.heard(opened->header.sender, link, from);
+            peer_keys_.heard(opened->header.sender, wire::key_index_of(bytes), bytes,
+                             process_.now());
+        }
     }
     part(link, from, std::move(*opened));
 }

@@ -72,6 +72,7 @@ class HostNetwork final : public Network {
     OnInput on_input_;
     NodeId self_;
     std::vector<std::string> node_names_;
+    std::uint32_t cluster_;
     Session session_;
     wire::KeyRing keys_;
     PeerKeys peer_keys_;

@@ -19,6 +19,7 @@ constexpr Duration kAfterLoss = 800ms;
 
 void ConnectionsCore::configure(const ipc::ConnectionsSetup& setup, MonoTime now, Out& out) {
     self_ = setup.self;
+    failures_.try_now(now);  // the admin should know before the first failover
     addresses_.clear();
     std::set<IpAddress> all;
     for (const ipc::AddressesOfGroup& group : setup.groups) {
@@ -98,10 +99,15 @@ void ConnectionsCore::place_orphans(MonoTime now) {
     wake(std::move(ours), now);
 }
 
-void ConnectionsCore::wake(std::vector<TcpConnection> clients, MonoTime now) {
+// The address may have moved on, and a client may have connected again from the same port.
+void ConnectionsCore::keep_waiting(std::vector<TcpConnection>& clients) const {
     std::erase_if(clients, [&](const TcpConnection& connection) {
         return !holds(self_, connection.address) || own_.contains(connection);
     });
+}
+
+void ConnectionsCore::wake(std::vector<TcpConnection> clients, MonoTime now) {
+    keep_waiting(clients);
     if (clients.empty()) return;
     untold_wakes_ += clients.size();
     tell_at_ = std::min(tell_at_, now + kGathering);
@@ -180,9 +186,10 @@ void ConnectionsCore::send_pages(MonoTime now, Out& out) {
 
 void ConnectionsCore::on_deadline(MonoTime now, Out& out) {
     std::vector<TcpConnection> due = wakes_.take_due(now);
-    // A client may have connected again from the same port.
-    std::erase_if(due, [this](const TcpConnection& c) { return own_.contains(c); });
-    if (!due.empty()) out.emplace_back(Wake{std::move(due)});
+    const bool tries_again = due.empty() && now >= failures_.next_try();
+    if (tries_again) due = failures_.take_clients();
+    keep_waiting(due);
+    if (!due.empty() || tries_again) out.emplace_back(Wake{std::move(due)});
     if (now >= tell_at_) {
         tell_at_ = kForever;
         out.emplace_back(
@@ -200,8 +207,8 @@ void ConnectionsCore::on_deadline(MonoTime now, Out& out) {
 
 MonoTime ConnectionsCore::next_deadline() const {
     const MonoTime pages = has_pages(kNever) ? kNever : ask_at_;
-    return std::min(
-        {look_at_, tell_at_, wakes_.next_deadline(), std::max(pages, pages_not_before_)});
+    return std::min({look_at_, tell_at_, wakes_.next_deadline(), failures_.next_try(),
+                     std::max(pages, pages_not_before_)});
 }
 
 }  // namespace hb::connections

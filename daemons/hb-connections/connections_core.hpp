@@ -17,6 +17,7 @@
 #include "common/base/ipc/connections.hpp"
 #include "daemons/hb-connections/own_list.hpp"
 #include "daemons/hb-connections/peer_list.hpp"
+#include "daemons/hb-connections/wake_failures.hpp"
 #include "daemons/hb-connections/wake_schedule.hpp"
 
 namespace hb::connections {
@@ -27,7 +28,7 @@ struct Look {  // answered by ConnectionsCore::looked()
 struct SendPages {
     std::vector<Page> pages;
 };
-struct Wake {
+struct Wake {  // answered by ConnectionsCore::woke(); without clients, it only tries the socket
     std::vector<TcpConnection> clients;
 };
 using ConnectionsAction = std::variant<Look, SendPages, Wake, Event>;
@@ -48,6 +49,10 @@ class ConnectionsCore {
     // `seen` is none if nothing has changed. `cost` is the processor time that the look took.
     void looked(const std::optional<std::vector<TcpConnection>>& seen, Duration cost, MonoTime now,
                 Out& out);
+    void woke(std::vector<TcpConnection> clients, const Result<void>& sent, MonoTime now) {
+        failures_.note(std::move(clients), sent, now);
+    }
+    [[nodiscard]] const std::string& wake_trouble() const { return failures_.trouble(); }
     void on_deadline(MonoTime now, Out& out);
     [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
 
@@ -61,6 +66,7 @@ class ConnectionsCore {
     void collect_orphans(const std::map<IpAddress, NodeId>& holders);
     void place_orphans(MonoTime now);
     void wake(std::vector<TcpConnection> clients, MonoTime now);
+    void keep_waiting(std::vector<TcpConnection>& clients) const;
     void send_pages(MonoTime now, Out& out);
     [[nodiscard]] Page next_hand_back();
     [[nodiscard]] bool holds(NodeId node, const IpAddress& address) const;
@@ -76,6 +82,7 @@ class ConnectionsCore {
     std::map<IpAddress, Orphans> orphans_;
     std::vector<TcpConnection> to_hand_back_;
     WakeSchedule wakes_;
+    WakeFailures failures_;
     std::size_t untold_wakes_ = 0;
     MonoTime tell_at_ = kForever;
     bool is_over_limit_ = false;

@@ -5,7 +5,6 @@
 #include <sodium.h>
 #include <sys/resource.h>
 
-#include <algorithm>
 #include <utility>
 
 #include "common/runtime/channel.hpp"
@@ -13,7 +12,6 @@
 #include "common/wire/page_seal.hpp"
 #include "daemons/hb-connections/connections_core.hpp"
 #include "daemons/hb-connections/host_connections.hpp"
-#include "daemons/hb-connections/wake_failures.hpp"
 #include "daemons/hb-connections/wake_packets.hpp"
 #include "daemons/programs.hpp"
 #include "daemons/skeleton/program_table.hpp"
@@ -37,7 +35,6 @@ class ConnectionsDaemon {
                    {.on_message = [this](std::string_view bytes, auto&&) noexcept { read(bytes); },
                     .on_closed = [this](runtime::CloseReason) noexcept { loop_.stop(); }}),
           timer_(loop, [this]() noexcept {
-              if (loop_.now() >= failures_.next_try()) carry_out(Wake{failures_.clients()});
               core_.on_deadline(loop_.now(), actions_);
               carry_out_all();
           }) {}
@@ -52,7 +49,6 @@ class ConnectionsDaemon {
     void take(const ipc::ConnectionsSetup& setup) {
         self_ = setup.self;
         keys_ = setup.keys;
-        carry_out(Wake{failures_.clients()});  // the admin should know before the first failover
         core_.configure(setup, loop_.now(), actions_);
     }
     void take(const ipc::GroupHolders& holders) {
@@ -71,7 +67,7 @@ class ConnectionsDaemon {
             for (const ConnectionsAction& action : std::exchange(actions_, {}))
                 std::visit([this](const auto& a) { carry_out(a); }, action);
         tell_trouble();
-        timer_.arm(std::min(core_.next_deadline(), failures_.next_try()));
+        timer_.arm(core_.next_deadline());
     }
     void carry_out(const Look& look) {
         const Duration before = processor_time();
@@ -86,12 +82,12 @@ class ConnectionsDaemon {
         tell(std::move(sealed));
     }
     void carry_out(const Wake& wake) {
-        failures_.note(wake.clients, send_wake_packets(wake.clients), loop_.now());
+        core_.woke(wake.clients, send_wake_packets(wake.clients), loop_.now());
     }
     void carry_out(const Event& event) { tell(ipc::ConnectionsEvent{event}); }
 
     void tell_trouble() {
-        const std::string& text = look_trouble_.empty() ? failures_.trouble() : look_trouble_;
+        const std::string& text = look_trouble_.empty() ? core_.wake_trouble() : look_trouble_;
         if (std::exchange(told_trouble_, text) != text) tell(ipc::ConnectionsTrouble{text});
     }
     void tell(const ipc::ConnectionsToResource& message) { channel_.send(proto::encode(message)); }
@@ -102,7 +98,6 @@ class ConnectionsDaemon {
     ConnectionsCore core_;
     ConnectionsCore::Out actions_;
     HostConnections host_;
-    WakeFailures failures_;
     std::string look_trouble_;
     std::string told_trouble_;
     runtime::Channel channel_;

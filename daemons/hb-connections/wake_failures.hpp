@@ -31,9 +31,15 @@ class WakeFailures {
         if (now - since_ >= kLasting) trouble_ = sent.error().text;
     }
 
+    void try_now(MonoTime now) { next_try_ = now; }
+    // The next try waits for the result of this one.
+    [[nodiscard]] std::vector<TcpConnection> take_clients() {
+        next_try_ = kForever;
+        return std::exchange(clients_, {});
+    }
+
     [[nodiscard]] const std::string& trouble() const { return trouble_; }  // empty: none
     [[nodiscard]] MonoTime next_try() const { return next_try_; }          // kForever: none
-    [[nodiscard]] const std::vector<TcpConnection>& clients() const { return clients_; }
 
   private:
     std::vector<TcpConnection> clients_;

@@ -40,6 +40,7 @@ class SharedConnections : public ::testing::Test {
         std::vector<std::string> events;
         std::size_t page_bytes = 0;
         bool is_on = true;
+        Result<void> sending;
     };
 
     SharedConnections() {
@@ -96,10 +97,14 @@ class SharedConnections : public ::testing::Test {
             if (const auto* event = std::get_if<Event>(&action)) host.events.push_back(event->id);
             if (const auto* batch = std::get_if<SendPages>(&action)) send(n, batch->pages);
             if (const auto* look = std::get_if<Look>(&action)) answer(n, *look);
-            if (const auto* wake = std::get_if<Wake>(&action))
-                for (const TcpConnection& connection : wake->clients)
-                    host.woken[connection]++;
+            if (const auto* wake = std::get_if<Wake>(&action)) carry_out(host, *wake);
         }
+    }
+    void carry_out(Host& host, const Wake& wake) const {
+        if (host.sending)
+            for (const TcpConnection& connection : wake.clients)
+                host.woken[connection]++;
+        host.core.woke(wake.clients, host.sending, now_);
     }
     void answer(std::size_t n, const Look& look) {
         std::vector<TcpConnection> seen;
@@ -218,16 +223,35 @@ TEST_F(SharedConnections, TheListAndTheRatesAreBounded) {
     EXPECT_EQ(hosts_[1].woken.size(), limits::kConnections);
 }
 
-TEST(WakeFailures, AreATroubleFromTheRetryThatFailsToTheOneThatWorks) {
-    WakeFailures failures;
-    failures.note({TcpConnection{}}, failure("refused"), MonoTime{});
-    EXPECT_EQ(failures.trouble(), "");
-    failures.note(failures.clients(), failure("refused"), failures.next_try());
-    EXPECT_EQ(failures.trouble(), "refused");
-    EXPECT_EQ(failures.clients().size(), 1U);
-    failures.note(failures.clients(), {}, failures.next_try());
-    EXPECT_EQ(failures.trouble(), "");
-    EXPECT_EQ(failures.next_try(), kForever);
+class BlockedWakes : public SharedConnections {
+  protected:
+    BlockedWakes() {
+        hosts_[0].open = clients_of(kWebAddress, 3);
+        tell_holders({{"web", 0}});
+        pass(2s);
+        hosts_[0].is_on = false;
+        hosts_[1].sending = failure("refused");
+        tell_holders({{"web", 1}});
+    }
+};
+
+TEST_F(BlockedWakes, AreATroubleFromTheRetryThatFailsToTheOneThatWorks) {
+    EXPECT_EQ(hosts_[1].core.wake_trouble(), "");
+    pass(60s);
+    EXPECT_EQ(hosts_[1].core.wake_trouble(), "refused");
+    hosts_[1].sending = {};
+    pass(4s);
+    EXPECT_EQ(hosts_[1].core.wake_trouble(), "");
+    EXPECT_EQ(woken_by(1), hosts_[0].open);
+}
+
+TEST_F(BlockedWakes, AreNotRepeatedByAFormerOwner) {
+    pass(60s);
+    tell_holders({{"web", 2}});
+    hosts_[1].sending = {};
+    pass(4s);
+    EXPECT_THAT(woken_by(1), IsEmpty());
+    EXPECT_EQ(hosts_[1].core.wake_trouble(), "");
 }
 
 TEST(PageSeal, HidesThePageAndOpensWithEveryListedKey) {

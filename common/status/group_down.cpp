@@ -71,6 +71,8 @@ class DownGroup {
         return "hactl why " + shown_;
     }
 
+    [[nodiscard]] bool lacks_majority() const { return lacks_quorum() || lacks_vote(); }
+
   private:
     [[nodiscard]] const std::string& name(NodeId node) const {
         return status_.nodes.at(rank(node)).name;
@@ -186,6 +188,10 @@ class DownGroup {
 };
 
 }  // namespace
+
+bool lacks_majority(const ClusterStatus& status, const GroupSummary& group) {
+    return DownGroup(status, group).lacks_majority();
+}
 
 Problem why_down(const ClusterStatus& status, const GroupSummary& group) {
     const DownGroup down(status, group);

@@ -18,6 +18,9 @@ namespace hb {
 // `group-down`, for a group that no reachable node holds.
 [[nodiscard]] Problem why_down(const ClusterStatus& status, const GroupSummary& group);
 
+// The group waits for quorum, or for the witness's vote.
+[[nodiscard]] bool lacks_majority(const ClusterStatus& status, const GroupSummary& group);
+
 // "web is down, because it has failed on both nodes: ...", for a group with a failed start.
 [[nodiscard]] std::string failed_starts_text(const ClusterStatus& status,
                                              const GroupSummary& group);

@@ -6,6 +6,9 @@
 #include <algorithm>
 #include <csignal>
 
+#include "common/runtime/system_clock.hpp"
+#include "common/status/group_down.hpp"
+#include "common/status/remedies.hpp"
 #include "tools/hactl/ask_driver.hpp"
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/consent.hpp"
@@ -78,6 +81,27 @@ control::Outcome<void> serve_restored(const DataOptions& options, const OwnDatab
     return placed;
 }
 
+control::Outcome<void> await_restored(const DataOptions& options, const config::DataSpec& spec) {
+    constexpr Duration kTimeForVote = 10s;
+    const MonoTime began = runtime::now();
+    std::string obstacle = "see 'hactl status'";
+    bool serves = false;
+    const auto is_decided = [&](const ClusterStatus& now) {
+        const auto data = std::ranges::find(now.data, spec.name, &DataSummary::name);
+        const auto group = std::ranges::find(now.groups, spec.group, &GroupSummary::name);
+        if (data == now.data.end() || group == now.groups.end()) return false;
+        serves = data->primary() != nullptr && group->state == GroupState::kRunning;
+        if (serves || runtime::now() < began + kTimeForVote || !lacks_majority(now, *group))
+            return serves;
+        obstacle = start_or_give_up(now);
+        return true;
+    };
+    if (await_status(options.run_dir, std::chrono::seconds(options.timeout), is_decided) && serves)
+        return {};
+    return std::unexpected(control::Trouble{
+        ExitCode::kNotYet, "the restored database is not running yet: " + obstacle});
+}
+
 control::Outcome<void> restore_database(const DataOptions& options) {
     const auto database = own_database(options);
     if (!database) return std::unexpected(database.error());
@@ -101,15 +125,7 @@ control::Outcome<void> restore_database(const DataOptions& options) {
     if (auto served = serve_restored(options, *database); !served) return served;
     for (const int signal : interruptions)
         std::ignore = std::signal(signal, SIG_DFL);
-    const auto serves = [&](const ClusterStatus& now) {
-        const auto data = std::ranges::find(now.data, database->spec.name, &DataSummary::name);
-        const auto group = std::ranges::find(now.groups, database->spec.group, &GroupSummary::name);
-        return data != now.data.end() && data->primary() != nullptr && group != now.groups.end() &&
-               group->state == GroupState::kRunning;
-    };
-    if (!await_status(options.run_dir, std::chrono::seconds(options.timeout), serves))
-        return std::unexpected(control::Trouble{
-            ExitCode::kNotYet, "the restored database is not running yet: see 'hactl status'"});
+    if (auto started = await_restored(options, database->spec); !started) return started;
     fmt::print("{} serves the restored data. 'hactl data' shows how far the replica is.\n",
                options.group);
     return {};

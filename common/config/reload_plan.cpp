@@ -291,9 +291,9 @@ class Planner {
                 old == before.groups.end() ? std::string() : words_of(before, *old);
             if (was == is) continue;
             if (old == before.groups.end())
-                add_group(
-                    group, group.name, was, is,
-                    "the group will start as soon as it is listed in haresources on all nodes");
+                add_group(group, group.name, was, is,
+                          "the group will start as soon as it is listed in haresources on all "
+                          "nodes, unless an admin has stopped it");
             else if (same_resources(*old, group) && old->preferred == group.preferred)
                 add_group(group, group.name, was, is,
                           old->label == group.label ? "only the replication options are changed"

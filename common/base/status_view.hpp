@@ -48,6 +48,7 @@ struct WitnessView {
     bool is_behind = false;
     bool cannot_write = false;
     bool hears_both = false;
+    bool bars_peer = false;
 };
 struct StatusView {
     NodeId self{};

@@ -1,4 +1,4 @@
-// The messages between a pair of nodes and their witness (docs/internals/protocol.md, Q1 to Q12).
+// The messages between a pair of nodes and their witness (docs/internals/protocol.md, Q1 to Q14).
 #pragma once
 
 #include <algorithm>
@@ -21,6 +21,7 @@ struct WitnessWord {
 
     std::uint64_t number = 0;  // 0: this node has no word
 
+    [[nodiscard]] static WitnessWord with(std::uint64_t round) { return {3 * round + 1}; }
     [[nodiscard]] Step step() const {
         return number == 0 ? Step::kNone : static_cast<Step>((number - 1) % 3 + 1);
     }
@@ -81,9 +82,10 @@ struct WitnessFrame {
     std::optional<NodeId> vote;  // of the witness, in this round
     bool hears_both = false;     // of the witness: it and both nodes hear each other; it can write
     bool cannot_write = false;   // of the witness: its disk would not take a vote
+    std::uint64_t claimed_round = 0;  // of a node whose peer is lost (Q14); 0: none
     HB_FIELDS(WitnessFrame, HB_F(deadtime, DeadtimeOrNone{}), HB_F(session), HB_F(sequence),
               HB_F(age), HB_F(word, Spread{}), HB_F(alone), HB_F(vote), HB_F(hears_both),
-              HB_F_AS(is_idle, idle), HB_F(waits), HB_F(cannot_write))
+              HB_F_AS(is_idle, idle), HB_F(waits), HB_F(cannot_write), HB_F(claimed_round))
 };
 
 [[nodiscard]] std::string to_string(WitnessWord word);  // "with 3"

@@ -150,6 +150,10 @@ std::optional<ipc::DataFile> DataLedger::step(const Words& words, MonoTime now) 
         asked_at_ = now;
         return wanted_;
     }
+    // Q14: the lost node may have had the vote since the nodes met, and may have written alone.
+    if (words.next && !words.is_set_aside && words.next->round() > words.present.round() &&
+        words.next->step() == WitnessWord::Step::kWithout)
+        has_met_ = false;
     if (peers_.size() == 2 && has_answered(peers_[1 - rank(settings_.self)])) has_met_ = true;
     ipc::DataFile next{kept_, words.next.value_or(words.present)};
     learn(next.entries);

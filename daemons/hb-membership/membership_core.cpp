@@ -257,6 +257,7 @@ void MembershipCore::Impl::write_to_disk(MonoTime now, Actions& out) {
     const Witness::Pace pace = ledger.is_writing() ? Witness::Pace::kNone
                                : ledger.is_level() ? Witness::Pace::kFree
                                                    : Witness::Pace::kVoteOnly;
+    witness.follow_loss(own.report() && !own.report()->lost.empty());
     std::optional<WitnessWord> word;
     if (judging.listening())
         word = witness.step(views.accepted(), judging.listening_since(), pace, now);
@@ -317,7 +318,8 @@ void MembershipCore::Impl::tell_of_witness(MonoTime now, Actions& out) {
             .is_idle = report != nullptr && std::ranges::all_of(report->groups, is_stopped),
             .waits =
                 report != nullptr && (std::ranges::any_of(report->groups, waits) ||
-                                      std::ranges::any_of(report->data, &DataReport::asks_yield))};
+                                      std::ranges::any_of(report->data, &DataReport::asks_yield)),
+            .claimed_round = witness.claimed_round()};
         if (std::exchange(told_witness, ask) != ask) out.emplace_back(ask);
     }
     const ipc::WitnessStanding standing = witness.standing();

@@ -49,6 +49,7 @@ struct TestOnlyRulesDropped {
     bool q3_contact = false;   // the witness's silence counts during a cut shorter than a lease
     bool q11_unused = false;   // a vote that was never used sets the witness aside
     bool q13_behind = false;   // a node trusts a word that the witness has left behind
+    bool q14_claim = false;    // the witness is not told of a lost node
     bool f1_seen = false;      // numbers go by what is in force alone
     bool f2_one = false;       // several offers at once
     bool f2_life = false;      // an answer to an earlier life is an answer

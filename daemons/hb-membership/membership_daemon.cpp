@@ -161,7 +161,8 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
                                         .silence = witness_silence_,
                                         .behind = view.witness->is_behind,
                                         .cannot_write = view.witness->cannot_write,
-                                        .hears_both = view.witness->hears_both};
+                                        .hears_both = view.witness->hears_both,
+                                        .bars_peer = view.witness->bars_peer};
     status.data = summarize_data(view, setup_.settings);
     status.pings = pings_here_.summaries(now);
     outages_.explain(status);

@@ -115,7 +115,7 @@ void Witness::kept(WitnessWord word, MonoTime now, std::vector<Event>& events) {
     if (wanted_ && word >= *wanted_) wanted_.reset();
     if (word <= word_) return;
     const WitnessWord before = std::exchange(word_, word);
-    const bool by_vote = is_vote(before, word);
+    const bool by_vote = is_vote(before, word) || is_claim_granted();
     reason_since_.reset();
     if (by_vote) voted_ = now;
     if (word.step() == Step::kWith) counts_since_ = now;
@@ -160,11 +160,42 @@ bool Witness::has_unused_vote(MonoTime now) const {
 
 // ---- Q13
 
-// The witness enters only a round that this node has had on disk. If it is in a later one, the disk
-// has gone back, and the node knows no more than one that has no word.
+// If the witness is in a later round, this node's disk has gone back, or the node has been declared
+// lost. Either way it knows no more than one that has no word.
 WitnessWord Witness::trusted_word() const {
-    const bool has_gone_back = seen_ && seen_->frame.word > word_ && !is_confirmed_;
+    const bool has_gone_back =
+        seen_ && seen_->frame.word > word_ && !is_confirmed_ && !is_claim_granted();
     return has_gone_back && !settings_.dropped.q13_behind ? WitnessWord{} : word_;
+}
+
+// ---- Q14
+
+bool Witness::is_claim_granted() const {
+    return claimed_round_ != 0 && seen_ && seen_->frame.word.round() == claimed_round_ &&
+           seen_->frame.vote == settings_.self;
+}
+
+// An ordinary vote is enough if the other node is known to rely on the witness in that round.
+bool Witness::bars_other() const {
+    return seen_ && seen_->frame.vote == settings_.self && is_vote(seen_->frame.word, word_) &&
+           !other().heard() && (is_claim_granted() || word_of_other() == seen_->frame.word);
+}
+
+// A claim is never raised: two nodes that were each told that the other is off would outbid each
+// other for ever.
+void Witness::follow_loss(bool is_lost) {
+    if (!is_lost || !matters() || other().heard() || settings_.dropped.q14_claim) {
+        claimed_round_ = 0;
+        return;
+    }
+    if (claimed_round_ != 0 || !seen_ || bars_other()) return;
+    // The ordinary vote comes first, because it also proves that the data is up to date (D5).
+    const WitnessFrame& frame = seen_->frame;
+    if (word_.step() == Step::kWith && frame.word == word_ &&
+        frame.vote.value_or(settings_.self) == settings_.self)
+        return;
+    // The lost node may have entered the next round before anybody else (Q11).
+    claimed_round_ = std::max(word_, frame.word).round() + 2;
 }
 
 // ---- Q3, Q8
@@ -187,6 +218,7 @@ bool Witness::has_reason(MonoTime now) const {
 
 WitnessWord Witness::next_word(const std::optional<View>& view, MonoTime now) {
     if (has_vote(view)) return word_.next().next();
+    if (is_claim_granted()) return std::max(word_, WitnessWord::with(claimed_round_).next().next());
     if (settings_.dropped.q2_disk && word_.step() == Step::kNone && seen_ && !seen_->frame.vote)
         return seen_->frame.word;
     const bool is_connected = other().connected() && other().published.view.has_value();
@@ -194,6 +226,7 @@ WitnessWord Witness::next_word(const std::optional<View>& view, MonoTime now) {
     if (is_connected && word_.step() == Step::kNone)
         return theirs.number != 0 ? theirs : kFirstWitnessWord;
     if (theirs.number != 0 && theirs <= word_) is_confirmed_ = true;
+    if (seen_ && seen_->frame.word > word_ && theirs >= seen_->frame.word) is_confirmed_ = false;
     // The witness cannot enter a round before both nodes are in it.
     if (!std::exchange(was_level_, theirs == word_)) silence_.restart(now);
     const bool leads_into_round = word_.step() == Step::kWithout && has_voted_in_this_round();
@@ -221,7 +254,8 @@ std::optional<WitnessWord> Witness::step(const std::optional<View>& view, MonoTi
     if (wanted_ && now < asked_at_ + settings_.deadtime) return std::nullopt;
     if (!wanted_) {
         const WitnessWord next = next_word(view, now);
-        const bool may_step = pace == Pace::kFree || (pace == Pace::kVoteOnly && has_vote(view));
+        const bool may_step = pace == Pace::kFree ||
+                              (pace == Pace::kVoteOnly && (has_vote(view) || is_claim_granted()));
         if (next == word_ || !may_step) return std::nullopt;
         wanted_ = next;
     }
@@ -232,7 +266,7 @@ std::optional<WitnessWord> Witness::step(const std::optional<View>& view, MonoTi
 // ----
 
 ipc::WitnessStanding Witness::standing() const {
-    const bool given = seen_ && seen_->frame.word == word_ && seen_->frame.vote.has_value();
+    const bool given = seen_ && seen_->frame.word >= word_ && seen_->frame.vote.has_value();
     const WitnessWord theirs = peers_.size() == 2 ? word_of_other() : WitnessWord{};
     const bool is_next_round =
         word_.step() == Step::kWith && seen_ && seen_->frame.vote && seen_->frame.word < word_;
@@ -256,7 +290,8 @@ std::optional<WitnessView> Witness::view() const {
                        .round_trip = seen_ ? round_trip_of(*seen_).value_or(0ns) : 0ns,
                        .is_behind = is_answered && other().connected() && !has_free_vote,
                        .cannot_write = is_answered && seen_->frame.cannot_write,
-                       .hears_both = is_answered && seen_->frame.hears_both};
+                       .hears_both = is_answered && seen_->frame.hears_both,
+                       .bars_peer = bars_other()};
 }
 
 MonoTime Witness::next_deadline() const {

@@ -1,5 +1,5 @@
 // Witness: what this node thinks of the witness of two nodes, in step with the other node: rules
-// Q2, Q3, Q5, Q8 and Q11 to Q13 of docs/internals/protocol.md. Each word is on disk before it is
+// Q2, Q3, Q5, Q8 and Q11 to Q14 of docs/internals/protocol.md. Each word is on disk before it is
 // said.
 #pragma once
 
@@ -27,6 +27,8 @@ class Witness {
     // The other node had our frame sent then.
     void acknowledged(MonoTime sent);
     void kept(WitnessWord word, MonoTime now, std::vector<Event>& events);  // it is on disk
+    // Q14: whether an admin has declared the other node lost. Call it before each step.
+    void follow_loss(bool is_lost);
 
     // D5: the records of replicated data may hold a step back.
     enum class Pace : std::uint8_t { kFree, kVoteOnly, kNone };
@@ -41,6 +43,7 @@ class Witness {
     // The next step waits for the other node to acknowledge a frame.
     [[nodiscard]] bool waits_for_other() const;
     [[nodiscard]] WitnessWord word() const { return word_; }
+    [[nodiscard]] std::uint64_t claimed_round() const { return claimed_round_; }  // 0: none
     [[nodiscard]] bool has_heard_both(MonoTime now) const {
         return is_whole_for(settings_.deadtime, now);
     }
@@ -64,6 +67,8 @@ class Witness {
     [[nodiscard]] bool has_reason(MonoTime now) const;
     [[nodiscard]] bool has_unused_vote(MonoTime now) const;
     [[nodiscard]] WitnessWord trusted_word() const;
+    [[nodiscard]] bool is_claim_granted() const;
+    [[nodiscard]] bool bars_other() const;
 
     const MembershipSettings& settings_;
     const Peers& peers_;
@@ -78,6 +83,7 @@ class Witness {
     bool was_level_ = false;
     bool had_lost_ = false;
     bool is_confirmed_ = false;  // the other node has been seen with no later word (Q13)
+    std::uint64_t claimed_round_ = 0;
     std::optional<MonoTime> reason_since_;
     MonoTime acknowledged_ = kNever;  // the newest frame from here that the other node had
     std::optional<MonoTime> voted_;

@@ -13,6 +13,7 @@ constexpr Duration kKeepAgain = 1s;  // a ballot that the disk did not take
 // Less than ha.cf allows. With nanoseconds, every wake-up would count as a pause and call for the
 // next one at once: one cluster could keep the witness of all others busy.
 constexpr Duration kShortestWait = 10ms;
+constexpr std::uint64_t kLastClaimedRound = std::uint64_t{1} << 62U;  // words must not overflow
 }  // namespace
 
 WitnessCore::WitnessCore(const Identity& self, const Ballot& on_disk, MonoTime now,
@@ -39,14 +40,27 @@ void WitnessCore::judge(MonoTime now) {
         if (now >= silent_at(n)) n.is_silent = true;
 }
 
-// ---- Q4, Q9
+// ---- Q4, Q9, Q14
+
+bool WitnessCore::asks_alone(const Node& n, MonoTime now) const {
+    return hears(n) && n.said.alone && now < n.leased + lease_length(deadtime_);
+}
+
+std::optional<Ballot> WitnessCore::claimed_ballot(MonoTime now) const {
+    for (std::size_t node = 0; node < nodes_.size(); ++node) {
+        const std::uint64_t round = nodes_[node].said.claimed_round;
+        if (round > ballot_.round.round() && round <= kLastClaimedRound &&
+            asks_alone(nodes_[node], now) && nodes_[1 - node].is_silent)
+            return Ballot{WitnessWord::with(round), node_id(node)};
+    }
+    return std::nullopt;
+}
 
 bool WitnessCore::may_have_vote(std::size_t node, MonoTime now) const {
     const Node& n = nodes_[node];
     const Node& other = nodes_[1 - node];
     const bool is_lost = other.is_silent || (dropped_.q4_silent && other.talk.received() == kNever);
-    return hears(n) && n.said.alone && n.said.word == ballot_.round &&
-           now < n.leased + lease_length(deadtime_) &&
+    return asks_alone(n, now) && n.said.word == ballot_.round &&
            (is_lost || (n.said.waits && runs_nothing(other, n)));
 }
 
@@ -58,6 +72,7 @@ bool WitnessCore::runs_nothing(const Node& other, const Node& n) const {
 }
 
 void WitnessCore::decide(MonoTime now, Out& out) {
+    if (!wanted_) wanted_ = claimed_ballot(now);
     if (!wanted_) {
         const Node& a = nodes_[0];
         const Node& b = nodes_[1];

@@ -1,5 +1,5 @@
 // WitnessCore: the witness of one cluster of two nodes: which round it is in, and to which node it
-// gives its vote in it (rules Q4, Q9 and Q10 of docs/internals/protocol.md).
+// gives its vote in it (rules Q4, Q9, Q10 and Q14 of docs/internals/protocol.md).
 //
 // It owns no socket and no clock. Frames handed in are authentic; what does not answer the present
 // session changes nothing but the answer. A ballot is on disk before any node hears of it.
@@ -83,6 +83,8 @@ class WitnessCore {
         return n.talk.received() != kNever && !n.is_silent;
     }
     [[nodiscard]] MonoTime silent_at(const Node& n) const;
+    [[nodiscard]] bool asks_alone(const Node& n, MonoTime now) const;
+    [[nodiscard]] std::optional<Ballot> claimed_ballot(MonoTime now) const;
     [[nodiscard]] bool may_have_vote(std::size_t node, MonoTime now) const;
     [[nodiscard]] bool runs_nothing(const Node& other, const Node& n) const;
     [[nodiscard]] bool loses_pending_vote(std::size_t node) const;

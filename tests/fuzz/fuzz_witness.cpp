@@ -6,6 +6,7 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <set>
 #include <variant>
 
 #include "common/base/assert.hpp"
@@ -26,6 +27,7 @@ class FuzzedWitness {
         auto frame = proto::decode<WitnessFrame>(input.text(input.byte()));
         if (!frame) return;
         End& end = ends_.at(node);
+        if (frame->claimed_round != 0) end.claimed.insert(frame->claimed_round);
         if ((flags & 4U) == 0) {  // it answers the newest frame of the witness
             frame->session = kSession;
             frame->sequence = end.heard;
@@ -47,6 +49,7 @@ class FuzzedWitness {
     static constexpr Session kSession{1, 99};
     struct End {
         std::uint64_t generation = 1, sent = 0, heard = 0;
+        std::set<std::uint64_t> claimed;  // only such a round may begin with a vote (Q14)
     };
 
     void pass(Duration time) {
@@ -73,7 +76,9 @@ class FuzzedWitness {
         ends_.at(rank(to.node)).heard = to.header.sequence;
     }
     void keep(const Ballot& ballot) {
-        const bool is_new_round = ballot.round > on_disk_.round && !ballot.vote;
+        const bool is_new_round =
+            ballot.round > on_disk_.round &&
+            (!ballot.vote || ends_.at(rank(*ballot.vote)).claimed.contains(ballot.round.round()));
         const bool is_first_vote = ballot.round == on_disk_.round && ballot.vote && !on_disk_.vote;
         HB_ASSERT(is_new_round || is_first_vote);
         if (!disk_works_) return;

@@ -363,5 +363,58 @@ TEST_F(Postgresql, is_stopped_and_restarted_and_goes_on_without_a_lost_host) {
     db().judge(2);
 }
 
+// node2 has won the vote behind a cut, and has written alone. node1 has been running all the time.
+TEST_F(Postgresql, a_lost_host_with_the_vote_does_not_serve_its_old_data_again) {
+    run(Arbiter::kWitness);
+    const LabTime before_cut = LabClock::now();
+    for (const Cable cable : {Cable::kService, Cable::kHeartbeat})
+        node(1).pull(cable, Carrier::kKept);
+    db().wait("node2 writes", [&] { return db().wait_writes() == 2; });
+    node(2).power_off();
+    for (const Cable cable : {Cable::kService, Cable::kHeartbeat})
+        node(1).plug(cable);
+    db().wait_complaint(1, "hactl lost node2 --accept-data-loss");
+    db().pass(3s);  // the witness gives node2 up
+    db().give_up_commits_since(before_cut);
+    hactl(1, {"lost", "node2", "--yes"}, 3);
+    hactl(1, {"lost", "node2", "--yes", "--accept-data-loss"});
+    ASSERT_EQ(db().wait_writes(), 1U);
+
+    stop_suite(1);
+    db().power_on(2);
+    node(2).block_heartbeats(Direction::kBoth);
+    cluster().start(2);
+    db().wait("node2 is alone", [&] { return cluster().node_status(2, 1) == "dead"; });
+    expect_no_writes();
+    cluster().start(1);
+    EXPECT_EQ(db().wait_writes(), 1U);
+    node(2).open_firewall();
+    db().wait("the nodes have met", [&] { return cluster().node_status(1, 2) == "active"; });
+    WitnessHost::wait_counts(cluster());
+    EXPECT_EQ(db().wait_writes(), 1U);
+    db().judge(1);
+}
+
+TEST_F(Postgresql, a_restore_without_the_vote_names_the_command_that_starts_it) {
+    run(Arbiter::kWitness);
+    const LabTime before_backup = LabClock::now();
+    db().shell(
+        1,
+        fmt::format("install -d -o postgres /var/backup; runuser -u postgres -- "
+                    "{}/pg_basebackup -h $(sed -n 5p {}/postmaster.pid) -D /var/backup -c fast -N",
+                    ReplicatedPostgresql::programs(), ReplicatedPostgresql::kData));
+    stop_suite(1);
+    ASSERT_EQ(db().wait_writes(), 2U);
+    node(2).power_off();
+    db().give_up_commits_since(before_backup);
+    cluster().start(1);
+    db().wait_complaint(1, "hactl lost node2 --accept-data-loss");
+    EXPECT_THAT(hactl(1, {"data", "restore", "db", "--yes", "cp -a /var/backup/. ."}, 4),
+                HasSubstr("hactl lost node2"));
+    hactl(1, {"lost", "node2", "--yes", "--accept-data-loss"});
+    EXPECT_EQ(db().wait_writes(), 1U);
+    db().judge(1);
+}
+
 }  // namespace
 }  // namespace hb::lab

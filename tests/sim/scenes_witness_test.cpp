@@ -87,46 +87,105 @@ TEST_F(WitnessScene, WhatOneNodeGivesUpTheOtherStarts) {
     EXPECT_EQ(owner(), "b");
 }
 
-// O5. The witness has voted for b, which the admin then declares lost on a.
+// O5, Q14. The witness has voted for b, which the admin then declares lost on a.
 class LostWithTheVote : public Scene {
   protected:
-    void returns_behind_a_cut(bool drops_rule) {
-        settled(2, [drops_rule](ClusterConfig& c) {
+    // To drop Q14 is also to have a witness of an earlier release.
+    void both_are_off(bool drops_q14 = false, bool drops_o5 = false) {
+        settled(2, [=](ClusterConfig& c) {
             c.witness = true;
             c.keepalive = 150ms;
             c.groups.front().has_address = false;
-            c.drop_resource.o5_witness = drops_rule;
+            c.drop_membership.q14_claim = drops_q14;
+            c.drop_resource.o5_witness = drops_o5;
         });
         run_for(4s);
         node('a').power_off();
         run_for(4s);
         node('b').power_off();
-        node('a').boot();
+    }
+    void boots(char name) {
+        node(name).boot();
         run_for(10s);
+    }
+    void goes_on_alone(char name) {
+        boots(name);
         ASSERT_EQ(owner(), "");
-        cluster_->ask(id('a'), {.kind = ipc::RequestKind::kLost, .target = id('b')});
+        cluster_->ask(id(name),
+                      {.kind = ipc::RequestKind::kLost, .target = id(name == 'a' ? 'b' : 'a')});
         run_for(3s);
-        ASSERT_EQ(owner(), "a");
+        ASSERT_EQ(owner(), std::string(1, name));
+    }
+    void returns_behind_a_cut(char name) {
+        diary_->started.clear();
         split();
-        node('b').boot();
-        run_for(10s);
+        boots(name);
     }
 };
 
-TEST_F(LostWithTheVote, TheSurvivorStopsWhenTheWitnessHearsTheLostNode) {
-    returns_behind_a_cut(false);
+TEST_F(LostWithTheVote, TheLostNodeWaitsBehindACutAndCanTakeOverAfterIt) {
+    both_are_off();
+    goes_on_alone('a');
+    returns_behind_a_cut('b');
+    cluster_->network().heal_all();
+    run_for(2s);
+    nothing_moved();
+    node('a').power_off();
+    run_for(4s);
+    EXPECT_EQ(owner(), "b");
+    EXPECT_TRUE(node('b').has_vote());
+}
+
+TEST_F(LostWithTheVote, OnlyTheSurvivorStartsAloneAfterAnotherPowerCut) {
+    both_are_off();
+    goes_on_alone('a');
+    node('a').power_off();
+    cluster_->witness()->power_off();
+    cluster_->witness()->boot(false);
+    returns_behind_a_cut('b');
+    EXPECT_EQ(owner(), "");
+    boots('a');
+    EXPECT_EQ(owner(), "a");
+}
+
+TEST_F(LostWithTheVote, TheLaterOfTwoDeclarationsCounts) {
+    both_are_off();
+    goes_on_alone('a');
+    node('a').power_off();
+    goes_on_alone('b');
+    returns_behind_a_cut('a');
     EXPECT_EQ(owner(), "b");
 }
 
-TEST_F(LostWithTheVote, WithoutTheRuleBothRunTheGroup) {
-    returns_behind_a_cut(true);
+TEST_F(LostWithTheVote, AWitnessThatReturnsLaterIsToldThen) {
+    both_are_off();
+    cluster_->witness()->power_off();
+    goes_on_alone('a');
+    cluster_->witness()->boot(false);
+    run_for(4s);
+    returns_behind_a_cut('b');
+    nothing_moved();
+}
+
+TEST_F(LostWithTheVote, WithoutAClaimTheSurvivorStopsWhenTheWitnessHearsTheLostNode) {
+    both_are_off(/*drops_q14=*/true);
+    goes_on_alone('a');
+    returns_behind_a_cut('b');
+    EXPECT_EQ(owner(), "b");
+}
+
+TEST_F(LostWithTheVote, WithoutEitherRuleBothRunTheGroup) {
+    both_are_off(/*drops_q14=*/true, /*drops_o5=*/true);
+    goes_on_alone('a');
+    returns_behind_a_cut('b');
     EXPECT_TRUE(cluster_->violation()) << owner();
     cluster_.reset();
 }
 
 // Of what is lost and comes back: "-a" power off, "+a" on, "!a" on with a new disk, "~a" paused,
 // "^a" goes on, ".a" stopped in order, "a|b" cut (w: the witness), "a<b" only what b sends is lost,
-// "=" all cables whole. After each word some deadtimes pass; behind a comma none do.
+// "=" all cables whole, "?a" declared lost. After each word some deadtimes pass; behind a comma
+// none do.
 struct Row {
     const char* lost;
     const char* owner;  // "a?": nothing moved; "1": any one of them
@@ -150,6 +209,13 @@ constexpr Row kRows[] = {
     {"-a -b +b", "b"},
     {"-a -w -b +b", "b"},
     {"-b", "a?"},
+    {"-b ?b a|b +b", "a?"},
+    {"-b ?b -w !w a|b +b", "a?"},
+    {"-w -b +w ?b a|b +b", "a?"},
+    {"-w -b ?b +w a|b +b = -a", "b"},
+    {"-w -b +w ?b,+b -a", "b"},
+    {"-w -b +w ?b -w +b +w -a", "b"},
+    {"-a -b !a ?b a|b +b", "a"},
     {"-b -w", "a?"},
     {"-b -a +b", ""},
     {"-a,-w", ""},
@@ -188,6 +254,8 @@ class WitnessRow : public WitnessScene, public testing::WithParamInterface<Row> 
   protected:
     void carry_out(std::string_view what) {
         if (what == "=") return heal();
+        if (what == "?a") return declare_lost('a', 'b');
+        if (what == "?b") return declare_lost('b', 'a');
         const char how = what.front();
         const char who = what.back();
         if (what.size() == 3) return cut(what[0], what[2], what[1] == '|');
@@ -208,6 +276,9 @@ class WitnessRow : public WitnessScene, public testing::WithParamInterface<Row> 
     }
 
   private:
+    void declare_lost(char lost, char on) {
+        cluster_->ask(id(on), {.kind = ipc::RequestKind::kLost, .target = id(lost)});
+    }
     void cut(char one, char other, bool both_ways) {
         if (other == 'w') return witness().cut(id(one), !both_ways, false);
         cluster_->network().cut(id(other), id(one));

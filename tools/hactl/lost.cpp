@@ -65,6 +65,9 @@ class LostCommand {
             return holds();
         });
     }
+    [[nodiscard]] std::uint64_t witness_round() const {
+        return status_.witness ? status_.witness->word.round() : 0;
+    }
     // The rollback of a change may give the nodes other numbers, so they are kept by name.
     [[nodiscard]] NodeSet lost() const {
         NodeSet all;
@@ -149,7 +152,7 @@ class LostCommand {
         if (plan_.cancels_change)
             steps.emplace_back("The unfinished change of the configuration is rolled back.");
         if (plan_.lacks_quorum) steps.emplace_back("The groups run without a majority of nodes.");
-        if (plan_.lacks_vote) steps.emplace_back("The groups run without the witness's vote.");
+        if (plan_.lacks_vote) steps.emplace_back("The groups do not wait for the witness's vote.");
         for (ipc::AdminRequest request : plan_.requests) {
             request.dry_run = true;
             const auto answer = ask_suite(options_.run_dir, request);
@@ -182,6 +185,7 @@ class LostCommand {
     }
 
     [[nodiscard]] Outcome<void> carry_out() {
+        const std::uint64_t round = witness_round();
         const auto are_off = [this] {
             return std::ranges::all_of(status_.nodes, [this](const NodeSummary& node) {
                 return node.is_lost || std::ranges::count(names_, node.name) == 0;
@@ -194,9 +198,10 @@ class LostCommand {
                     return std::unexpected(
                         Trouble{ExitCode::kNotYet,
                                 names() + " is not confirmed to be off; see 'hactl status'"});
-                // The witness may have voted by now.
+                // The witness may have voted by now. A claimed vote proves nothing about the data.
                 const LostPlan now = plan_without(status_, lost());
-                if (!now.lacks_vote && std::ranges::none_of(now.requests, [&](const auto& r) {
+                if (!now.lacks_vote && witness_round() == round &&
+                    std::ranges::none_of(now.requests, [&](const auto& r) {
                         return may_lose_data(r) && r.group == request.group;
                     }))
                     continue;
@@ -205,6 +210,26 @@ class LostCommand {
                 return std::unexpected(done.error());
         }
         return {};
+    }
+
+    // Q14. A witness that has just started listens for the lost node for a deadtime.
+    void say_what_holds_it_back() {
+        const auto is_barred = [this] { return status_.witness && status_.witness->bars_peer; };
+        if (status_.witness && status_.witness->heard)
+            std::ignore =
+                await(std::min(patience(), 2s + 2 * loaded_.settings.deadtime), is_barred);
+        if (is_barred())
+            return fmt::print(
+                "The witness keeps {0} from starting alone, provided that {0} can reach it.\n",
+                names());
+        if (plan_.lacks_quorum || plan_.lacks_vote)
+            fmt::print("After a restart of ha-suite or of this host, run this command again.\n");
+        if (plan_.lacks_quorum || plan_.lacks_vote ||
+            std::ranges::any_of(plan_.requests, may_lose_data))
+            fmt::print(
+                "Switch {0} on only while it can reach this node. Otherwise it may start "
+                "alone, and serve its old data.\n",
+                names());
     }
 
     [[nodiscard]] Outcome<void> finish() {
@@ -222,14 +247,7 @@ class LostCommand {
             else if (std::ranges::count(plan_.without_data, each.name) == 0)
                 left.push_back(each.shown() + " is not in service yet: " + each.reason);
         if (!plan_.without_data.empty()) left.push_back(lack_of_data());
-        if (plan_.lacks_quorum || plan_.lacks_vote)
-            fmt::print("After a restart of ha-suite or of this host, run this command again.\n");
-        if (plan_.lacks_quorum || plan_.lacks_vote ||
-            std::ranges::any_of(plan_.requests, may_lose_data))
-            fmt::print(
-                "Switch {0} on only while it can reach this node. Otherwise it may start "
-                "alone, and serve its old data.\n",
-                names());
+        say_what_holds_it_back();
         for (const std::string& name : names_)
             fmt::print("If {0} is gone for good, run 'hactl node replace {0}'.\n", name);
         if (left.empty()) return {};

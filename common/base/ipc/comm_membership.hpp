@@ -209,8 +209,9 @@ struct AskWitness {
     Duration deadtime{};
     bool is_idle = false;
     bool waits = false;
+    std::uint64_t claimed_round = 0;
     HB_MESSAGE(AskWitness, ask_witness, HB_F(word, Spread{}), HB_F(alone),
-               HB_F(deadtime, Deadtime{}), HB_F_AS(is_idle, idle), HB_F(waits))
+               HB_F(deadtime, Deadtime{}), HB_F_AS(is_idle, idle), HB_F(waits), HB_F(claimed_round))
 };
 
 // For a rehearsal: hb-comm ignores what comes on this link, unless the other links fall silent.

@@ -17,6 +17,7 @@ WitnessFrame WitnessLink::frame(Duration deadtime, MonoTime now) const {
     frame.alone = ask_->alone;
     frame.is_idle = ask_->is_idle;
     frame.waits = ask_->waits;
+    frame.claimed_round = ask_->claimed_round;
     return frame;
 }
 

@@ -110,7 +110,8 @@ void Impl::on(const ipc::ViewChanged& m, MonoTime now) {
     known.view_installed = m.installed;
 }
 
-// O5: a lost node that returns behind a cut may still have the witness's vote, and start alone.
+// O5: unless the witness has granted a claim (Q14), a lost node that returns behind a cut may
+// still have the vote, and start alone.
 void Impl::on(const ipc::WitnessLease& m, MonoTime now) {
     contact.witness().acknowledged(m, now);
     if (m.hears_both && !known.s.dropped.o5_witness && fencing.witness_hears_the_lost())

@@ -296,5 +296,40 @@ TEST(Witness, ALineThatIsGoneEndsItInStep) {
     EXPECT_FALSE(a.witness.matters());
 }
 
+TEST(Witness, ClaimsALaterRoundOnlyIfNoOrdinaryVoteCanCome) {
+    Node a(WitnessWord::with(1));
+    a.other_is_lost();
+    a.witness_says(WitnessWord::with(1));
+    a.witness.follow_loss(true);
+    EXPECT_EQ(a.witness.claimed_round(), 0U);
+    a.witness_says(WitnessWord::with(1), node_id(1));
+    a.witness.follow_loss(true);
+    EXPECT_EQ(a.witness.claimed_round(), 3U);
+    a.witness_says(WitnessWord::with(3), node_id(0));
+    a.look();
+    EXPECT_EQ(a.witness.word(), WitnessWord::with(3).next().next());
+}
+
+TEST(Witness, DropsItsClaimWhenTheLostNodeIsHeard) {
+    Node a(WitnessWord::with(1));
+    a.other_is_lost();
+    a.witness_says(WitnessWord::with(1), node_id(1));
+    a.witness.follow_loss(true);
+    a.other_says(WitnessWord::with(1));
+    a.witness_says(WitnessWord::with(3), node_id(0));
+    a.witness.follow_loss(true);
+    a.look();
+    EXPECT_EQ(a.witness.word(), WitnessWord::with(1));
+}
+
+// The other node may be writing its claimed vote to a slow disk while the two meet.
+TEST(Witness, AVoteInALaterRoundEndsTheSupport) {
+    Node a(WitnessWord::with(1));
+    a.other_says(WitnessWord::with(1));
+    a.witness_says(WitnessWord::with(3), node_id(1));
+    a.look();
+    EXPECT_TRUE(a.witness.standing().supports_other);
+}
+
 }  // namespace
 }  // namespace hb::membership

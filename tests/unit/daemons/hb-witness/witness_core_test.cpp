@@ -19,6 +19,7 @@ struct Witnessed {
     bool disk_works = true;
     std::array<bool, 2> is_idle{}, waits{};  // said by each node
     std::array<bool, 2> is_deaf{};
+    std::array<std::uint64_t, 2> claims{};
     struct End {
         wire::WitnessTalk talk;
         wire::SendTimes times;
@@ -55,7 +56,8 @@ struct Witnessed {
                            .word = word,
                            .alone = alone,
                            .is_idle = is_idle.at(node),
-                           .waits = waits.at(node)};
+                           .waits = waits.at(node),
+                           .claimed_round = claims.at(node)};
         end.talk.answer(frame, now);
         WitnessCore::Out actions;
         core.heard(header, frame, now, actions);
@@ -92,6 +94,23 @@ TEST(WitnessCore, GivesItsVoteToTheNodeThatIsLeft) {
     w.talk(1s, {1}, kWith1, /*alone=*/true);
     EXPECT_EQ(w.core.ballot().vote, node_id(1));
     EXPECT_EQ(w.ends[1].heard.vote, node_id(1)) << "it is told";
+}
+
+TEST(WitnessCore, GrantsAClaimOnlyWhileTheOtherNodeIsSilent) {
+    Witnessed w;
+    w.talk(2s, {0, 1}, kWith1);
+    w.talk(2s, {1}, kWith1, /*alone=*/true);
+    w.claims[0] = 3;
+    w.talk(2s, {0, 1}, kWith1, /*alone=*/true);
+    EXPECT_EQ(w.core.ballot(), (Ballot{kWith1, node_id(1)}));
+    w.talk(2s, {0}, kWith1, /*alone=*/true);
+    const Ballot granted{WitnessWord::with(3), node_id(0)};
+    EXPECT_EQ(w.core.ballot(), granted);
+    for (const std::uint64_t round : {std::uint64_t{3}, ~std::uint64_t{0}}) {
+        w.claims[1] = round;
+        w.talk(2s, {1}, kWith1, /*alone=*/true);
+        EXPECT_EQ(w.core.ballot(), granted) << round;
+    }
 }
 
 TEST(WitnessCore, IsNotKeptBusyByADeadtimeOfNanoseconds) {

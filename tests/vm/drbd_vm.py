@@ -22,6 +22,7 @@ from drbd_pair import CARDS, DEADTIME, DOPD, NODES, REPLICATION, SERVICE, Pair, 
 
 FAILBACK = 'auto_failback on\n'
 FENCE = 'stonith_host * /etc/ha.d/fence nodes=node1:node1,node2:node2\n'
+GIVE_UP_NODE1 = 'hactl lost node1 --yes --accept-data-loss'
 RESYNC_RATE = 'drbdsetup disk-options 0 --resync-rate='
 # A node that should wait is watched for longer than it would need to take over, or to start alone.
 TAKEOVER = 2 * DEADTIME
@@ -132,6 +133,24 @@ def blackout(pair):
         yield 'the admin forces it', pair.does('node2', 'hactl data force files --yes')
     yield 'node2 starts with every record', serves(pair, 'node2')
     yield 'node1 returns', boots(pair, 'node1')
+    yield from is_whole(pair)
+
+
+def lost(pair):
+    """The primary writes alone and dies. The admin gives it up, and it returns with its newer data."""
+    since = len(pair.acknowledged)
+    pair.off('node2')
+    yield 'node2 loses power, and node1 writes on', pair.reaches('node1', 'ro:Primary/Unknown') and pair.writes('node1')
+    pair.off('node1')
+    del pair.acknowledged[since:]
+    yield 'node1 loses power, and node2 boots alone', boots(pair, 'node2') and reports(pair, 'node2', 'group-down')
+    yield 'node2 waits', stays_secondary(pair, 'node2', START_ALONE)
+    yield 'the loss needs consent', pair.run('node2', 'hactl lost node1 --yes')[0] == 3
+    yield 'the admin goes on without node1', pair.does('node2', GIVE_UP_NODE1)
+    yield 'node2 starts with the earlier records', serves(pair, 'node2')
+    yield 'node1 returns', boots(pair, 'node1') and reports(pair, 'node1', 'data-split-brain')
+    yield 'it does not get the group back', stays_secondary(pair, 'node1', TAKEOVER) and serves(pair, 'node2')
+    yield 'the admin discards its copy', pair.does('node1', 'hactl data rebuild files --yes')
     yield from is_whole(pair)
 
 
@@ -267,7 +286,7 @@ def with_heartbeats_beside_replication(files):
     return {**files, '/etc/ha.d/ha.cf': files['/etc/ha.d/ha.cf'].replace('bcast eth0', 'bcast eth1')}
 
 
-ROWS = [power, cut, stale_boot, blackout, disk]
+ROWS = [power, cut, stale_boot, blackout, lost, disk]
 # Each pair has the arguments of Pair, the way in which it starts, and its faults.
 PAIRS = {
     'witness': ({'files': configuration(FAILBACK), 'witness': True}, start, [*ROWS, isolation, move, broken_file]),

@@ -65,9 +65,6 @@ class LostCommand {
             return holds();
         });
     }
-    [[nodiscard]] std::uint64_t witness_round() const {
-        return status_.witness ? status_.witness->word.round() : 0;
-    }
     // The rollback of a change may give the nodes other numbers, so they are kept by name.
     [[nodiscard]] NodeSet lost() const {
         NodeSet all;
@@ -184,30 +181,53 @@ class LostCommand {
         return look_again(agreed);
     }
 
+    // The witness may have voted since the plan was made.
+    [[nodiscard]] bool needs_force(const GroupName& group) const {
+        const LostPlan now = plan_without(status_, lost());
+        return now.lacks_vote || std::ranges::any_of(now.requests, [&](const auto& request) {
+                   return may_lose_data(request) && request.group == group;
+               });
+    }
+
+    // A node refuses this while it writes a vote to its disk.
+    [[nodiscard]] Outcome<void> force(ipc::AdminRequest request) {
+        request.force = true;
+        const ClusterStatus before = status_;
+        std::optional<Outcome<std::string>> answer;
+        const bool is_settled = await(std::min<Duration>(patience(), 30s), [&] {
+            answer.reset();
+            if (needs_force(request.group)) answer = ask_suite(options_.run_dir, request);
+            return !answer || answer->has_value();
+        });
+        if (answer && !answer->has_value()) return std::unexpected(answer->error());
+        const auto is_saved = [&] {
+            return !answer || is_forced(before, status_, request.group, request.node);
+        };
+        if (is_settled && await(patience(), is_saved)) return {};
+        return std::unexpected(
+            Trouble{ExitCode::kNotYet,
+                    "the decision about the data is not saved yet; run the command again"});
+    }
+
     [[nodiscard]] Outcome<void> carry_out() {
-        const std::uint64_t round = witness_round();
         const auto are_off = [this] {
             return std::ranges::all_of(status_.nodes, [this](const NodeSummary& node) {
                 return node.is_lost || std::ranges::count(names_, node.name) == 0;
             });
         };
-        for (ipc::AdminRequest request : plan_.requests) {
-            request.force = may_lose_data(request);
-            if (request.force) {
-                if (!await(patience(), are_off))
-                    return std::unexpected(
-                        Trouble{ExitCode::kNotYet,
-                                names() + " is not confirmed to be off; see 'hactl status'"});
-                // The witness may have voted by now. A claimed vote proves nothing about the data.
-                const LostPlan now = plan_without(status_, lost());
-                if (!now.lacks_vote && witness_round() == round &&
-                    std::ranges::none_of(now.requests, [&](const auto& r) {
-                        return may_lose_data(r) && r.group == request.group;
-                    }))
-                    continue;
+        bool has_declared = false;
+        for (const ipc::AdminRequest& request : plan_.requests) {
+            if (!may_lose_data(request)) {
+                if (const auto done = ask_suite(options_.run_dir, request); !done)
+                    return std::unexpected(done.error());
+                has_declared = has_declared || request.kind == ipc::RequestKind::kLost;
+                continue;
             }
-            if (const auto done = ask_suite(options_.run_dir, request); !done)
-                return std::unexpected(done.error());
+            if (has_declared && !await(patience(), are_off))
+                return std::unexpected(
+                    Trouble{ExitCode::kNotYet,
+                            names() + " is not confirmed to be off; see 'hactl status'"});
+            if (auto forced = force(request); !forced) return forced;
         }
         return {};
     }

@@ -122,7 +122,10 @@ class LostPlanner {
         if (needs_force(group)) {
             request.node = best_copy(group);
             if (!request.node) return plan_.without_data.push_back(group.name);
-            plan_.requests.push_back(request);
+            // A doubted node starts nothing until the loss is declared. From then on it trusts its
+            // records again (Q14), so these must already outrank those of the lost node.
+            plan_.requests.insert(
+                is_doubted_by_witness() ? plan_.requests.begin() : plan_.requests.end(), request);
         }
         // Its data is settled all the same, because `hactl start` asks nothing.
         if (group.is_stopped) return;

@@ -87,6 +87,13 @@ TEST_F(WithoutHost, believes_the_witness_more_than_its_own_record) {
     EXPECT_TRUE(forces());
 }
 
+TEST_F(WithoutHost, forces_before_the_declaration_only_if_the_witness_holds_the_node_back) {
+    status_.witness = WitnessSummary{.word = {1}};
+    EXPECT_EQ(plan().requests.at(0).kind, ipc::RequestKind::kLost);
+    status_.witness->vote = kGone;
+    EXPECT_EQ(plan().requests.at(0).kind, ipc::RequestKind::kDataForce);
+}
+
 TEST_F(WithoutHost, settles_the_data_of_a_stopped_group_and_leaves_it_stopped) {
     record().yielded.insert(kLeft);
     status_.groups[0].is_stopped = true;

@@ -1,14 +1,18 @@
 #include "common/config/check_exposure.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include <cerrno>
 #include <filesystem>
 #include <set>
 
+#include "common/config/built_in.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/find_agent.hpp"
+#include "common/config/lexer.hpp"
 #include "common/config/public_keys.hpp"
 #include "common/config/rc_scripts.hpp"
 #include "common/log/secret_values.hpp"
@@ -81,6 +85,22 @@ void warn_of_roots_paths(const Settings& settings, const std::string& config_dir
         if (check.runs_program()) paths.check_command(check.user, check.target, check.position);
 }
 
+// Otherwise a mount point of this kind would show only at the next failover.
+void warn_of_refused_links(const Settings& settings, Diagnostics& diagnostics) {
+    for (const Group& group : settings.groups)
+        for (const Resource& resource : group.resources) {
+            if (resource.type != "Filesystem") continue;
+            const Parameters given =
+                built_in_arguments(*find_built_in(resource.type), resource.args).given;
+            const std::string& directory = value_of(given, "directory");
+            const auto opened = runtime::open_trusted(directory, O_PATH | O_DIRECTORY);
+            if (!opened && errno == ELOOP)
+                diagnostics.warning(resource.position,
+                                    fmt::format("{} cannot be used as a mount point: {}",
+                                                printable(directory), opened.error().text));
+        }
+}
+
 void warn_of_open_arguments(const Settings& settings, const std::string& path,
                             Diagnostics& diagnostics) {
     struct stat status{};
@@ -114,6 +134,7 @@ void warn_of_open_keys(const Loaded& loaded, Diagnostics& diagnostics) {
 
 void check_exposure(const Loaded& loaded, const std::string& config_dir, Diagnostics& diagnostics) {
     warn_of_open_keys(loaded, diagnostics);
+    warn_of_refused_links(loaded.settings, diagnostics);
     std::error_code ignored;
     warn_of_roots_paths(loaded.settings, std::filesystem::absolute(config_dir, ignored),
                         diagnostics);

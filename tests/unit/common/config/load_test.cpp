@@ -289,6 +289,20 @@ TEST_F(Directory, RoleScriptsThatWouldNeverBeCalledAreNamed) {
     EXPECT_TRUE(said_of("@web:MASTER /nowhere").contains("cannot run /nowhere"));
 }
 
+TEST_F(Directory, AMountPointBehindAnotherUsersLinkIsNamed) {
+    const std::string link = dir_ + "/link";
+    write("haresources", "node1 10.0.0.5 Filesystem::/dev/sdb::" + link + "::ext4\n", 0644);
+    ASSERT_EQ(::symlink(".", link.c_str()), 0);
+    const auto is_named = [&] {
+        Diagnostics found;
+        check_exposure(load_directory(dir_, "node1"), dir_, found);
+        return listing(found.sorted()).contains(link);
+    };
+    EXPECT_FALSE(is_named());
+    if (::lchown(link.c_str(), 65534, 65534) != 0) GTEST_SKIP() << "needs to give a file away";
+    EXPECT_TRUE(is_named());
+}
+
 TEST_F(Directory, WhatLetsOthersInIsNamed) {
     write("check", "#!/bin/sh\n", 0777);
     write("ha.cf", "node node1 node2\nbcast eth1\nhealth all script " + dir_ + "/check\n", 0666);

@@ -63,6 +63,9 @@ void Witness::heard(const ipc::WitnessSeen& seen) {
     // L4: an earlier process has won the vote, and the loser may still be within its `handover`.
     if (!voted_ && frame.vote == settings_.self && is_vote(frame.word, word_))
         voted_ = seen.received;
+    // Q14: this node was declared lost while it was paused or cut off, after it had met its peer.
+    if (frame.vote && frame.word > word_ && (!seen_ || frame.word > seen_->frame.word))
+        is_confirmed_ = false;
     seen_ = seen;
 }
 

@@ -216,6 +216,7 @@ constexpr Row kRows[] = {
     {"-w -b +w ?b,+b -a", "b"},
     {"-w -b +w ?b -w +b +w -a", "b"},
     {"-a -b !a ?b a|b +b", "a"},
+    {"-a ~b +a ?b a|b ^b", "a"},
     {"-b -w", "a?"},
     {"-b -a +b", ""},
     {"-a,-w", ""},

@@ -36,7 +36,7 @@ class LostCommand {
         if (auto ready = prepare(); !ready) return ready;
         if (auto seen = look(); !seen) return seen;
         if (auto shown = show_plan(); !shown) return shown;
-        if (std::ranges::any_of(plan_.requests, may_lose_data) && !options_.accepts_data_loss)
+        if (risks_data() && !options_.accepts_data_loss)
             return refusal(fmt::format(
                 "acknowledged writes may be lost, so nothing was changed. Bring {0} back if you "
                 "can. Otherwise run 'hactl lost {0}{1} --accept-data-loss'",
@@ -64,6 +64,9 @@ class LostCommand {
             status_ = now;
             return holds();
         });
+    }
+    [[nodiscard]] bool risks_data() const {
+        return std::ranges::any_of(plan_.requests, may_lose_data) || !plan_.doubted.empty();
     }
     // The rollback of a change may give the nodes other numbers, so they are kept by name.
     [[nodiscard]] NodeSet lost() const {
@@ -127,7 +130,9 @@ class LostCommand {
         const auto is_agreed = [&](const ipc::AdminRequest& request) {
             return !may_lose_data(request) || std::ranges::count(agreed.requests, request) > 0;
         };
-        if (std::ranges::all_of(plan_.requests, is_agreed)) return {};
+        if (std::ranges::all_of(plan_.requests, is_agreed) &&
+            (options_.accepts_data_loss || !risks_data()))
+            return {};
         return refusal("the state of the data has changed in the meantime; run the command again");
     }
 
@@ -164,6 +169,11 @@ class LostCommand {
         for (const GroupName& name : plan_.waiting)
             steps.push_back(group(name).shown() + " goes back into service.");
         if (!plan_.without_data.empty()) steps.push_back(lack_of_data() + ".");
+        for (const GroupName& name : plan_.doubted)
+            steps.push_back(
+                fmt::format("If the copy of {} becomes usable again, it may start without the "
+                            "newest writes of {}.",
+                            group(name).shown(), names()));
         fmt::print("To go on without {}:\n", names());
         for (const std::string& step : steps)
             fmt::print("{}", wrapped(step, "    ").replace(2, 1, "*"));
@@ -244,8 +254,7 @@ class LostCommand {
                 names());
         if (plan_.lacks_quorum || plan_.lacks_vote)
             fmt::print("After a restart of ha-suite or of this host, run this command again.\n");
-        if (plan_.lacks_quorum || plan_.lacks_vote ||
-            std::ranges::any_of(plan_.requests, may_lose_data))
+        if (plan_.lacks_quorum || status_.witness || risks_data())
             fmt::print(
                 "Switch {0} on only while it can reach this node. Otherwise it may start "
                 "alone, and serve its old data.\n",

@@ -116,12 +116,22 @@ class LostPlanner {
         return std::nullopt;
     }
 
+    // Such a copy cannot be forced, and after the loss nothing doubts its record any more.
+    void add_without_data(const GroupSummary& group) {
+        plan_.without_data.push_back(group.name);
+        const auto is_in_sync = [this](const DataSummary& data) {
+            return data.record.names(status_.self);
+        };
+        if (is_doubted_by_witness() && all_data(group, is_in_sync))
+            plan_.doubted.push_back(group.name);
+    }
+
     void add_group(const GroupSummary& group) {
         ipc::AdminRequest request{
             .kind = ipc::RequestKind::kDataForce, .scope = ipc::Scope::kGroup, .group = group.name};
         if (needs_force(group)) {
             request.node = best_copy(group);
-            if (!request.node) return plan_.without_data.push_back(group.name);
+            if (!request.node) return add_without_data(group);
             // A doubted node starts nothing until the loss is declared. From then on it trusts its
             // records again (Q14), so these must already outrank those of the lost node.
             plan_.requests.insert(

@@ -18,6 +18,8 @@ struct LostPlan {
     std::vector<ipc::AdminRequest> requests;
     std::vector<GroupName> waiting;       // the groups that are to run in the end
     std::vector<GroupName> without_data;  // those of which only an empty or unusable copy is left
+    // Those of them that may start with old data once their copy is usable again.
+    std::vector<GroupName> doubted = {};
 };
 
 [[nodiscard]] LostPlan plan_without(const ClusterStatus& status, NodeSet lost);

@@ -94,6 +94,15 @@ TEST_F(WithoutHost, forces_before_the_declaration_only_if_the_witness_holds_the_
     EXPECT_EQ(plan().requests.at(0).kind, ipc::RequestKind::kDataForce);
 }
 
+TEST_F(WithoutHost, doubts_a_restored_record_whose_volume_is_not_mounted) {
+    record().set = {{kLeft, 1}};
+    copy() = {.state = CopyState::kMissing};
+    status_.witness = WitnessSummary{};
+    EXPECT_EQ(plan().doubted, std::vector<GroupName>{"db"});
+    record() = {};
+    EXPECT_TRUE(plan().doubted.empty());
+}
+
 TEST_F(WithoutHost, settles_the_data_of_a_stopped_group_and_leaves_it_stopped) {
     record().yielded.insert(kLeft);
     status_.groups[0].is_stopped = true;

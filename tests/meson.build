@@ -1,4 +1,4 @@
-# Suites: unit and golden (seconds), sim (seeds), rules (each dropped rule is seen), netns (real sockets in a namespace, root), lab (real binaries in namespaces, root), upgrade (the lab with released binaries), fuzz, bench.
+# Suites: unit and golden (seconds), sim (seeds), rules (each dropped rule is seen), netns (real sockets in a namespace, root), lab (real binaries in namespaces, root), slow (the longest cases of those two), upgrade (the lab with released binaries), fuzz, bench.
 join = [find_program('unit/join.py'), '@OUTPUT@', '@INPUT@']
 subdir('lab')
 if not get_option('tests')

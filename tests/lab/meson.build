@@ -132,7 +132,7 @@ lab_stories = {
   'status page': {'file': 'status_page_test.cpp', 'cases': 'StatusPage.*', 'timeout': 600, 'long': true},
   'switches': {'file': 'switches_test.cpp', 'cases': 'Switches.*'},
   'timeline': {'file': 'timeline_test.cpp', 'cases': 'Timeline.*'},
-  'troubles': {'file': 'troubles_test.cpp', 'cases': 'Troubles.*:Roles.*', 'timeout': 300, 'parts': 2},
+  'troubles': {'file': 'troubles_test.cpp', 'cases': 'Troubles.*:Roles.*', 'timeout': 300, 'parts': 2, 'long': true},
   'upgrade': {'file': 'upgrade_test.cpp', 'cases': 'Upgrade.*'},
   'waking': {'file': 'waiting_clients_test.cpp', 'cases': 'Waking.*', 'timeout': 300, 'parts': 2},
   'watchdog': {'file': 'watchdog_test.cpp', 'cases': 'Watchdog.*', 'parts': 2, 'long': true},
@@ -153,6 +153,24 @@ lab_test = executable('lab_test', 'lab_main.cpp', 'data_faults.cpp', 'database_t
   cpp_args: ['-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
              '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root())],
   link_depends: lab_programs)
+# These take long, and mostly vary what shorter cases show. tools/check --full runs them.
+slow_cases = ':'.join(
+  'Database.is_*', 'Database.moves_*', 'Of/DatabaseMidway.*', 'Handovers.*',
+  'DatabaseCare.*', 'ReplicaCare.*', 'Postgresql.*_is_named', 'Postgresql.a_restore_*',
+  'Each/Articles.*', 'Each/LikeKeepalived.*', 'ReplaceHeartbeat.node_by_node_*', 'ReplaceHeartbeat.without_*',
+  'Each/NodeChangeDeath.*', 'NodeChange.two_become_three_*', 'Edits.every_command_*', 'StoredState.every_file_*',
+  'EveryAgent.*', 'OcfAgents.of_debian_*', 'Scripts.come_to_the_end_*', 'Fencing.levels_*',
+  'FilesOfGroup.the_largest_tree_*', 'LoadBalancer.leaves_*', 'Rehearsal.finds_*', 'Rehearsal.measures_*',
+  'SickHosts.all_well_*', 'SickHosts.learned_*', 'StatusPage.is_read_in_a_browser_*', 'Troubles.a_daemon_or_*',
+  'Troubles.a_key_rotation_*', 'With/Routed.*/frr',
+)
+slow_parts = 16
+foreach part : range(slow_parts)
+  test('slow stories @0@'.format(part + 1), lab_test, args: '--gtest_filter=' + slow_cases,
+    env: {'GTEST_TOTAL_SHARDS': slow_parts.to_string(), 'GTEST_SHARD_INDEX': part.to_string()},
+    suite: 'slow', protocol: 'gtest', timeout: 1800)
+endforeach
+
 stories = []
 foreach name, story : lab_stories
   stories += story['cases']
@@ -161,7 +179,7 @@ foreach name, story : lab_stories
   priority = story.get('long', false) ? 10 : 0
   foreach part : range(parts)
     test(parts == 1 ? name : '@0@ @1@'.format(name, part + 1), lab_test,
-      args: '--gtest_filter=' + story['cases'],
+      args: '--gtest_filter=' + story['cases'] + '-' + slow_cases,
       env: {'GTEST_TOTAL_SHARDS': parts.to_string(), 'GTEST_SHARD_INDEX': part.to_string()},
       is_parallel: not is_alone, priority: is_alone ? -10 : priority,
       suite: 'lab', protocol: 'gtest', timeout: story.get('timeout', 180))

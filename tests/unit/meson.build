@@ -128,7 +128,7 @@ unit_test = executable('unit_test', joined_tests,
   '../sim/sim_network.cpp', '../sim/world.cpp',
   catalog_source, cpp_pch: '../pch/gtest.h', include_directories: root_inc,
   override_options: 'unity=off',
-  build_by_default: false,  # tools/check builds it for the sanitizers
+  build_by_default: false,
   # To optimize the tests themselves would double the time of a package's build.
   cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()), is_optimized ? '-Og' : []],
   dependencies: [tool_dep, drbd_dep, health_dep, postgresql_dep, connections_dep, chaos_core_dep, codecs_dep, gtest_main_dep, gmock_dep],
@@ -164,7 +164,7 @@ runtime_test = executable('runtime_test',
   dependencies: [lab_dep, gtest_main_dep, gmock_dep],
 )
 test('runtime', runtime_test, args: '--gtest_filter=-MasterRun.*:TreeOnDisk.*', suite: 'runtime', protocol: 'gtest')
-test('trees-on-disk', runtime_test, args: '--gtest_filter=TreeOnDisk.*', suite: 'runtime', protocol: 'gtest',
+test('trees-on-disk', runtime_test, args: '--gtest_filter=TreeOnDisk.*', suite: 'slow', protocol: 'gtest',
   timeout: 600)
 # The real hb-master with daemons that do nothing; root.
 test('hb-master-run', runtime_test, args: '--gtest_filter=MasterRun.*', suite: 'runtime', protocol: 'gtest',

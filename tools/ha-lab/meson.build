@@ -34,6 +34,6 @@ scenarios = [
 foreach name : get_option('tests') ? scenarios : []
   test('scenario ' + name, ha_lab, args: ['scenario', name],
     depends: lab_programs,
-    priority: name.contains('cables') ? 10 : 0,  # these wait for the failback_delay
-    suite: 'lab', timeout: 180)
+    suite: name.contains('cables') ? 'slow' : 'lab',  # these wait for the failback_delay
+    timeout: 180)
 endforeach

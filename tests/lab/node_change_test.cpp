@@ -93,12 +93,6 @@ TEST_F(NodeChange, a_replaced_host_keeps_the_witness_and_does_not_take_the_servi
     edit(1, kChangedGroups, "node1", "node2");
     hactl(1, {"apply", "--restart", kChangedGroups});
     cluster().wait_owner(2);
-    const auto lose = [&](unsigned n) {
-        wait_well(1);
-        node(n).power_off();
-        cluster().wait_owner(1);
-        begin();
-    };
     const auto replace = [&](const std::string& words, const std::string& old_address) {
         hactl(3, invite_with("node replace --yes " + words));
         cluster().start(3);
@@ -109,7 +103,16 @@ TEST_F(NodeChange, a_replaced_host_keeps_the_witness_and_does_not_take_the_servi
         EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
         nothing_moved();
     };
-    lose(2);
+    // node2 takes the vote with it, so node1 has to claim it.
+    wait_well(1);
+    cluster().stop(1);
+    cluster().wait("node2 has the vote",
+                   [&] { return cluster().status(2).value().at("witness").at("vote") == "node2"; });
+    node(2).power_off();
+    cluster().start(1);
+    cluster().wait("node2 is dead", [&] { return cluster().node_status(1, 2) == "dead"; });
+    hactl(1, {"lost", "node2", "--yes"});
+    begin();
     hactl(1, {"node", "replace", "node2", "node3"}, 3);
     hactl(1, {"node", "replace", "node2", "node3", "--dry-run"});
     replace("node2 node3", "10.77.1.2");
@@ -118,7 +121,10 @@ TEST_F(NodeChange, a_replaced_host_keeps_the_witness_and_does_not_take_the_servi
     cluster().wait_owner(3);
     EXPECT_FALSE(node(3).has_file("/run/ha-suite/untried"));
 
-    lose(3);
+    wait_well(1);
+    node(3).power_off();
+    cluster().wait_owner(1);
+    begin();
     node(3).boot();
     hactl(3, {"node", "reset", "--yes"});
     EXPECT_FALSE(node(3).has_file(kChangedHaCf));

@@ -33,12 +33,11 @@ class NodeSearch {
             if (node_.leaving)
                 return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
                             fmt::format("run 'systemctl start ha-suite' on {}", n));
-            const bool is_barred = status_.witness && status_.witness->bars_peer;
             warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
                  node_.is_lost
-                     ? fmt::format("start {0} only while it can reach this node{1}, or run 'hactl "
+                     ? fmt::format("start {0} only while it can reach this node, or run 'hactl "
                                    "node replace {0}'",
-                                   n, is_barred ? " or the witness" : "")
+                                   n)
                      : fmt::format("check that {} is on and runs ha-suite. If so, run 'hactl net'",
                                    n));
             out_.back().details = split_warning();

@@ -250,7 +250,8 @@ class LostCommand {
                 await(std::min(patience(), 2s + 2 * loaded_.settings.deadtime), is_barred);
         if (is_barred())
             return fmt::print(
-                "The witness keeps {0} from starting alone, provided that {0} can reach it.\n",
+                "The witness keeps {0} from starting alone, provided that {0} can reach it and "
+                "runs ha-suite 0.3.0 or later.\n",
                 names());
         if (plan_.lacks_quorum || plan_.lacks_vote)
             fmt::print("After a restart of ha-suite or of this host, run this command again.\n");

@@ -126,6 +126,7 @@ void Cluster::write_script(const std::string& path, const std::string& text) {
 
 void Cluster::start(unsigned n) {
     const bool watchdog = config_.ha_cf().contains(WatchdogStandIn::kPath);
+    log_marks_[n] = lab_.log().mark();
     masters_[n] = node(n).spawn(
         {"/media/libexec/hb-master", "--config-dir", "/etc/ha.d", "--state-dir",
          "/var/lib/ha-suite", "--run-dir", "/run/ha-suite", "--libexec-dir", "/media/libexec",
@@ -142,6 +143,20 @@ void Cluster::start_all() {
 void Cluster::run() {
     start_all();
     wait_settled();
+    for (unsigned n = 1; n <= config_.nodes; ++n)
+        wait_ready(n);
+}
+
+// A group may run before `systemctl start` would return, and hb-web starts later still.
+void Cluster::wait_ready(unsigned n) {
+    wait_log(n, "all daemons are ready", log_marks_.at(n));
+    const auto is_usual_page = [](const std::vector<std::string>& words) {
+        return words[0] == "status_page" && words.back().ends_with(":9694");
+    };
+    if (std::ranges::none_of(lines_of_words(config_.ha_cf()), is_usual_page)) return;
+    const Argv ask = {"curl", "--silent", "--fail", "http://127.0.0.1:9694/healthz"};
+    wait(fmt::format("the status page of node{} answers", n),
+         [&] { return node(n).run(ask).exit_code == 0; });
 }
 
 void Cluster::boot(unsigned n) {

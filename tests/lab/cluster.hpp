@@ -75,7 +75,7 @@ class Cluster {
     // --- the suite on one node
     void start(unsigned node);
     void start_all();
-    void run();                // on all nodes, until everything is where it should be
+    void run();                // on all nodes, until they are ready and settled
     void boot(unsigned node);  // it is switched on again, and starts the suite
     // SIGTERM to the master, as the service manager does it; returns its exit code.
     int stop(unsigned node);
@@ -127,10 +127,12 @@ class Cluster {
     [[nodiscard]] bool has_alone(unsigned node, const std::string& address);
     void expect_no_end(unsigned node);  // of a suite on a node that is on
     void expect_no_end();
+    void wait_ready(unsigned node);
 
     Lab& lab_;
     const ClusterConfig config_;
     std::map<unsigned, std::shared_ptr<Process>> masters_;
+    std::map<unsigned, std::size_t> log_marks_;  // where the log of each of them begins
 };
 
 inline constexpr const char* kVip = Cluster::kVip;

@@ -127,10 +127,13 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     cluster().write_script("/etc/ha.d/rc.d/status", "#!/bin/sh\nexec /run/bin/of-hook 600\n");
     cluster().write_script("/etc/ha.d/resource.d/Lingering", kLingeringAgent);
     start_cluster();
-    // News for the hook, which may have begun to listen after node2 had come.
-    ASSERT_EQ(cluster().stop(2), 0);
-    cluster().start(2);
-    cluster().wait_settled();
+    // Nothing shows when hb-notify begins to listen, and only later news runs the hook.
+    cluster().wait("the hook has had news", [&] {
+        if (node(1).pid_of("of-hook")) return true;
+        EXPECT_EQ(cluster().stop(2), 0);
+        cluster().run();
+        return false;
+    });
     cluster().write_script("/etc/ha.d/replication.d/slow",
                            "#!/bin/sh\nexec /run/bin/of-driver 600\n");
     shell("echo 'node1 Replicated::slow::x' >>/etc/ha.d/haresources");

@@ -170,7 +170,7 @@ TEST_F(StatusPage, remembers_what_happened_after_the_death_of_its_daemon_and_of_
     node(2).power_off();
     cluster().boot(2);
     cluster().wait_owner(2);
-    EXPECT_THAT(get(2, "/"), HasSubstr(kAfterwards));
+    EXPECT_TRUE(shows(2, kAfterwards)) << get(2, "/");
 }
 
 TEST_F(StatusPage, counts_a_power_cut_of_both_hosts) {

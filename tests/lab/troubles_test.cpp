@@ -137,6 +137,7 @@ TEST_F(Troubles, messages_count_only_when_they_arrive) {
     const Argv test = {"notify", "test", "--libexec-dir", "/media/libexec"};
     EXPECT_THAT(hactl(1, test, 7), HasSubstr("a redirect (HTTP 301)"));
     start_cluster();
+    cluster().wait("hb-message runs", [&] { return node(1).pid_of("hb-message").has_value(); });
     node(2).power_off();
     cluster().wait("it is named", [&] { return said(1, "messages-undelivered").contains("301"); });
     node(1).write_file("/run/repaired", "");

@@ -2,9 +2,11 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <mntent.h>
 #include <sys/stat.h>
 
 #include <cerrno>
+#include <cstdio>
 #include <filesystem>
 #include <set>
 
@@ -85,6 +87,17 @@ void warn_of_roots_paths(const Settings& settings, const std::string& config_dir
         if (check.runs_program()) paths.check_command(check.user, check.target, check.position);
 }
 
+bool is_mounted(const std::filesystem::path& directory) {
+    std::FILE* const table = ::setmntent("/proc/self/mounts", "re");
+    if (table == nullptr) return false;
+    const std::filesystem::path wanted = (directory / "").lexically_normal();
+    bool is_found = false;
+    while (const mntent* const entry = ::getmntent(table))
+        is_found = is_found || std::filesystem::path(entry->mnt_dir) / "" == wanted;
+    ::endmntent(table);
+    return is_found;
+}
+
 // Otherwise a mount point of this kind would show only at the next failover.
 void warn_of_refused_links(const Settings& settings, Diagnostics& diagnostics) {
     for (const Group& group : settings.groups)
@@ -93,6 +106,8 @@ void warn_of_refused_links(const Settings& settings, Diagnostics& diagnostics) {
             const Parameters given =
                 built_in_arguments(*find_built_in(resource.type), resource.args).given;
             const std::string& directory = value_of(given, "directory");
+            // The kernel's table has paths without links, and the file system there may hang.
+            if (is_mounted(directory)) continue;
             const auto opened = runtime::open_trusted(directory, O_PATH | O_DIRECTORY);
             if (!opened && errno == ELOOP)
                 diagnostics.warning(resource.position,

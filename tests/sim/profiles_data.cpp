@@ -146,6 +146,20 @@ Profile data_stale_node_boots_alone() {
     });
 }
 
+// The admin declares the primary lost, but accepts no loss of what it has written alone.
+Profile data_stale_node_claims_the_vote() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        cut_witness_off(cluster, kReplicaNode);
+        cut_replication(cluster);
+        cluster.node(kPrimaryNode).power_off();
+        cluster.witness()->repair();
+        pass(cluster, 4);
+        cluster.ask(kReplicaNode, {.kind = ipc::RequestKind::kLost, .target = kPrimaryNode});
+        pass(cluster, 15);
+    });
+}
+
 Profile data_survivor_loses_records() {
     return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
         lose_replica(cluster);

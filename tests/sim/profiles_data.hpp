@@ -20,6 +20,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile data_nodes_are_cut();
 [[nodiscard]] Profile data_cut_without_witness();
 [[nodiscard]] Profile data_stale_node_boots_alone();
+[[nodiscard]] Profile data_stale_node_claims_the_vote();
 [[nodiscard]] Profile data_survivor_loses_records();
 [[nodiscard]] Profile data_both_yield();
 [[nodiscard]] Profile data_yielded_node_gets_the_vote();

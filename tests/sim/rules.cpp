@@ -475,6 +475,8 @@ const std::vector<Rule>& data_rules() {
              &D::d5_level, p::data_loser_cannot_write),
         rule("d5-met", "a fenced node boots, fences the survivor, and serves old data", kFork,
              &D::d5_met, p::data_stale_node_boots_alone),
+        rule("d5-claim", "a stale node claims the vote, and serves old data without consent", kFork,
+             &D::d5_met, p::data_stale_node_claims_the_vote),
         rule("d5-once", "the third node speaks for both members", kFork, &D::d5_once,
              p::data_third_node_is_asked_twice),
         rule("d6", "the primary acknowledges alone while its replica is still a member", kLacks,

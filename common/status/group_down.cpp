@@ -124,7 +124,8 @@ class DownGroup {
         for (const DataSummary& data : status_.data)
             for (const CopySummary& copy : data.copies)
                 if (data.group == group_.name && std::ranges::count(unheard_, copy.node) > 0 &&
-                    (!data.record.exists() || data.record.names(copy.node)))
+                    (!data.record.exists() || data.record.names(copy.node) ||
+                     is_doubted_by_witness(status_)))
                     return copy.node;
         return std::nullopt;
     }

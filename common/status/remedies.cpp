@@ -45,6 +45,12 @@ bool is_only_cut_off(const ClusterStatus& status) {
     return status.witness && status.witness->hears_both && !unheard_nodes(status).empty();
 }
 
+bool is_doubted_by_witness(const ClusterStatus& status) {
+    if (!status.witness || status.witness->word.step() == WitnessWord::Step::kWithout) return false;
+    return status.witness->word.step() == WitnessWord::Step::kNone ||
+           status.witness->vote.value_or(status.self) != status.self;
+}
+
 std::string start_or_give_up(const ClusterStatus& status) {
     const std::vector<NodeId> unheard = unheard_nodes(status);
     if (unheard.empty() || is_only_cut_off(status))

@@ -30,4 +30,7 @@ namespace hb {
 // The witness hears the peer that this node does not hear.
 [[nodiscard]] bool is_only_cut_off(const ClusterStatus& status);
 
+// Q13: this node's records may come from a backup, and the other node may have gone on alone.
+[[nodiscard]] bool is_doubted_by_witness(const ClusterStatus& status);
+
 }  // namespace hb

@@ -388,6 +388,7 @@ TEST_F(Postgresql, a_lost_host_with_the_vote_does_not_serve_its_old_data_again) 
     expect_no_writes();
     cluster().start(1);
     EXPECT_EQ(db().wait_writes(), 1U);
+    EXPECT_FALSE(hactl(1, {"status", "--json"}).contains("node-runs-apart"));
     node(2).open_firewall();
     db().wait("the nodes have met", [&] { return cluster().node_status(1, 2) == "active"; });
     WitnessHost::wait_counts(cluster());
@@ -410,7 +411,7 @@ TEST_F(Postgresql, a_restore_without_the_vote_names_the_command_that_starts_it) 
     cluster().start(1);
     db().wait_complaint(1, "hactl lost node2 --accept-data-loss");
     EXPECT_THAT(hactl(1, {"data", "restore", "db", "--yes", "cp -a /var/backup/. ."}, 4),
-                HasSubstr("hactl lost node2"));
+                HasSubstr("hactl lost node2 --accept-data-loss"));
     hactl(1, {"lost", "node2", "--yes", "--accept-data-loss"});
     EXPECT_EQ(db().wait_writes(), 1U);
     db().judge(1);

@@ -8,7 +8,6 @@
 
 #include "common/runtime/system_clock.hpp"
 #include "common/status/group_down.hpp"
-#include "common/status/remedies.hpp"
 #include "tools/hactl/ask_driver.hpp"
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/consent.hpp"
@@ -93,7 +92,7 @@ control::Outcome<void> await_restored(const DataOptions& options, const config::
         serves = data->primary() != nullptr && group->state == GroupState::kRunning;
         if (serves || runtime::now() < began + kTimeForVote || !lacks_majority(now, *group))
             return serves;
-        obstacle = start_or_give_up(now);
+        obstacle = why_down(now, *group).remedy;
         return true;
     };
     if (await_status(options.run_dir, std::chrono::seconds(options.timeout), is_decided) && serves)

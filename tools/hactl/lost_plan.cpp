@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "common/status/remedies.hpp"
+
 namespace hb::hactl {
 namespace {
 
@@ -67,17 +69,11 @@ class LostPlanner {
             fmt::join(missing, " "));
     }
 
-    // Q13: this node's records may come from a backup, and the other node may have gone on alone.
-    [[nodiscard]] bool is_doubted_by_witness() const {
-        return plan_.lacks_vote && (status_.witness->word.step() == WitnessWord::Step::kNone ||
-                                    lost_.contains(status_.witness->vote.value_or(status_.self)));
-    }
-
     // Predicts D2, D3 and D5, by which the nodes decide.
     [[nodiscard]] bool is_provably_current(const DataSummary& data, NodeId id) const {
         const DataRecord& record = data.record;
         const DataMember* const other = record.beside(id);
-        if (!record.names(id) || is_doubted_by_witness()) return false;
+        if (!record.names(id) || is_doubted_by_witness(status_)) return false;
         if (other == nullptr || !lost_.contains(other->node)) return true;
         if (record.yielded.contains(id)) return false;
         if (record.yielded.contains(other->node)) return true;
@@ -122,7 +118,7 @@ class LostPlanner {
         const auto is_in_sync = [this](const DataSummary& data) {
             return data.record.names(status_.self);
         };
-        if (is_doubted_by_witness() && all_data(group, is_in_sync))
+        if (is_doubted_by_witness(status_) && all_data(group, is_in_sync))
             plan_.doubted.push_back(group.name);
     }
 
@@ -135,7 +131,8 @@ class LostPlanner {
             // A doubted node starts nothing until the loss is declared. From then on it trusts its
             // records again (Q14), so these must already outrank those of the lost node.
             plan_.requests.insert(
-                is_doubted_by_witness() ? plan_.requests.begin() : plan_.requests.end(), request);
+                is_doubted_by_witness(status_) ? plan_.requests.begin() : plan_.requests.end(),
+                request);
         }
         // Its data is settled all the same, because `hactl start` asks nothing.
         if (group.is_stopped) return;

@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: "Clients are without a service ({{ $labels.id }}): hactl status"
       - alert: HaSuiteTwoOwners
-        expr: max(ha_suite_problems{id="group-twice"}) > 0
+        expr: max(ha_suite_problems{id=~"group-twice|node-runs-apart"}) > 0
         labels: { severity: critical }
         annotations:
           summary: "A group runs on two nodes: hactl status"
@@ -34,7 +34,7 @@ groups:
           summary: "No other node can take over now ({{ $labels.id }}): hactl status"
       - alert: HaSuiteWeakened
         expr: >-
-          max by (id) (ha_suite_problems{id!~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum|data-waits|data-one-copy|group-twice|node-dead|node-stopped|node-apart|node-no-ping|no-takeover|unit-missing|data-not-ready|no-spare|no-carrier|not-ready|health-fails|maintenance|node-standby|quorum-ignored"}) > 0
+          max by (id) (ha_suite_problems{id!~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum|data-waits|data-one-copy|group-twice|node-runs-apart|node-dead|node-stopped|node-apart|node-no-ping|no-takeover|unit-missing|data-not-ready|no-spare|no-carrier|not-ready|health-fails|maintenance|node-standby|quorum-ignored"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

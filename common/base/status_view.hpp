@@ -49,6 +49,7 @@ struct WitnessView {
     bool cannot_write = false;
     bool hears_both = false;
     bool bars_peer = false;
+    bool peer_ignores_vote = false;
 };
 struct StatusView {
     NodeId self{};

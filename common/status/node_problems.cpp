@@ -29,20 +29,7 @@ class NodeSearch {
 
     void run() {
         const std::string& n = node_.name;
-        if (node_.status == NodeStatus::kDead) {
-            if (node_.leaving)
-                return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
-                            fmt::format("run 'systemctl start ha-suite' on {}", n));
-            warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
-                 node_.is_lost
-                     ? fmt::format("start {0} only while it can reach this node, or run 'hactl "
-                                   "node replace {0}'",
-                                   n)
-                     : fmt::format("check that {} is on and runs ha-suite. If so, run 'hactl net'",
-                                   n));
-            out_.back().details = split_warning();
-            return;
-        }
+        if (node_.status == NodeStatus::kDead) return look_at_absence();
         look_at_membership();
         look_at_willingness();
         look_at_files();
@@ -63,6 +50,32 @@ class NodeSearch {
     void allow(Duration grace, std::string progress) {
         out_.back().grace = grace;
         out_.back().progress = std::move(progress);
+    }
+
+    void look_at_absence() {
+        const std::string& n = node_.name;
+        if (status_.witness && status_.witness->peer_ignores_vote)
+            warn("node-runs-apart",
+                 fmt::format("{} is cut off from this node, and may be running the same groups", n),
+                 fmt::format("switch {} off until the network between the nodes works", n));
+        if (node_.leaving)
+            return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
+                        fmt::format("run 'systemctl start ha-suite' on {}", n));
+        if (is_only_cut_off(status_))
+            return warn("node-dead",
+                        fmt::format("{} is unreachable, but the witness hears it{}", n, refused()),
+                        start_or_give_up(status_));
+        const bool is_unrecorded = node_.is_lost && status_.witness && !status_.witness->bars_peer;
+        warn("node-dead",
+             fmt::format("{} is unreachable{}{}", n,
+                         is_unrecorded ? ", and the witness has not recorded its loss" : "",
+                         refused()),
+             node_.is_lost
+                 ? fmt::format("start {0} only while it can reach this node, or run 'hactl "
+                               "node replace {0}'",
+                               n)
+                 : fmt::format("check that {} is on and runs ha-suite. If so, run 'hactl net'", n));
+        out_.back().details = split_warning();
     }
 
     // Without a vote, a dead peer looks like a broken network. The status does not say whether the

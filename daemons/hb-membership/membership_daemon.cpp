@@ -162,7 +162,8 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
                                         .behind = view.witness->is_behind,
                                         .cannot_write = view.witness->cannot_write,
                                         .hears_both = view.witness->hears_both,
-                                        .bars_peer = view.witness->bars_peer};
+                                        .bars_peer = view.witness->bars_peer,
+                                        .peer_ignores_vote = view.witness->peer_ignores_vote};
     status.data = summarize_data(view, setup_.settings);
     status.pings = pings_here_.summaries(now);
     outages_.explain(status);

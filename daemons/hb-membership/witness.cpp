@@ -294,7 +294,9 @@ std::optional<WitnessView> Witness::view() const {
                        .is_behind = is_answered && other().connected() && !has_free_vote,
                        .cannot_write = is_answered && seen_->frame.cannot_write,
                        .hears_both = is_answered && seen_->frame.hears_both,
-                       .bars_peer = bars_other()};
+                       .bars_peer = bars_other(),
+                       .peer_ignores_vote = is_answered && seen_->frame.vote_ignored &&
+                                            seen_->frame.vote == settings_.self};
 }
 
 MonoTime Witness::next_deadline() const {

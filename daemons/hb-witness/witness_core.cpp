@@ -56,6 +56,14 @@ std::optional<Ballot> WitnessCore::claimed_ballot(MonoTime now) const {
     return std::nullopt;
 }
 
+// A node of 0.2.0 lacks Q13, and goes by the permission that it won in an earlier round.
+bool WitnessCore::is_vote_ignored() const {
+    if (!ballot_.vote) return false;
+    const Node& loser = nodes_[1 - rank(*ballot_.vote)];
+    return hears(loser) && loser.said.alone && !loser.said.is_idle &&
+           loser.said.word.step() == WitnessWord::Step::kWithout && loser.said.word < ballot_.round;
+}
+
 bool WitnessCore::may_have_vote(std::size_t node, MonoTime now) const {
     const Node& n = nodes_[node];
     const Node& other = nodes_[1 - node];
@@ -166,6 +174,7 @@ void WitnessCore::send(std::size_t node, MonoTime now, Out& out) {
     // The nodes do not take back a witness that cannot write.
     frame.hears_both = hears(nodes_[0]) && hears(nodes_[1]) && !wanted_;
     frame.cannot_write = !disk_works_;
+    frame.vote_ignored = is_vote_ignored();
     out.emplace_back(nodes_[node].last_sent.emplace(SendToNode{node_id(node), header, frame}));
 }
 

@@ -85,6 +85,7 @@ class WitnessCore {
     [[nodiscard]] MonoTime silent_at(const Node& n) const;
     [[nodiscard]] bool asks_alone(const Node& n, MonoTime now) const;
     [[nodiscard]] std::optional<Ballot> claimed_ballot(MonoTime now) const;
+    [[nodiscard]] bool is_vote_ignored() const;
     [[nodiscard]] bool may_have_vote(std::size_t node, MonoTime now) const;
     [[nodiscard]] bool runs_nothing(const Node& other, const Node& n) const;
     [[nodiscard]] bool loses_pending_vote(std::size_t node) const;

@@ -11,6 +11,7 @@
 #include "common/base/version.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/replicated_postgresql.hpp"
+#include "tests/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {
@@ -288,12 +289,44 @@ TEST_F(BesideRelease, one_command_upgrades_all_nodes_and_applies_no_edit) {
     }
     in_node(1, "echo 'node1 10.77.0.61/24/eth0' >>/etc/ha.d/haresources");
     hactl(1, {"upgrade", "--yes"}, 3);
-    hactl(2, {"upgrade", "--dry-run"});
+    hactl(2, {"standby", "--stay"});
+    EXPECT_THAT(hactl(2, {"upgrade", "--dry-run"}), HasSubstr("standby"));
     hactl(2, {"upgrade"}, 3);
     hactl(2, {"upgrade", "--yes"});
     expect_upgraded({false});
+    EXPECT_FALSE(has_problem(2, "node-standby"));
     hactl(1, {"apply"});
     cluster().wait_owner(1, "10.77.0.61");
+}
+
+TEST_F(BesideRelease, a_lost_node_that_starts_behind_a_cut_is_named) {
+    ClusterConfig config;
+    config.groups = {{.resources = "clocked"}};
+    prepare_cluster(config);
+    cluster().write_script("/etc/ha.d/resource.d/clocked", kClockedScript);
+    install_release(kFirstReleaseWithData, 2);
+    start_cluster();
+    WitnessHost witness(lab());
+    witness.serve(cluster());
+    WitnessHost::wait_counts(cluster());
+    const auto runs_on = [&](unsigned n) { return node(n).has_file("/run/clocked"); };
+    node(1).power_off();
+    cluster().wait("node2 takes over", [&] { return runs_on(2); });
+    node(2).power_off();
+    cluster().boot(1);
+    wait_problem(1, "node-dead");
+    hactl(1, {"lost", "node2", "--yes"});
+    EXPECT_FALSE(has_problem(1, "node-runs-apart"));
+
+    node(2).boot();
+    node(2).block_heartbeats(Direction::kBoth);
+    install_release(kFirstReleaseWithData, 2);
+    cluster().start(2);
+    cluster().wait("node2 starts alone", [&] { return runs_on(2); });
+    wait_problem(1, "node-runs-apart");
+    node(2).power_off();
+    cluster().wait("the remedy has worked", [&] { return !has_problem(1, "node-runs-apart"); });
+    EXPECT_TRUE(runs_on(1));
 }
 
 TEST_F(BesideRelease, files_travel_both_ways_and_no_new_key_does) {

@@ -204,6 +204,25 @@ TEST(WitnessCore, DoesNotSupportTheLoserOfAVoteThatWaitsForTheDisk) {
     EXPECT_TRUE(w.ends[0].heard.hears_both);
 }
 
+TEST(WitnessCore, ReportsALostNodeThatHoldsGroupsAgain) {
+    Witnessed w;
+    w.talk(2s, {0, 1}, kWith1);
+    w.talk(2s, {1}, kWith1, /*alone=*/true);
+    const auto is_reported = [&](std::initializer_list<std::size_t> nodes) {
+        w.talk(2s, nodes, kWithout1, /*alone=*/true);
+        return w.ends[0].heard.vote_ignored;
+    };
+    EXPECT_FALSE(is_reported({0, 1})) << "both have set the witness aside after its vote";
+    w.claims[0] = 3;
+    EXPECT_FALSE(is_reported({0}));
+    ASSERT_EQ(w.core.ballot().vote, node_id(0));
+    w.is_idle[1] = true;
+    EXPECT_FALSE(is_reported({0, 1}));
+    w.is_idle[1] = false;
+    EXPECT_TRUE(is_reported({0, 1}));
+    EXPECT_FALSE(is_reported({0}));
+}
+
 TEST(WitnessCore, DoesNotOfferItselfWhileItCannotBeginARound) {
     Witnessed w;
     w.disk_works = false;

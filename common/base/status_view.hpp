@@ -41,7 +41,7 @@ struct NodeView {
 struct WitnessView {
     bool is_heard = false;
     WitnessWord word;            // of this node
-    std::optional<NodeId> vote;  // given in the present round
+    std::optional<NodeId> vote;  // given in the present round, or to the peer in a later one
     WitnessDoubt doubt = WitnessDoubt::kNone;
     Duration round_trip{};  // of its newest answer; zero: not known
     // The nodes are together, but the witness has no free vote in the round of `word`.

@@ -83,11 +83,12 @@ struct WitnessFrame {
     bool hears_both = false;     // of the witness: it and both nodes hear each other; it can write
     bool cannot_write = false;   // of the witness: its disk would not take a vote
     std::uint64_t claimed_round = 0;  // of a node whose peer is lost (Q14); 0: none
-    bool vote_ignored = false;        // of the witness: the lost node holds groups all the same
+    bool vote_ignored = false;        // of the witness: the lost peer holds groups all the same
+    bool declared_lost = false;       // of the witness: the peer's claim is waiting for the disk
     HB_FIELDS(WitnessFrame, HB_F(deadtime, DeadtimeOrNone{}), HB_F(session), HB_F(sequence),
               HB_F(age), HB_F(word, Spread{}), HB_F(alone), HB_F(vote), HB_F(hears_both),
               HB_F_AS(is_idle, idle), HB_F(waits), HB_F(cannot_write), HB_F(claimed_round),
-              HB_F(vote_ignored))
+              HB_F(vote_ignored), HB_F(declared_lost))
 };
 
 [[nodiscard]] std::string to_string(WitnessWord word);  // "with 3"

@@ -66,6 +66,7 @@ void Witness::heard(const ipc::WitnessSeen& seen) {
     // Q14: this node was declared lost while it was paused or cut off, after it had met its peer.
     if (frame.vote && frame.word > word_ && (!seen_ || frame.word > seen_->frame.word))
         is_confirmed_ = false;
+    if (frame.declared_lost && !(seen_ && seen_->frame.declared_lost)) is_confirmed_ = false;
     seen_ = seen;
 }
 
@@ -166,8 +167,8 @@ bool Witness::has_unused_vote(MonoTime now) const {
 // If the witness is in a later round, this node's disk has gone back, or the node has been declared
 // lost. Either way it knows no more than one that has no word.
 WitnessWord Witness::trusted_word() const {
-    const bool has_gone_back =
-        seen_ && seen_->frame.word > word_ && !is_confirmed_ && !is_claim_granted();
+    const bool has_gone_back = seen_ && (seen_->frame.word > word_ || seen_->frame.declared_lost) &&
+                               !is_confirmed_ && !is_claim_granted();
     return has_gone_back && !settings_.dropped.q13_behind ? WitnessWord{} : word_;
 }
 
@@ -281,22 +282,28 @@ ipc::WitnessStanding Witness::standing() const {
                             is_next_round};
 }
 
+// The vote of this node's round, or the later one that holds this node back.
+std::optional<NodeId> Witness::shown_vote() const {
+    if (!seen_) return std::nullopt;
+    if (trusted_word() != word_)
+        return seen_->frame.vote == settings_.self ? std::nullopt : seen_->frame.vote;
+    return seen_->frame.word.round() == word_.round() ? seen_->frame.vote : std::nullopt;
+}
+
 std::optional<WitnessView> Witness::view() const {
     if (!matters()) return std::nullopt;
-    const bool is_of_round = seen_ && seen_->frame.word.round() == word_.round();
     const bool is_answered = seen_ && is_heard(judged_at_);
     const bool has_free_vote = seen_ && seen_->frame.word == word_ && !seen_->frame.vote;
     return WitnessView{.is_heard = is_answered,
                        .word = trusted_word(),
-                       .vote = is_of_round ? seen_->frame.vote : std::nullopt,
+                       .vote = shown_vote(),
                        .doubt = doubt(),
                        .round_trip = seen_ ? round_trip_of(*seen_).value_or(0ns) : 0ns,
                        .is_behind = is_answered && other().connected() && !has_free_vote,
                        .cannot_write = is_answered && seen_->frame.cannot_write,
                        .hears_both = is_answered && seen_->frame.hears_both,
                        .bars_peer = bars_other(),
-                       .peer_ignores_vote = is_answered && seen_->frame.vote_ignored &&
-                                            seen_->frame.vote == settings_.self};
+                       .peer_ignores_vote = is_answered && seen_->frame.vote_ignored};
 }
 
 MonoTime Witness::next_deadline() const {

@@ -67,6 +67,7 @@ class Witness {
     [[nodiscard]] bool has_reason(MonoTime now) const;
     [[nodiscard]] bool has_unused_vote(MonoTime now) const;
     [[nodiscard]] WitnessWord trusted_word() const;
+    [[nodiscard]] std::optional<NodeId> shown_vote() const;
     [[nodiscard]] bool is_claim_granted() const;
     [[nodiscard]] bool bars_other() const;
 

@@ -57,11 +57,11 @@ std::optional<Ballot> WitnessCore::claimed_ballot(MonoTime now) const {
 }
 
 // A node of 0.2.0 lacks Q13, and goes by the permission that it won in an earlier round.
-bool WitnessCore::is_vote_ignored() const {
-    if (!ballot_.vote) return false;
-    const Node& loser = nodes_[1 - rank(*ballot_.vote)];
-    return hears(loser) && loser.said.alone && !loser.said.is_idle &&
-           loser.said.word.step() == WitnessWord::Step::kWithout && loser.said.word < ballot_.round;
+bool WitnessCore::ignores_vote(std::size_t node) const {
+    const Ballot ballot = wanted_.value_or(ballot_);
+    const Node& n = nodes_[node];
+    return ballot.vote == node_id(1 - node) && hears(n) && n.said.alone && !n.said.is_idle &&
+           n.said.word.step() == WitnessWord::Step::kWithout && n.said.word < ballot.round;
 }
 
 bool WitnessCore::may_have_vote(std::size_t node, MonoTime now) const {
@@ -152,7 +152,9 @@ bool WitnessCore::heard(const FrameHeader& header, const WitnessFrame& frame, Mo
     // Q10. An old frame may be that of a node with a new disk, which needs an answer to prove
     // itself. It gets no new one: answers to many recordings would push the leases out of `times_`.
     if (n.talk.newest() != newest || dropped_.q10) {
-        if (!loses_pending_vote(node)) send(node, now, out);
+        // Q14: silence would not hold back a node that needs no lease.
+        if (!loses_pending_vote(node) || frame.word.step() == WitnessWord::Step::kWithout)
+            send(node, now, out);
     } else if (n.last_sent) {
         out.emplace_back(*n.last_sent);
     }
@@ -174,7 +176,9 @@ void WitnessCore::send(std::size_t node, MonoTime now, Out& out) {
     // The nodes do not take back a witness that cannot write.
     frame.hears_both = hears(nodes_[0]) && hears(nodes_[1]) && !wanted_;
     frame.cannot_write = !disk_works_;
-    frame.vote_ignored = is_vote_ignored();
+    frame.vote_ignored = ignores_vote(1 - node);
+    frame.declared_lost = loses_pending_vote(node) && !dropped_.q14_pending &&
+                          nodes_[1 - node].said.claimed_round > ballot_.round.round();
     out.emplace_back(nodes_[node].last_sent.emplace(SendToNode{node_id(node), header, frame}));
 }
 

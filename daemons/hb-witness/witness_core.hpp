@@ -24,6 +24,7 @@ struct TestOnlyRulesDropped {
     bool q4_once = false;     // a vote may follow another in one round
     bool q4_both = false;     // a round begins on the word of one node
     bool q4_pending = false;  // the other node is answered while a vote waits for the disk
+    bool q14_pending = false;  // a lost node learns of a claim only when that is on disk
     bool q9_idle = false;     // the other node may hold something
     bool q9_fresh = false;    // ... or may have begun after its frame
     bool q10 = false;         // an old frame gets a new answer
@@ -85,7 +86,7 @@ class WitnessCore {
     [[nodiscard]] MonoTime silent_at(const Node& n) const;
     [[nodiscard]] bool asks_alone(const Node& n, MonoTime now) const;
     [[nodiscard]] std::optional<Ballot> claimed_ballot(MonoTime now) const;
-    [[nodiscard]] bool is_vote_ignored() const;
+    [[nodiscard]] bool ignores_vote(std::size_t node) const;
     [[nodiscard]] bool may_have_vote(std::size_t node, MonoTime now) const;
     [[nodiscard]] bool runs_nothing(const Node& other, const Node& n) const;
     [[nodiscard]] bool loses_pending_vote(std::size_t node) const;

@@ -91,13 +91,14 @@ TEST_F(WitnessScene, WhatOneNodeGivesUpTheOtherStarts) {
 class LostWithTheVote : public Scene {
   protected:
     // To drop Q14 is also to have a witness of an earlier release.
-    void both_are_off(bool drops_q14 = false, bool drops_o5 = false) {
+    void both_are_off(bool drops_q14 = false, bool drops_o5 = false, bool drops_pending = false) {
         settled(2, [=](ClusterConfig& c) {
             c.witness = true;
             c.keepalive = 150ms;
             c.groups.front().has_address = false;
             c.drop_membership.q14_claim = drops_q14;
             c.drop_resource.o5_witness = drops_o5;
+            c.drop_witness.q14_pending = drops_pending;
         });
         run_for(4s);
         node('a').power_off();
@@ -165,6 +166,29 @@ TEST_F(LostWithTheVote, AWitnessThatReturnsLaterIsToldThen) {
     run_for(4s);
     returns_behind_a_cut('b');
     nothing_moved();
+}
+
+TEST_F(LostWithTheVote, AClaimThatWaitsForTheDiskHoldsTheLostNodeBackUntilTheNodesMeet) {
+    both_are_off();
+    cluster_->witness()->fill_disk(true);
+    goes_on_alone('a');
+    returns_behind_a_cut('b');
+    cluster_->network().heal_all();
+    run_for(5s);
+    nothing_moved();
+    node('a').power_off();
+    node('b').power_off();
+    boots('b');
+    EXPECT_EQ(owner(), "b") << "the nodes have set the witness aside";
+}
+
+TEST_F(LostWithTheVote, WithoutWordOfAnUnsavedClaimBothRunTheGroup) {
+    both_are_off(/*drops_q14=*/false, /*drops_o5=*/false, /*drops_pending=*/true);
+    cluster_->witness()->fill_disk(true);
+    goes_on_alone('a');
+    returns_behind_a_cut('b');
+    EXPECT_TRUE(cluster_->violation()) << owner();
+    cluster_.reset();
 }
 
 TEST_F(LostWithTheVote, WithoutAClaimTheSurvivorStopsWhenTheWitnessHearsTheLostNode) {

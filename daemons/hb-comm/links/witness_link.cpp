@@ -32,7 +32,8 @@ std::optional<ipc::WitnessSeen> WitnessLink::heard(const FrameHeader& header,
 
 bool WitnessLink::is_told(const ipc::WitnessSeen& seen, Duration interval) {
     const auto says = [](const WitnessFrame& f) {
-        return std::tuple(f.word, f.vote, f.hears_both, f.cannot_write, f.vote_ignored);
+        return std::tuple(f.word, f.vote, f.hears_both, f.cannot_write, f.vote_ignored,
+                          f.declared_lost);
     };
     if (told_ && says(told_->frame) == says(seen.frame) &&
         seen.received - told_->received < interval)

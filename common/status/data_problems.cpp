@@ -94,6 +94,8 @@ class DataSearch {
     void has_one_copy() {
         const NodeId member =
             data_.record.set.size() == 1 ? data_.record.set.front().node : data_.primary()->node;
+        if (member == status_.self && data_.primary() == nullptr && is_doubted_by_witness(status_))
+            return;
         const auto only = std::ranges::find(data_.copies, member, &CopySummary::node);
         if (only != data_.copies.end() && only->report && !only->report->mirror &&
             !data_.is_in_sync(*only) && only->report->entry.is_member(member))
@@ -104,7 +106,7 @@ class DataSearch {
         for (const CopySummary& copy : data_.copies)
             if (copy.node != member)
                 others += fmt::format("{}{}: {}", others.empty() ? "" : "; ", name(copy.node),
-                                      copy_text(data_, copy));
+                                      copy_text(status_, data_, copy));
         const bool needs_admin = std::ranges::any_of(data_.copies, [](const CopySummary& copy) {
             return copy.report && copy.report->needs_admin;
         });
@@ -280,7 +282,9 @@ class DataSearch {
 };
 
 // The other member is not heard, and may have written a record that does not name this copy.
-bool may_be_overtaken(const DataSummary& data, const CopySummary& copy) {
+bool may_be_overtaken(const ClusterStatus& status, const DataSummary& data,
+                      const CopySummary& copy) {
+    if (is_doubted_by_witness(status)) return true;
     const DataMember* const other = data.record.beside(copy.node);
     if (other == nullptr || data.record.yielded.contains(other->node)) return false;
     const auto theirs = std::ranges::find(data.copies, other->node, &CopySummary::node);
@@ -294,7 +298,8 @@ std::string lag_text(const DataSummary& data, const CopySummary& copy) {
                           : fmt::format(", at least {} MiB behind", lag >> 20);
 }
 
-std::string mirror_text(const DataSummary& data, const CopySummary& copy, const DataReport& report,
+std::string mirror_text(const ClusterStatus& status, const DataSummary& data,
+                        const CopySummary& copy, const DataReport& report,
                         const MirrorState& mirror) {
     if (mirror.disk <= DiskState::kDown) return fmt::format("its copy {}", describe(report.state));
     std::string text =
@@ -306,7 +311,7 @@ std::string mirror_text(const DataSummary& data, const CopySummary& copy, const 
     if (mirror.is_in_sync()) return text + ", in sync";
     if (report.role == DataRole::kPrimary) return text;
     if (!data.is_in_sync(copy)) return text + lag_text(data, copy) + ", cannot take over";
-    return may_be_overtaken(data, copy)
+    return may_be_overtaken(status, data, copy)
                ? text + ", may be missing data written on the unreachable node"
                : text;
 }
@@ -322,19 +327,20 @@ std::string shown_name(const ClusterStatus& status, const DataSummary& data) {
     return group == status.groups.end() ? data.name : group->shown();
 }
 
-std::string copy_text(const DataSummary& data, const CopySummary& copy) {
+std::string copy_text(const ClusterStatus& status, const DataSummary& data,
+                      const CopySummary& copy) {
     const bool is_in_sync = data.is_in_sync(copy);
     if (!copy.report)
         return is_in_sync ? "unreachable, but was in sync when last seen" : "unreachable";
     const DataReport& report = *copy.report;
-    if (report.mirror) return mirror_text(data, copy, report, *report.mirror);
+    if (report.mirror) return mirror_text(status, data, copy, report, *report.mirror);
     if (report.state == CopyState::kRebuilding)
         return report.progress ? fmt::format("being rebuilt, {} %", *report.progress)
                                : "being rebuilt";
     if (report.state == CopyState::kForeign && !report.needs_admin)
         return "its database is empty, and will be replaced by a copy of the primary";
     if (report.state != CopyState::kGood) return fmt::format("its copy {}", describe(report.state));
-    if (is_in_sync && report.role != DataRole::kPrimary && may_be_overtaken(data, copy))
+    if (is_in_sync && report.role != DataRole::kPrimary && may_be_overtaken(status, data, copy))
         return fmt::format("{}, may be missing data written on the unreachable node",
                            to_string(report.role));
     const bool catches_up = report.role == DataRole::kReplica && !report.token.empty();

@@ -14,7 +14,8 @@ void add_data_problems(const ClusterStatus& status, const DataSummary& data, Pro
 // The name of its group for people.
 [[nodiscard]] std::string shown_name(const ClusterStatus& status, const DataSummary& data);
 // "replica, in sync"; "being rebuilt, 40 %".
-[[nodiscard]] std::string copy_text(const DataSummary& data, const CopySummary& copy);
+[[nodiscard]] std::string copy_text(const ClusterStatus& status, const DataSummary& data,
+                                    const CopySummary& copy);
 // The faults in which a mirror can lose writes, by the settings of the suite and of DRBD.
 [[nodiscard]] std::vector<std::string> not_covered(const DataSummary& data);
 // A sentence that says who replaces a primary that dies.

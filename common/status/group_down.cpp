@@ -49,6 +49,11 @@ class DownGroup {
                 "start {}, which has the data. If it is gone for good, restore a "
                 "backup; see 'hactl help data restore'",
                 name(*newer));
+        if (newer && lacks_vote() && is_forced_here())
+            return fmt::format(
+                "make sure that {0} is off, and run '{1} --accept-data-loss'. An admin has already "
+                "chosen the data on {2}, which will replace that on {0}",
+                name(*newer), lost_command(status_), name(status_.self));
         // Fencing may prove that the other copy is no newer.
         if (newer && (waits_for_data() || lacks_vote()))
             return fmt::format(
@@ -96,7 +101,8 @@ class DownGroup {
                        data.copies,
                        [](const CopySummary& copy) { return copy.report.has_value(); }) &&
                    std::ranges::all_of(data.copies, [](const CopySummary& copy) {
-                       return !copy.report || copy.report->is_empty == true;
+                       return !copy.report || copy.report->is_empty == true ||
+                              copy.report->state == CopyState::kMissing;
                    });
         });
     }
@@ -120,10 +126,23 @@ class DownGroup {
                                      is_blocked_by("G5") || is_blocked_by("G10"));
     }
 
+    // After a restore, or a `hactl lost` that did not finish. If the witness is in a later round,
+    // the other node may have been forced since.
+    [[nodiscard]] bool is_forced_here() const {
+        return status_.witness && status_.witness->word.step() != WitnessWord::Step::kNone &&
+               std::ranges::all_of(status_.data, [this](const DataSummary& data) {
+                   const DataRecord& record = data.record;
+                   return record.id.author() == status_.self && record.forced_over.number != 0 &&
+                          record.id.number == record.forced_over.number + 1;
+               });
+    }
+
+    // Without the vote all groups wait, and `hactl lost` decides for all of them at once.
     [[nodiscard]] std::optional<NodeId> unheard_with_data() const {
         for (const DataSummary& data : status_.data)
             for (const CopySummary& copy : data.copies)
-                if (data.group == group_.name && std::ranges::count(unheard_, copy.node) > 0 &&
+                if ((data.group == group_.name || lacks_vote()) &&
+                    std::ranges::count(unheard_, copy.node) > 0 &&
                     (!data.record.exists() || data.record.names(copy.node) ||
                      is_doubted_by_witness(status_)))
                     return copy.node;

@@ -75,7 +75,8 @@ class NodeSearch {
                                "node replace {0}'",
                                n)
                  : fmt::format("check that {} is on and runs ha-suite. If so, run 'hactl net'", n));
-        out_.back().details = split_warning();
+        out_.back().details =
+            is_unrecorded ? how_to_record_loss(*status_.witness) : split_warning();
     }
 
     // Without a vote, a dead peer looks like a broken network. The status does not say whether the

@@ -47,8 +47,15 @@ bool is_only_cut_off(const ClusterStatus& status) {
 
 bool is_doubted_by_witness(const ClusterStatus& status) {
     if (!status.witness || status.witness->word.step() == WitnessWord::Step::kWithout) return false;
+    if (unheard_nodes(status).empty()) return false;
     return status.witness->word.step() == WitnessWord::Step::kNone ||
            status.witness->vote.value_or(status.self) != status.self;
+}
+
+std::string how_to_record_loss(const WitnessSummary& witness) {
+    if (!witness.heard) return "make the witness reachable";
+    if (witness.cannot_write) return "repair the witness's disk";
+    return "upgrade the witness if it runs 0.2.0 or older";
 }
 
 std::string start_or_give_up(const ClusterStatus& status) {

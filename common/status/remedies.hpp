@@ -33,4 +33,7 @@ namespace hb {
 // Q13: this node's records may come from a backup, and the other node may have gone on alone.
 [[nodiscard]] bool is_doubted_by_witness(const ClusterStatus& status);
 
+// For a witness that has not granted the claim of `hactl lost` (Q14).
+[[nodiscard]] std::string how_to_record_loss(const WitnessSummary& witness);
+
 }  // namespace hb

@@ -276,11 +276,11 @@ class Cards {
                 if (copy.node != id) continue;
                 const bool is_good =
                     data.primary() != nullptr && is_good_copy(data, copy) && !has_trouble(copy);
-                lines += signed_line(
-                    {is_good                     ? "good"
-                     : is_spare_copy(data, copy) ? "idle"
-                                                 : "odd",
-                     fmt::format("{}: {}", shown_name(status_, data), copy_text(data, copy))});
+                lines += signed_line({is_good                     ? "good"
+                                      : is_spare_copy(data, copy) ? "idle"
+                                                                  : "odd",
+                                      fmt::format("{}: {}", shown_name(status_, data),
+                                                  copy_text(status_, data, copy))});
             }
         return lines;
     }

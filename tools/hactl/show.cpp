@@ -271,7 +271,8 @@ std::string show(const ClusterStatus& status, const Look& look) {
     for (const DataSummary& data : status.data) {
         add(shown_name(status, data), data.name);
         for (const CopySummary& copy : data.copies)
-            add("", fmt::format("{}: {}", name_of(status, copy.node), copy_text(data, copy)));
+            add("",
+                fmt::format("{}: {}", name_of(status, copy.node), copy_text(status, data, copy)));
         for (const std::string& sentence : not_covered(data))
             add("", "not protected: " + sentence);
     }
@@ -289,7 +290,7 @@ std::string show_data(const ClusterStatus& status, const std::vector<Problem>& p
                             data.name);
         for (const CopySummary& copy : data.copies)
             text += fmt::format("  {:{}}  {}\n", name_of(status, copy.node), width,
-                                copy_text(data, copy));
+                                copy_text(status, data, copy));
         std::vector<std::string_view> members;
         for (const DataMember& member : data.record.set)
             members.push_back(name_of(status, member.node));

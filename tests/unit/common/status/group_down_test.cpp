@@ -139,6 +139,28 @@ TEST_F(GroupDown, ALossOfDataIsOfferedOnlyIfTheMissingCopyCounts) {
     EXPECT_THAT(first().remedy, HasSubstr("'hactl lost node2'"));
 }
 
+TEST_F(GroupDown, ARecordThatTheWitnessDoubtsIsNotCalledUpToDate) {
+    lose_peer("Q6");
+    status_.witness = WitnessSummary{.host = "third", .heard = true, .word = {4}, .vote = kB};
+    status_.data = {{.group = "another group",
+                     .record = {.id = {64, 2}, .set = {{kA, 1}}},
+                     .copies = {{kA, {}}, {kB, {}}}}};
+    EXPECT_EQ(std::ranges::count(find_problems(status_), "data-one-copy", &Problem::id), 0);
+    const auto offers_loss = HasSubstr("'hactl lost node2 --accept-data-loss'");
+    EXPECT_THAT(first().remedy, AllOf(offers_loss, HasSubstr("start node2")));
+    status_.data[0].record.forced_over = {32, 1};  // the data of node2 would not be served any more
+    EXPECT_THAT(first().remedy, AllOf(offers_loss, Not(HasSubstr("start node2"))));
+}
+
+TEST_F(GroupDown, AMissingCopyNeedsABackup) {
+    lose_peer("");
+    group().no_data[kA] = "missing";
+    status_.data = {{.group = group().name,
+                     .record = {.id = {64, 2}, .set = {{kA, 1}, {kB, 1}}},
+                     .copies = {{kA, DataReport{.state = CopyState::kMissing}}, {kB, {}}}}};
+    EXPECT_THAT(first().remedy, AllOf(HasSubstr("data restore"), Not(HasSubstr("hactl lost"))));
+}
+
 TEST_F(GroupDown, ANodeThatBootsAloneSaysHowLongItWaits) {
     lose_peer("");
     status_.nodes[1].status = NodeStatus::kInit;

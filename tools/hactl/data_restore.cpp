@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <csignal>
 
 #include "common/runtime/system_clock.hpp"
 #include "common/status/group_down.hpp"
@@ -13,6 +12,7 @@
 #include "tools/hactl/consent.hpp"
 #include "tools/hactl/data.hpp"
 #include "tools/hactl/show.hpp"
+#include "tools/hactl/uninterrupted.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -118,12 +118,8 @@ control::Outcome<void> restore_database(const DataOptions& options) {
         return agreed;
     }
     // An interruption in these few seconds would leave the database stopped.
-    const auto interruptions = {SIGINT, SIGHUP, SIGTERM};
-    for (const int signal : interruptions)
-        std::ignore = std::signal(signal, SIG_IGN);
-    if (auto served = serve_restored(options, *database); !served) return served;
-    for (const int signal : interruptions)
-        std::ignore = std::signal(signal, SIG_DFL);
+    auto served = uninterrupted([&] { return serve_restored(options, *database); });
+    if (!served) return served;
     if (auto started = await_restored(options, database->spec); !started) return started;
     fmt::print("{} serves the restored data. 'hactl data' shows how far the replica is.\n",
                options.group);

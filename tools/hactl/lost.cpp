@@ -8,6 +8,7 @@
 #include <cstdio>
 
 #include "common/config/load.hpp"
+#include "common/status/remedies.hpp"
 #include "tools/control/names.hpp"
 #include "tools/hactl/change_run.hpp"
 #include "tools/hactl/consent.hpp"
@@ -15,6 +16,7 @@
 #include "tools/hactl/lost_plan.hpp"
 #include "tools/hactl/show.hpp"
 #include "tools/hactl/sign_of_life.hpp"
+#include "tools/hactl/uninterrupted.hpp"
 #include "tools/hactl/usage.hpp"
 
 namespace hb::hactl {
@@ -48,7 +50,11 @@ class LostCommand {
         if (auto seen = look_again(agreed); !seen) return seen;
         if (plan_.cancels_change)
             if (auto cancelled = cancel(agreed); !cancelled) return cancelled;
-        if (auto done = carry_out(); !done) return done;
+        // Forced data without the declaration would not start, yet outrank that of the lost node.
+        auto done = may_lose_data(plan_.requests.front())
+                        ? uninterrupted([this] { return carry_out(); })
+                        : carry_out();
+        if (!done) return done;
         return finish();
     }
 
@@ -253,6 +259,9 @@ class LostCommand {
                 "The witness keeps {0} from starting alone, provided that {0} can reach it and "
                 "runs ha-suite 0.3.0 or later.\n",
                 names());
+        if (status_.witness)
+            fmt::print("The witness has not recorded the loss; {}.\n",
+                       how_to_record_loss(*status_.witness));
         if (plan_.lacks_quorum || plan_.lacks_vote)
             fmt::print("After a restart of ha-suite or of this host, run this command again.\n");
         if (plan_.lacks_quorum || status_.witness || risks_data())

@@ -294,16 +294,17 @@ std::optional<WitnessView> Witness::view() const {
     if (!matters()) return std::nullopt;
     const bool is_answered = seen_ && is_heard(judged_at_);
     const bool has_free_vote = seen_ && seen_->frame.word == word_ && !seen_->frame.vote;
-    return WitnessView{.is_heard = is_answered,
-                       .word = trusted_word(),
-                       .vote = shown_vote(),
-                       .doubt = doubt(),
-                       .round_trip = seen_ ? round_trip_of(*seen_).value_or(0ns) : 0ns,
-                       .is_behind = is_answered && other().connected() && !has_free_vote,
-                       .cannot_write = is_answered && seen_->frame.cannot_write,
-                       .hears_both = is_answered && seen_->frame.hears_both,
-                       .bars_peer = bars_other(),
-                       .peer_ignores_vote = is_answered && seen_->frame.vote_ignored};
+    return WitnessView{
+        .is_heard = is_answered,
+        .word = trusted_word(),
+        .vote = shown_vote(),
+        .doubt = doubt(),
+        .round_trip = seen_ ? round_trip_of(*seen_).value_or(0ns) : 0ns,
+        .is_behind = is_answered && other().connected() && !has_free_vote,
+        .cannot_write = is_answered && seen_->frame.cannot_write,
+        .hears_both = is_answered && (seen_->frame.hears_both || seen_->frame.hears_peer),
+        .bars_peer = bars_other(),
+        .peer_ignores_vote = is_answered && seen_->frame.vote_ignored};
 }
 
 MonoTime Witness::next_deadline() const {

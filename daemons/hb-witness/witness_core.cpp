@@ -175,6 +175,7 @@ void WitnessCore::send(std::size_t node, MonoTime now, Out& out) {
     frame.vote = ballot_.vote;
     // The nodes do not take back a witness that cannot write.
     frame.hears_both = hears(nodes_[0]) && hears(nodes_[1]) && !wanted_;
+    frame.hears_peer = hears(nodes_[1 - node]);
     frame.cannot_write = !disk_works_;
     frame.vote_ignored = ignores_vote(1 - node);
     frame.declared_lost = loses_pending_vote(node) && !dropped_.q14_pending &&

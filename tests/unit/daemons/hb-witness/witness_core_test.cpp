@@ -229,6 +229,9 @@ TEST(WitnessCore, DoesNotOfferItselfWhileItCannotBeginARound) {
     w.talk(2s, {0, 1}, kWith1);
     EXPECT_FALSE(w.ends[0].heard.hears_both);
     EXPECT_FALSE(w.ends[1].heard.hears_both);
+    EXPECT_TRUE(w.ends[0].heard.hears_peer) << "so hactl lost is refused";
+    w.talk(2s, {0}, kWith1);
+    EXPECT_FALSE(w.ends[0].heard.hears_peer);
 }
 
 TEST(WitnessCore, JudgesNoNodeByAPauseOfItsOwn) {

@@ -56,12 +56,18 @@ std::optional<Ballot> WitnessCore::claimed_ballot(MonoTime now) const {
     return std::nullopt;
 }
 
+// The claim itself, or an earlier ballot, is waiting for the disk.
+bool WitnessCore::is_declared_lost(std::size_t node) const {
+    return wanted_ && nodes_[1 - node].claimed > ballot_.round.round() &&
+           nodes_[node].said.word.step() == WitnessWord::Step::kWithout && !dropped_.q14_pending;
+}
+
 // A node of 0.2.0 lacks Q13, and goes by the permission that it won in an earlier round.
 bool WitnessCore::ignores_vote(std::size_t node) const {
-    const Ballot ballot = wanted_.value_or(ballot_);
     const Node& n = nodes_[node];
-    return ballot.vote == node_id(1 - node) && hears(n) && n.said.alone && !n.said.is_idle &&
-           n.said.word.step() == WitnessWord::Step::kWithout && n.said.word < ballot.round;
+    const bool is_outvoted = ballot_.vote == node_id(1 - node) && n.said.word < ballot_.round &&
+                             n.said.word.step() == WitnessWord::Step::kWithout;
+    return (is_outvoted || is_declared_lost(node)) && hears(n) && n.said.alone && !n.said.is_idle;
 }
 
 bool WitnessCore::may_have_vote(std::size_t node, MonoTime now) const {
@@ -144,6 +150,9 @@ bool WitnessCore::heard(const FrameHeader& header, const WitnessFrame& frame, Mo
         if (frame.alone && (!n.said.alone || n.is_silent)) n.alone_after = times_.newest();
         n.said = frame;
         n.is_silent = false;
+        n.claimed = std::max(n.claimed, frame.claimed_round);
+        if (Node& other = nodes_[1 - node]; hears(other) && !other.said.alone && !frame.alone)
+            n.claimed = other.claimed = 0;
         if (heard->acknowledged_sent) n.leased = std::max(n.leased, *heard->acknowledged_sent);
         deadtime_ = std::max(nodes_[0].said.deadtime, nodes_[1].said.deadtime);
         if (deadtime_ != Duration::zero()) deadtime_ = std::max(deadtime_, kShortestWait);
@@ -178,8 +187,7 @@ void WitnessCore::send(std::size_t node, MonoTime now, Out& out) {
     frame.hears_peer = hears(nodes_[1 - node]);
     frame.cannot_write = !disk_works_;
     frame.vote_ignored = ignores_vote(1 - node);
-    frame.declared_lost = loses_pending_vote(node) && !dropped_.q14_pending &&
-                          nodes_[1 - node].said.claimed_round > ballot_.round.round();
+    frame.declared_lost = is_declared_lost(node);
     out.emplace_back(nodes_[node].last_sent.emplace(SendToNode{node_id(node), header, frame}));
 }
 

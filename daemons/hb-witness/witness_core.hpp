@@ -20,14 +20,14 @@ namespace hb::witness {
 
 // Each drops one rule. For the simulator only.
 struct TestOnlyRulesDropped {
-    bool q4_silent = false;   // a node that was never heard counts as silent
-    bool q4_once = false;     // a vote may follow another in one round
-    bool q4_both = false;     // a round begins on the word of one node
-    bool q4_pending = false;  // the other node is answered while a vote waits for the disk
+    bool q4_silent = false;    // a node that was never heard counts as silent
+    bool q4_once = false;      // a vote may follow another in one round
+    bool q4_both = false;      // a round begins on the word of one node
+    bool q4_pending = false;   // the other node is answered while a vote waits for the disk
     bool q14_pending = false;  // a lost node learns of a claim only when that is on disk
-    bool q9_idle = false;     // the other node may hold something
-    bool q9_fresh = false;    // ... or may have begun after its frame
-    bool q10 = false;         // an old frame gets a new answer
+    bool q9_idle = false;      // the other node may hold something
+    bool q9_fresh = false;     // ... or may have begun after its frame
+    bool q10 = false;          // an old frame gets a new answer
 };
 
 struct Ballot {
@@ -73,8 +73,9 @@ class WitnessCore {
     struct Node {
         wire::WitnessTalk talk;
         WitnessFrame said;
-        bool is_silent = false;    // it was judged, and is not heard
-        MonoTime leased = kNever;  // the newest frame from here that it had was sent then
+        std::uint64_t claimed = 0;  // outlasts a restart of that node, until the nodes meet
+        bool is_silent = false;     // it was judged, and is not heard
+        MonoTime leased = kNever;   // the newest frame from here that it had was sent then
         // The newest frame from here when it came to be alone.
         std::uint64_t alone_after = 0;
         std::optional<SendToNode> last_sent;
@@ -86,6 +87,7 @@ class WitnessCore {
     [[nodiscard]] MonoTime silent_at(const Node& n) const;
     [[nodiscard]] bool asks_alone(const Node& n, MonoTime now) const;
     [[nodiscard]] std::optional<Ballot> claimed_ballot(MonoTime now) const;
+    [[nodiscard]] bool is_declared_lost(std::size_t node) const;
     [[nodiscard]] bool ignores_vote(std::size_t node) const;
     [[nodiscard]] bool may_have_vote(std::size_t node, MonoTime now) const;
     [[nodiscard]] bool runs_nothing(const Node& other, const Node& n) const;

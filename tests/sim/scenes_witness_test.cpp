@@ -182,6 +182,16 @@ TEST_F(LostWithTheVote, AClaimThatWaitsForTheDiskHoldsTheLostNodeBackUntilTheNod
     EXPECT_EQ(owner(), "b") << "the nodes have set the witness aside";
 }
 
+TEST_F(LostWithTheVote, AnUnsavedClaimOutlastsARebootOfTheSurvivor) {
+    both_are_off();
+    cluster_->witness()->fill_disk(true);
+    goes_on_alone('a');
+    node('a').power_off();
+    boots('a');
+    returns_behind_a_cut('b');
+    EXPECT_EQ(owner(), "");
+}
+
 TEST_F(LostWithTheVote, WithoutWordOfAnUnsavedClaimBothRunTheGroup) {
     both_are_off(/*drops_q14=*/false, /*drops_o5=*/false, /*drops_pending=*/true);
     cluster_->witness()->fill_disk(true);

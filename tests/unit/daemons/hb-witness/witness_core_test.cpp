@@ -223,6 +223,21 @@ TEST(WitnessCore, ReportsALostNodeThatHoldsGroupsAgain) {
     EXPECT_FALSE(is_reported({0}));
 }
 
+TEST(WitnessCore, TellsOfAClaimThatWaitsBehindAnotherBallotUntilTheNodesMeet) {
+    Witnessed w;
+    w.disk_works = false;
+    w.talk(2s, {0, 1}, kWith1);
+    w.claims[0] = 3;
+    w.talk(2s, {0}, kWithout1, /*alone=*/true);
+    w.claims[0] = 0;
+    w.talk(2s, {0, 1}, kWithout1, /*alone=*/true);
+    EXPECT_TRUE(w.ends[1].heard.declared_lost);
+    EXPECT_FALSE(w.ends[0].heard.declared_lost);
+    EXPECT_TRUE(w.ends[0].heard.vote_ignored);
+    w.talk(2s, {0, 1}, kWithout1);
+    EXPECT_FALSE(w.ends[1].heard.declared_lost);
+}
+
 TEST(WitnessCore, DoesNotOfferItselfWhileItCannotBeginARound) {
     Witnessed w;
     w.disk_works = false;

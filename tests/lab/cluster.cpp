@@ -154,7 +154,8 @@ void Cluster::wait_ready(unsigned n) {
         return words[0] == "status_page" && words.back().ends_with(":9694");
     };
     if (std::ranges::none_of(lines_of_words(config_.ha_cf()), is_usual_page)) return;
-    const Argv ask = {"curl", "--silent", "--fail", "http://127.0.0.1:9694/healthz"};
+    const Argv ask = {"curl",       "--silent", "--fail",
+                      "--max-time", "5",        "http://127.0.0.1:9694/healthz"};
     wait(fmt::format("the status page of node{} answers", n),
          [&] { return node(n).run(ask).exit_code == 0; });
 }

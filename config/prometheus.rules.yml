@@ -13,7 +13,7 @@ groups:
         expr: max(ha_suite_problems{id=~"group-twice|node-runs-apart"}) > 0
         labels: { severity: critical }
         annotations:
-          summary: "A group runs on two nodes: hactl status"
+          summary: "A group runs, or may run, on two nodes: hactl status"
       - alert: HaSuiteOneCopy
         expr: max by (id) (ha_suite_problems{id="data-one-copy"}) > 0
         for: 1m

@@ -46,13 +46,13 @@ class DownGroup {
         const std::optional<NodeId> newer = unheard_with_data();
         if (newer && lacks_data() && has_only_empty_copies())
             return fmt::format(
-                "start {}, which has the data. If it is gone for good, restore a "
-                "backup; see 'hactl help data restore'",
+                "start {}, which has the data. If it is gone for good, mount the volume "
+                "with this node's copy, or restore a backup; see 'hactl help data restore'",
                 name(*newer));
         if (newer && lacks_vote() && is_forced_here())
             return fmt::format(
                 "make sure that {0} is off, and run '{1} --accept-data-loss'. An admin has already "
-                "chosen the data on {2}, which will replace that on {0}",
+                "chosen the data on {2}, so the copy on {0} will not be served again",
                 name(*newer), lost_command(status_), name(status_.self));
         // Fencing may prove that the other copy is no newer.
         if (newer && (waits_for_data() || lacks_vote()))
@@ -102,7 +102,7 @@ class DownGroup {
                        [](const CopySummary& copy) { return copy.report.has_value(); }) &&
                    std::ranges::all_of(data.copies, [](const CopySummary& copy) {
                        return !copy.report || copy.report->is_empty == true ||
-                              copy.report->state == CopyState::kMissing;
+                              (copy.report->state == CopyState::kMissing && !copy.report->mirror);
                    });
         });
     }

@@ -290,11 +290,12 @@ TEST_F(BesideRelease, one_command_upgrades_all_nodes_and_applies_no_edit) {
     in_node(1, "echo 'node1 10.77.0.61/24/eth0' >>/etc/ha.d/haresources");
     hactl(1, {"upgrade", "--yes"}, 3);
     hactl(2, {"standby", "--stay"});
-    EXPECT_THAT(hactl(2, {"upgrade", "--dry-run"}), HasSubstr("standby"));
+    EXPECT_THAT(hactl(2, {"upgrade", "--yes"}, 3), HasSubstr("hactl active"));
+    hactl(2, {"active"});
+    hactl(2, {"upgrade", "--dry-run"});
     hactl(2, {"upgrade"}, 3);
     hactl(2, {"upgrade", "--yes"});
     expect_upgraded({false});
-    EXPECT_FALSE(has_problem(2, "node-standby"));
     hactl(1, {"apply"});
     cluster().wait_owner(1, "10.77.0.61");
 }

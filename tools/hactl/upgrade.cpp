@@ -142,21 +142,17 @@ class UpgradeRun {
         if (Done good = check_files_of_peers(); !good) return good;
         ChangeRun change(run_dir_, {}, {kNoFile});
         if (Done good = expect_accepted(change.try_out()); !good) return good;
-        std::string what =
+        return with_consent(
             "restart ha-suite on all nodes. The groups keep running, but cannot fail over "
-            "meanwhile";
-        // That release does not save its standby for the next start (M5).
-        for (const NodeSummary& node : status_.nodes)
-            if (node.standby && node.release.version == "0.2.0")
-                what += ". The restart ends the standby of " + node.name;
-        return with_consent(what, [&]() -> Done {
-            if (!plan_.why_one_by_one.empty()) return refuse(plan_.why_one_by_one);
-            if (Done begun = expect_accepted(change.begin()); !begun) return begun;
-            // A rollback does not bring the old programs back, so only the next look tells the
-            // result.
-            const auto ended = end_of_change(run_dir_, change.id());
-            return ended ? Done() : std::unexpected(ended.error());
-        });
+            "meanwhile",
+            [&]() -> Done {
+                if (!plan_.why_one_by_one.empty()) return refuse(plan_.why_one_by_one);
+                if (Done begun = expect_accepted(change.begin()); !begun) return begun;
+                // A rollback does not bring the old programs back, so only the next look tells the
+                // result.
+                const auto ended = end_of_change(run_dir_, change.id());
+                return ended ? Done() : std::unexpected(ended.error());
+            });
     }
 
     [[nodiscard]] static Done expect_accepted(const control::Outcome<ReloadOutcome>& outcome) {

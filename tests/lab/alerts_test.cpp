@@ -7,11 +7,12 @@
 #include <sstream>
 
 #include "tests/lab/cluster_test.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::lab {
 namespace {
 
-constexpr const char* kRules = LAB_SOURCE_ROOT "/config/prometheus.rules.yml";
+constexpr const char* kRules = "config/prometheus.rules.yml";
 
 class Alerts : public ClusterTest {
   protected:
@@ -38,7 +39,7 @@ class Alerts : public ClusterTest {
     }
     // After so many minutes of that, these are raised, and no others.
     std::string judge(const std::string& series, unsigned minutes, const Argv& raised) {
-        std::ifstream rules(kRules);
+        std::ifstream rules(source_path(kRules));
         node(2).write_file("/tmp/rules.yml", {std::istreambuf_iterator<char>(rules), {}});
         std::string test = fmt::format(
             "rule_files: [/tmp/rules.yml]\nevaluation_interval: 1m\ntests:\n"
@@ -125,7 +126,7 @@ TEST_F(Alerts, and_the_queries_of_the_dashboard) {
         node(2).spawn({"prometheus", "--config.file=/tmp/prometheus.yml",
                        "--storage.tsdb.path=/tmp/series", "--web.listen-address=127.0.0.1:9090"},
                       "prometheus");
-    std::ifstream file(LAB_SOURCE_ROOT "/config/grafana.json");
+    std::ifstream file(source_path("config/grafana.json"));
     const nlohmann::json dashboard = nlohmann::json::parse(file);
     const auto wait_answers = [&](bool of_links) {
         for (const auto& panel : dashboard.at("panels"))

@@ -8,6 +8,7 @@
 
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/serial_cable.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::lab {
 namespace {
@@ -86,7 +87,7 @@ const std::vector<Article>& articles() {
 }
 
 std::string read_source(const std::string& path) {
-    std::ifstream in(fmt::format("{}/{}", LAB_SOURCE_ROOT, path));
+    std::ifstream in(source_path(path));
     std::ostringstream whole;
     whole << in.rdbuf();
     std::string text = std::move(whole).str();

@@ -5,13 +5,14 @@
 
 #include "common/config/values.hpp"
 #include "tests/lab/cluster_test.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::lab {
 namespace {
 
 // Returns them as setpriv takes them: "+net_admin,+net_raw".
 std::string capabilities_of_the_manual() {
-    std::ifstream page(LAB_SOURCE_ROOT "/docs/guide/containers.md");
+    std::ifstream page(source_path("docs/guide/containers.md"));
     std::string word;
     while (page >> word && word != "--cap-add") {
     }

@@ -7,6 +7,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "tests/paths.hpp"
+
 namespace hb::lab {
 namespace {
 
@@ -16,7 +18,7 @@ constexpr Duration kGenerous = 60s;
 }  // namespace
 
 std::string Heartbeat3::directory() {
-    return LAB_BUILD_ROOT "/heartbeat-3";
+    return build_path("heartbeat-3");
 }
 
 std::string Heartbeat3::cannot_run() {
@@ -25,7 +27,7 @@ std::string Heartbeat3::cannot_run() {
         const std::string path = directory() + ".lock";
         const Fd lock(must(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644), path));
         must(::flock(lock.get(), LOCK_EX), path);
-        run_command({LAB_SOURCE_ROOT "/tools/fetch-heartbeat", directory()});
+        run_command({source_path("tools/fetch-heartbeat"), directory()});
         return std::ifstream("/etc/ha.d/shellfuncs")
                    ? ""
                    : "no /etc/ha.d/shellfuncs (tools/install-deps test: resource-agents)";

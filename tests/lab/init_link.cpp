@@ -13,6 +13,8 @@
 #include <csignal>
 #include <cstring>
 
+#include "tests/paths.hpp"
+
 namespace hb::lab {
 namespace {
 
@@ -58,7 +60,7 @@ InitLink::InitLink(Pump& pump, Wakeup& wakeup, const Vault& vault, int cgroup,
     must(::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), "socketpair");
     socket_ = Fd(ends[0]);
     const Fd theirs(ends[1]);
-    std::string program = LAB_NODE_INIT;
+    std::string program = build_path("tests/lab/hb-lab-init");
     std::string words = spec.dump();
     char* const args[] = {program.data(), words.data(), nullptr};
     pid_ = clone_with_namespaces(cgroup);

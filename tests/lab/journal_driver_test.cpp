@@ -7,6 +7,7 @@
 
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/witness_host.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::lab {
 namespace {
@@ -23,7 +24,7 @@ class JournalDriver : public ClusterTest {
                               "notes = Replicated::journal::/var/lib/notes {}/24/eth0", kVip)}};
         prepare_cluster(config);
         std::ostringstream driver;
-        driver << std::ifstream(LAB_SOURCE_ROOT "/tests/lab/drivers/journal").rdbuf();
+        driver << std::ifstream(source_path("tests/lab/drivers/journal")).rdbuf();
         cluster().write_script("/etc/ha.d/replication.d/journal", driver.str());
         node(1).write_file(kJournal, "the notes of the lab\nan older note\n");
     }

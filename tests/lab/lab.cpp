@@ -6,6 +6,8 @@
 #include <csignal>
 #include <filesystem>
 
+#include "tests/paths.hpp"
+
 namespace hb::lab {
 namespace {
 
@@ -50,7 +52,7 @@ std::string Lab::cannot_run() {
     return {};
 }
 
-Lab::Lab(LabOptions options) : cgroups_(options.cgroups), vault_(LAB_BUILD_ROOT) {
+Lab::Lab(LabOptions options) : cgroups_(options.cgroups), vault_(build_path()) {
     ::signal(SIGPIPE, SIG_IGN);
     if (!options.programs.empty()) install(options.programs);
     connect_outside();

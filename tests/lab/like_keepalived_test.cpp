@@ -10,6 +10,7 @@
 
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/web_service.hpp"
+#include "tests/paths.hpp"
 #include "tools/ha-lab/keepalived.hpp"
 
 namespace hb::lab {
@@ -93,8 +94,7 @@ class LikeKeepalived : public WithKeepalived, public ::testing::WithParamInterfa
     // All that the case has, and its own keepalived.conf.
     void write_files(unsigned n) {
         namespace fs = std::filesystem;
-        const fs::path from =
-            std::string(LAB_SOURCE_ROOT "/tests/golden/keepalived/") + GetParam().name;
+        const fs::path from = source_path("tests/golden/keepalived/") + GetParam().name;
         for (const auto& entry : fs::recursive_directory_iterator(from)) {
             if (!entry.is_regular_file()) continue;
             std::ostringstream text;

@@ -23,15 +23,10 @@ lab_lib = static_library('lab',
   'address_watch.cpp', 'arp_packet.cpp', 'arp_watch.cpp', 'bgp_network.cpp', 'bmc.cpp', 'cluster.cpp', 'commit_writers.cpp', 'disk_watch.cpp', 'heartbeat_3.cpp', 'init_link.cpp', 'lab.cpp', 'log_book.cpp', 'loop_device.cpp',
   'net_namespace.cpp', 'node.cpp', 'node_cgroup.cpp', 'probe.cpp', 'pump.cpp', 'replicated_postgresql.cpp', 'rtnl.cpp', 'serial_cable.cpp', 'shared_disk.cpp', 'sql_session.cpp', 'stranger.cpp', 'vault.cpp', 'waiting_clients.cpp', 'watchdog_stand_in.cpp', 'web_service.cpp', 'witness_host.cpp',
   include_directories: root_inc, link_with: lab_os_lib,
-  dependencies: [nlohmann_dep, threads_dep, tool_dep, dependency('libpq')],
-  cpp_args: [
-    '-DLAB_NODE_INIT="@0@"'.format(lab_init.full_path()),
-    '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root()),
-    '-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
-  ],
+  dependencies: [nlohmann_dep, threads_dep, tool_dep, paths_dep, dependency('libpq')],
 )
 lab_dep = declare_dependency(link_with: [lab_lib, lab_os_lib, commit_judge_lib], include_directories: root_inc,
-  dependencies: [nlohmann_dep, threads_dep, tool_dep])
+  dependencies: [nlohmann_dep, threads_dep, tool_dep, paths_dep])
 
 # What `ha-lab scenario` tells (tools/ha-lab).
 scenario_files = files('narrator.cpp', 'scenario_needs.cpp', 'scenarios.cpp', 'scenarios_data.cpp', 'scenarios_rolling.cpp')
@@ -145,13 +140,23 @@ lab_files = []
 foreach name, story : lab_stories
   lab_files += story['file']
 endforeach
-joined_stories = custom_target(output: 'stories.cpp', input: lab_files, command: join)
-lab_test = executable('lab_test', 'lab_main.cpp', 'data_faults.cpp', 'database_test.cpp', 'fault_play.cpp', 'nats_client.cpp', 'recipe.cpp', '../../tools/ha-lab/keepalived.cpp',
-  get_option('unity') == 'on' ? joined_stories : lab_files,
+joined_stories = []
+together = []
+foreach file : lab_files
+  together += file
+  if together.length() == tests_in_one or file == lab_files[-1]
+    joined_stories += custom_target(output: 'stories-@0@.cpp'.format(joined_stories.length()), input: together,
+      command: join)
+    together = []
+  endif
+endforeach
+fixtures_lib = static_library('lab_fixtures', 'lab_main.cpp', 'data_faults.cpp', 'database_test.cpp',
+  'fault_play.cpp', 'nats_client.cpp', 'recipe.cpp', '../../tools/ha-lab/keepalived.cpp',
+  dependencies: [lab_dep, gtest_dep, gmock_dep, core_dep])
+lab_test = executable('lab_test', get_option('unity') == 'on' ? joined_stories : lab_files,
+  override_options: 'unity=off', link_whole: fixtures_lib,
   dependencies: [lab_dep, gtest_dep, gmock_dep, core_dep],
   cpp_pch: '../pch/gtest.h',
-  cpp_args: ['-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
-             '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root())],
   link_depends: lab_programs)
 # These take long, and mostly vary what shorter cases show. tools/check --full runs them.
 slow_cases = ':'.join(

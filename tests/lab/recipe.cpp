@@ -3,12 +3,13 @@
 #include <fstream>
 
 #include "tests/lab/os.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::lab {
 
 std::vector<std::string> recipe(const std::string& title, const std::string& first,
                                 const std::string& page) {
-    std::ifstream file(LAB_SOURCE_ROOT "/docs/guide/" + page);
+    std::ifstream file(source_path("docs/guide/" + page));
     std::string line;
     while (line != "## " + title && std::getline(file, line)) {
     }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::lab {
@@ -52,7 +53,7 @@ class ScenarioNeeds : public ::testing::Test {
 };
 
 TEST_F(ScenarioNeeds, are_met_by_the_sample) {
-    const std::string sample = LAB_SOURCE_ROOT "/config";
+    const std::string sample = source_path("config");
     const Needs all = {Need::kFailback,    Need::kShortDeadtime, Need::kTakeover,
                        Need::kStartAlone,  Need::kHeartbeatLink, Need::kNoOtherLink,
                        Need::kDefaultPort, Need::kFreeAddresses};

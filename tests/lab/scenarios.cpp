@@ -9,6 +9,7 @@
 #include "common/config/parser.hpp"
 #include "tests/lab/replicated_postgresql.hpp"
 #include "tests/lab/witness_host.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::lab {
 namespace {
@@ -406,15 +407,27 @@ const std::vector<std::string> kWithWatchdog = {std::string("watchdog ") + Watch
 
 // Says what is missing, and how to get it.
 bool has_programs(const Scenario& scenario, const ClusterConfig& config) {
-    std::string programs = LAB_SCENARIO_PROGRAMS;
-    if (scenario.needs.contains(Need::kWatchdog)) programs += ":" LAB_WATCHDOG_SHIM;
-    if (scenario.tell == witness) programs += ":" LAB_WITNESS;
-    if (scenario.tell == postgresql_fails_over) programs += ":" LAB_WITNESS ":" LAB_POSTGRESQL;
-    if (!config::parse_ha_cf(config.ha_cf()).settings.health.empty()) programs += ":" LAB_HEALTH;
+    std::string programs = build_path("tests/lab/hb-lab-init");
+    const auto need = [&programs](const std::string& path) { programs += ":" + path; };
+    need(build_path("tools/hactl/hactl"));
+    need(built_agent());
+#define HB_LINK(name) need(built_daemon("hb-" #name));
+#define HB_INNER(name)
+#define HB_FILE(name)
+#include "daemons/programs.def"
+#undef HB_LINK
+#undef HB_INNER
+#undef HB_FILE
+    const bool has_database = scenario.tell == postgresql_fails_over;
+    if (scenario.needs.contains(Need::kWatchdog)) need(build_path("tests/lab/libwatchdog_shim.so"));
+    if (scenario.tell == witness || has_database) need(built_daemon("hb-witness"));
+    if (has_database) need(built_daemon("hb-postgresql"));
+    if (!config::parse_ha_cf(config.ha_cf()).settings.health.empty())
+        need(built_daemon("hb-health"));
     const std::vector<std::string> missing = find_missing(programs);
     if (missing.empty()) return true;
     fmt::print(stderr, "ha-lab: {} needs {}, which is not built: ninja -C {} demo\n", scenario.name,
-               fmt::join(missing, ", "), LAB_BUILD_ROOT);
+               fmt::join(missing, ", "), build_path());
     return false;
 }
 

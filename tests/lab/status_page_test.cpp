@@ -1,5 +1,6 @@
 // People and programs that are on no node see the cluster over HTTP (docs/guide/monitoring.md).
 #include "tests/lab/cluster_test.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::lab {
 namespace {
@@ -36,7 +37,7 @@ class StatusPage : public ClusterTest {
     }
     void read_in_browser(unsigned n, const std::vector<std::string>& texts,
                          const std::vector<std::string>& on_first_screen = {}) {
-        Argv argv = {"/usr/bin/python3", LAB_SOURCE_ROOT "/tests/lab/browser.py",
+        Argv argv = {"/usr/bin/python3", source_path("tests/lab/browser.py"),
                      std::string("http://") + kPage + "/"};
         for (const std::string& text : texts)
             argv.insert(argv.end(), {"--says", text});

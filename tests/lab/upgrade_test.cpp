@@ -12,6 +12,7 @@
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/replicated_postgresql.hpp"
 #include "tests/lab/witness_host.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::lab {
 namespace {
@@ -159,7 +160,7 @@ constexpr const char* kFirstReleaseWithApply = "e360721";
 constexpr const char* kFirstReleaseWithData = "aea21af0";
 
 std::vector<std::string> releases() {
-    std::ifstream list(LAB_SOURCE_ROOT "/tests/releases.txt");
+    std::ifstream list(source_path("tests/releases.txt"));
     std::vector<std::string> commits;
     for (std::string line; std::getline(list, line);)
         if (!line.empty() && !line.starts_with('#')) commits.push_back(line);
@@ -171,7 +172,7 @@ class BesideRelease : public Upgrade {
   protected:
     void SetUp() override {
         for (const std::string& release : releases())
-            if (!std::filesystem::exists(LAB_BUILD_ROOT "/releases/" + release))
+            if (!std::filesystem::exists(build_path("releases/" + release)))
                 GTEST_SKIP() << "the release " << release << " is not built (tools/check upgrade)";
     }
     // As run_cluster(), with the daemons of that release on these nodes.

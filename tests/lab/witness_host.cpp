@@ -8,13 +8,13 @@
 #include <iterator>
 #include <sstream>
 
+#include "tests/paths.hpp"
+
 namespace hb::lab {
 
 namespace fs = std::filesystem;
 
-namespace {
-constexpr const char* kWitnessProgram = LAB_BUILD_ROOT "/daemons/hb-witness/hb-witness";
-}  // namespace
+namespace {}  // namespace
 
 double clocked_overlap(const Node& first, const Node& second) {
     return (std::stod(first.read_file("/run/clocked.stopped")) -
@@ -37,7 +37,7 @@ WitnessHost::~WitnessHost() {
 }
 
 void WitnessHost::run(const Argv& words) const {
-    Argv all = {kWitnessProgram, "--state-dir", (directory_ / "state").string()};
+    Argv all = {built_daemon("hb-witness"), "--state-dir", (directory_ / "state").string()};
     all.insert(all.end(), words.begin(), words.end());
     network_.run(all);
 }
@@ -91,8 +91,8 @@ void WitnessHost::remove_clusters() const {
 }
 
 void WitnessHost::start() {
-    pid_ =
-        network_.start({kWitnessProgram, "--state-dir", directory_ / "state"}, directory_ / "log");
+    pid_ = network_.start({built_daemon("hb-witness"), "--state-dir", directory_ / "state"},
+                          directory_ / "log");
 }
 
 void WitnessHost::kill() {

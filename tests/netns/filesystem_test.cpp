@@ -18,6 +18,7 @@
 #include <map>
 
 #include "tests/netns/netns_test.hpp"
+#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::netns {
@@ -145,7 +146,7 @@ class Filesystem : public testing::Test {
             more;
         for (const auto& [name, value] : parameters_)
             command += fmt::format(" 'OCF_RESKEY_{}={}'", name, value);
-        return shell(fmt::format("{} {} Filesystem {}", command, HB_AGENT, action));
+        return shell(fmt::format("{} {} Filesystem {}", command, built_agent(), action));
     }
     void expect(const std::string& action, int code, const std::string& text = "",
                 const std::string& more = "") {
@@ -442,7 +443,7 @@ TEST_F(Filesystem, NeverEndsADaemonOfTheSuite) {
     must(
         fmt::format("cd {} && (env OCF_RESKEY_startdelay=60 {} Delay start >/dev/null 2>&1 & "
                     "echo $! > {})",
-                    at("mnt"), HB_AGENT, at("pid")));
+                    at("mnt"), built_agent(), at("pid")));
     expect("stop", kFailed, "ha-suite will not kill this process",
            "OCF_RESKEY_CRM_meta_timeout=3000");
     must("kill $(cat " + at("pid") + ")");

@@ -14,6 +14,7 @@
 #include "daemons/hb-resource/groups/release_all.hpp"
 #include "tests/netns/groups_in_test.hpp"
 #include "tests/netns/netns_test.hpp"
+#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::resource {
@@ -87,7 +88,7 @@ class GroupAgentsTest : public testing::Test, protected netns::GroupsInTest {
             "g", entries,
             {.self = node_id(0),
              .config_dir = dir_.string(),
-             .directories = {.resource_d = dir_ / "resource.d", .hb_agent = HB_AGENT}});
+             .directories = {.resource_d = dir_ / "resource.d", .hb_agent = built_agent()}});
     }
 
     const TestDirectory dir_;

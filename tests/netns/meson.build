@@ -22,9 +22,8 @@ foreach name, story : netns_stories
 endforeach
 netns_test = executable('netns_test', 'groups_in_test.cpp', 'netns_main.cpp', 'netns_test.cpp', netns_files,
   cpp_pch: '../pch/gtest.h', include_directories: root_inc, link_depends: [hb_agent, hb_witness],
-  cpp_args: ['-DHB_AGENT="@0@"'.format(hb_agent.full_path()), '-DHB_AGENT_TYPES="@0@ "'.format(' '.join(hb_agent_types)),
-    '-DHB_WITNESS="@0@"'.format(hb_witness.full_path())],
-  dependencies: [daemon_dep, gtest_dep, gmock_dep])
+  cpp_args: '-DHB_AGENT_TYPES="@0@ "'.format(' '.join(hb_agent_types)),
+  dependencies: [daemon_dep, paths_dep, gtest_dep, gmock_dep])
 foreach name, story : netns_stories
   test(name, netns_test, args: '--gtest_filter=' + story['cases'],
     suite: 'netns', protocol: 'gtest', timeout: 240, priority: story.get('priority', 0))

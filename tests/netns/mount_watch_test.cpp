@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "tests/netns/groups_in_test.hpp"
+#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::resource {
@@ -37,7 +38,7 @@ class MountWatchTest : public testing::Test, protected netns::GroupsInTest {
             {.self = node_id(0),
              .config_dir = dir_.string(),
              .directories = {
-                 .resource_d = dir_.string(), .init_d = dir_.string(), .hb_agent = HB_AGENT}});
+                 .resource_d = dir_.string(), .init_d = dir_.string(), .hb_agent = built_agent()}});
     }
     [[nodiscard]] bool is_mounted() const {
         std::ifstream table("/proc/self/mountinfo");
@@ -73,7 +74,7 @@ TEST_F(MountWatchTest, ARefusalIsSaidInTheAgentsWords) {
     EXPECT_EQ(done.detail,
               "Filesystem::it failed to start: not installed (5): the device /dev/not-there does "
               "not exist");
-    EXPECT_THAT(log_, HasSubstr("Running " HB_AGENT " Filesystem start"));
+    EXPECT_THAT(log_, HasSubstr("Running " + built_agent() + " Filesystem start"));
     EXPECT_THAT(log_, HasSubstr("Filesystem::it: ocf-exit-reason:"));
 }
 

@@ -15,6 +15,7 @@
 #include "daemons/hb-resource/agents/agent.hpp"
 #include "tests/lab/engine_stand_in.hpp"
 #include "tests/netns/netns_test.hpp"
+#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::agent {
@@ -85,7 +86,7 @@ class OcfRules : public testing::TestWithParam<Case> {
     OcfRules() {
         netns::new_network(
             "ip addr add 10.99.0.1/24 dev eth0; ip route add default via 10.99.0.254");
-        fs::create_symlink(HB_AGENT, dir_ / GetParam().type);
+        fs::create_symlink(built_agent(), dir_ / GetParam().type);
         must("cd " + dir_.string() + "; " + GetParam().prepare);
         parameters_ = GetParam().parameters;
         for (auto& [name, value] : parameters_)

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "tests/netns/netns_test.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::agent {
 namespace {
@@ -22,8 +23,8 @@ class Routing : public testing::Test {
     static std::string expect(int code, const char* action, const std::string& entry,
                               bool is_optional = false) {
         const netns::ShellResult got = netns::shell(fmt::format(
-            "env 'OCF_RESKEY_{}' OCF_RESKEY_optional={} {} {} {}", entry, is_optional, HB_AGENT,
-            entry.starts_with("rule") ? "VirtualRule" : "VirtualRoute", action));
+            "env 'OCF_RESKEY_{}' OCF_RESKEY_optional={} {} {} {}", entry, is_optional,
+            built_agent(), entry.starts_with("rule") ? "VirtualRule" : "VirtualRoute", action));
         EXPECT_EQ(got.code, code) << action << " " << entry << ": " << got.output;
         return got.output;
     }

@@ -8,6 +8,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "tests/netns/groups_in_test.hpp"
 #include "tests/netns/netns_test.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::resource {
 namespace {
@@ -45,7 +46,7 @@ class SourceAddress : public testing::Test {
             command += "OCF_RESKEY_" + parameters.substr(at, end - at) + " ";
             at = end + 1;
         }
-        return shell(command + HB_AGENT + " " + words);
+        return shell(command + built_agent() + " " + words);
     }
     static ShellResult source(const std::string& action, const std::string& more = "") {
         return call("IPsrcaddr " + action, "ipaddress=10.0.0.5" + more);
@@ -178,8 +179,8 @@ TEST_F(SourceAddress, TablesHaveTheirNamesWithoutEtcRtTables) {
         must(
             "unshare --mount sh -ec 'mount -t tmpfs none /etc; mkdir -p /etc/iproute2/rt_tables.d;"
             "echo 77 uplink >/etc/iproute2/rt_tables.d/own.conf; OCF_RESOURCE_INSTANCE=$0 "
-            "OCF_RESKEY_table=$0 OCF_RESKEY_ipaddress=10.0.0.5 " HB_AGENT " IPsrcaddr start' " +
-            table);
+            "OCF_RESKEY_table=$0 OCF_RESKEY_ipaddress=10.0.0.5 " +
+            built_agent() + " IPsrcaddr start' " + table);
     EXPECT_EQ(routes("route"), kSet);
     EXPECT_THAT(routes("route show table 77"), HasSubstr("src 10.0.0.5"));
 }
@@ -288,13 +289,13 @@ TEST_F(SourceAddress, ARouteThatGoesWithItsAddressIsPutBackAtOnce) {
     const GroupName name = "10.0.0.5/24/eth0";
     netns::GroupsInTest group;
     group.settings_.monitoring.interval = 1h;
-    group.open(
-        name,
-        {{.type = "IPaddr", .args = {name}, .word = name},
-         {.type = "IPsrcaddr", .args = {"10.0.0.5"}, .word = "IPsrcaddr::10.0.0.5"}},
-        {.self = node_id(0),
-         .config_dir = "/nowhere",
-         .directories = {.resource_d = "/nowhere", .init_d = "/nowhere", .hb_agent = HB_AGENT}});
+    group.open(name,
+               {{.type = "IPaddr", .args = {name}, .word = name},
+                {.type = "IPsrcaddr", .args = {"10.0.0.5"}, .word = "IPsrcaddr::10.0.0.5"}},
+               {.self = node_id(0),
+                .config_dir = "/nowhere",
+                .directories = {
+                    .resource_d = "/nowhere", .init_d = "/nowhere", .hb_agent = built_agent()}});
     ASSERT_EQ(group.start().answer, GroupAnswer::kRunning) << group.log_;
     EXPECT_EQ(routes("route"), kSet);
     must("ip addr del 10.0.0.5/24 dev eth0");

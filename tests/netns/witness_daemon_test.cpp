@@ -8,6 +8,7 @@
 
 #include "daemons/hb-witness/disk_share.hpp"
 #include "tests/netns/netns_test.hpp"
+#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
 #include "tests/witness_client.hpp"
 
@@ -43,8 +44,8 @@ class RunningWitness : public testing::Test, OwnNetwork {
     ~RunningWitness() override { kill(); }
 
     [[nodiscard]] std::string command(const std::string& words) const {
-        return fmt::format("{} --state-dir {} --port {} {}", HB_WITNESS, state_.path().string(),
-                           WitnessClient::kPort, words);
+        return fmt::format("{} --state-dir {} --port {} {}", built_daemon("hb-witness"),
+                           state_.path().string(), WitnessClient::kPort, words);
     }
     void start() {
         pid_ =

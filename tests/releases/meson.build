@@ -8,6 +8,6 @@ test('facts of samples', find_program('python3'), args: files('facts_test.py'), 
 
 stored_files_test = executable('stored_files_test',
   'stored_files_test.cpp', '../../daemons/hb-witness/witness_store.cpp',
-  cpp_args: '-DHB_SAMPLES="@0@"'.format(meson.current_source_dir()), build_by_default: false,
-  dependencies: [tool_dep, postgresql_dep, nlohmann_dep, gtest_main_dep])
+  build_by_default: false,
+  dependencies: [tool_dep, postgresql_dep, nlohmann_dep, paths_dep, gtest_main_dep])
 test('files of releases', stored_files_test, suite: 'golden', protocol: 'gtest')

@@ -17,6 +17,7 @@
 #include "daemons/hb-master/state/generation_store.hpp"
 #include "daemons/hb-postgresql/config_text.hpp"
 #include "daemons/hb-witness/witness_store.hpp"
+#include "tests/paths.hpp"
 
 namespace hb {
 namespace {
@@ -29,7 +30,8 @@ struct StoredSample {
 // Returns the files of all releases that have this name or extension.
 std::vector<StoredSample> stored_samples(const std::string& name) {
     std::vector<StoredSample> found;
-    for (const auto& entry : std::filesystem::recursive_directory_iterator(HB_SAMPLES)) {
+    for (const auto& entry :
+         std::filesystem::recursive_directory_iterator(source_path("tests/releases"))) {
         if (entry.path().filename() != name && entry.path().extension() != name) continue;
         std::ifstream file(entry.path());
         found.push_back({entry.path(), {std::istreambuf_iterator<char>(file), {}}});

@@ -14,7 +14,7 @@ def joined(path):
     name = re.sub(r'\W', '_', path.stem)
     text = path.read_text(encoding='utf-8')
     text = re.sub(r'^namespace \{$', f'namespace in_{name} {{', text, flags=re.MULTILINE)
-    return f'#line 1 "{path.resolve()}"\n{text}'
+    return f'#line 1 "{path}"\n{text}'
 
 
 if __name__ == '__main__':

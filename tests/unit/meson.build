@@ -111,8 +111,6 @@ pure_tests = files(
 )
 joined_tests = []
 together = []
-# Each of the joined files pays for GoogleTest's templates: never fewer than 11 tests in one.
-tests_in_one = get_option('unity_size') > 24 ? (get_option('unity_size') * 3 + 6) / 7 : 11
 foreach test : pure_tests
   together += test
   if together.length() == tests_in_one or test == pure_tests[-1]
@@ -131,8 +129,8 @@ unit_test = executable('unit_test', joined_tests,
   override_options: 'unity=off',
   build_by_default: false,
   # To optimize the tests themselves would double the time of a package's build.
-  cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()), is_optimized ? '-Og' : []],
-  dependencies: [tool_dep, drbd_dep, health_dep, postgresql_dep, connections_dep, chaos_core_dep, codecs_dep, gtest_main_dep, gmock_dep],
+  cpp_args: is_optimized ? '-Og' : [],
+  dependencies: [tool_dep, drbd_dep, health_dep, postgresql_dep, connections_dep, chaos_core_dep, codecs_dep, paths_dep, gtest_main_dep, gmock_dep],
 )
 foreach part : range(4)
   test('unit @0@'.format(part + 1), unit_test, suite: 'unit', protocol: 'gtest', timeout: 120,
@@ -159,9 +157,6 @@ runtime_test = executable('runtime_test',
   custom_target(output: 'runtime-tests.cpp', input: runtime_tests, command: join),
   '../../daemons/hb-witness/witness_store.cpp', '../lab/scenario_needs.cpp',
   cpp_pch: '../pch/gtest.h',
-  cpp_args: ['-DHB_MASTER="@0@"'.format(hb_master.full_path()),
-             '-DDUMMY_DAEMON="@0@"'.format(dummy_daemon.full_path()),
-             '-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())],
   dependencies: [lab_dep, gtest_main_dep, gmock_dep],
 )
 test('runtime', runtime_test, args: '--gtest_filter=-MasterRun.*:TreeOnDisk.*', suite: 'runtime', protocol: 'gtest')

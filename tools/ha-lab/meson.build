@@ -1,9 +1,5 @@
 # What every `ha-lab scenario` plays with. It looks for them before it begins.
 scenario_programs = [lab_init, hactl] + suite_links
-scenario_paths = []
-foreach program : scenario_programs
-  scenario_paths += program.full_path()
-endforeach
 
 # What plays the histories of `ha-lab chaos`. Their plans and judges are listed in tests/lab/meson.build.
 chaos_lib = static_library('chaos',
@@ -14,14 +10,6 @@ chaos_lib = static_library('chaos',
 # For people, from the build directory; it is not installed.
 ha_lab = executable('ha-lab',
   'bench.cpp', 'bench_addresses.cpp', 'bench_clients.cpp', 'bench_files.cpp', 'bench_health.cpp', 'bench_many_nodes.cpp', 'bench_postgresql.cpp', 'bench_percentiles.cpp', 'bench_routed.cpp', 'bench_rest.cpp', 'bench_table.cpp', 'bench_witness.cpp', 'enter.cpp', 'keepalived.cpp', 'lab_commands.cpp', 'lab_server.cpp', 'main.cpp', 'patroni.cpp', scenario_files,
-  cpp_args: [
-    '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root()),
-    '-DLAB_SCENARIO_PROGRAMS="@0@"'.format(':'.join(scenario_paths)),
-    '-DLAB_HEALTH="@0@"'.format(hb_health.full_path()),
-    '-DLAB_POSTGRESQL="@0@"'.format(hb_postgresql.full_path()),
-    '-DLAB_WITNESS="@0@"'.format(hb_witness.full_path()),
-    '-DLAB_WATCHDOG_SHIM="@0@"'.format(watchdog_shim.full_path()),
-  ],
   link_with: chaos_lib, dependencies: [lab_dep, core_dep, cli11_dep], link_depends: lab_init)
 alias_target('first-story', ha_lab, scenario_programs)
 alias_target('demo', ha_lab, lab_programs)

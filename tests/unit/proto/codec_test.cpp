@@ -10,6 +10,7 @@
 #include <regex>
 
 #include "common/base/ipc/membership_resource.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/proto/codecs.hpp"
 
 namespace hb::proto {
@@ -44,7 +45,7 @@ ProtoMessages proto_messages() {
     static const std::regex kMessage(R"(message (\w+) \{.*)");
     static const std::regex kField(R"(\s+(?:optional |repeated )?(\w+) (\w+) = (\d+);.*)");
     ProtoMessages all;
-    for (const auto& file : std::filesystem::directory_iterator(HB_SOURCE_ROOT "/proto")) {
+    for (const auto& file : std::filesystem::directory_iterator(source_path("proto"))) {
         if (file.path().extension() != ".proto") continue;
         std::ifstream in(file.path());
         std::string message;

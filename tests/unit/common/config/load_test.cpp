@@ -13,6 +13,7 @@
 #include "common/config/check_system.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/drbd_words.hpp"
+#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::config {
@@ -203,7 +204,7 @@ TEST_F(DrbdWords, NeedNoSecretKey) {
 }
 
 TEST(Unit, IsOrderedAfterWhatHeartbeatsUnitIs) {
-    std::ifstream unit(HB_SOURCE_ROOT "/systemd/ha-suite.service.in");
+    std::ifstream unit(source_path("systemd/ha-suite.service.in"));
     std::string after;
     for (std::string line; std::getline(unit, line);)
         if (line.starts_with("After=")) after += " " + line.substr(line.find('=') + 1) + " ";

@@ -10,12 +10,13 @@
 #include "common/base/limits.hpp"
 #include "common/config/directives.hpp"
 #include "common/config/lexer.hpp"
+#include "tests/paths.hpp"
 
 namespace hb::config {
 namespace {
 
 std::string read(const std::string& name) {
-    std::ifstream in(std::string(HB_SOURCE_ROOT) + "/" + name);
+    std::ifstream in(source_path(name));
     std::ostringstream text;
     text << in.rdbuf();
     return text.str();

@@ -6,12 +6,14 @@
 #include <fstream>
 #include <sstream>
 
+#include "tests/paths.hpp"
+
 namespace hb::bgp {
 namespace {
 
 Ask answers_with(const std::string& name) {
     std::ostringstream text;
-    text << std::ifstream(HB_SOURCE_ROOT "/tests/golden/bgp/" + name).rdbuf();
+    text << std::ifstream(source_path("tests/golden/bgp/" + name)).rdbuf();
     return [answer = text.str()](const std::string&) { return answer; };
 }
 

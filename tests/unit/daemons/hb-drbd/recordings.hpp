@@ -7,10 +7,12 @@
 #include <sstream>
 #include <string>
 
+#include "tests/paths.hpp"
+
 namespace hb::drbd {
 
 inline std::string recorded(const std::string& name) {
-    const std::ifstream file(HB_SOURCE_ROOT "/tests/golden/drbd/8.4-" + name);
+    const std::ifstream file(source_path("tests/golden/drbd/8.4-" + name));
     EXPECT_TRUE(file.is_open()) << name;
     std::ostringstream text;
     text << file.rdbuf();

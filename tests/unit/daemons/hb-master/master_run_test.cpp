@@ -30,6 +30,7 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::master {
@@ -76,7 +77,7 @@ class MasterRun : public testing::Test {
         fs::create_directories(dir_ / "etc");
         fs::create_directories(dir_ / "libexec");
         for (const char* program : {"hb-comm", "hb-membership", "hb-ipfail", "hb-resource"})
-            fs::create_symlink(DUMMY_DAEMON, dir_ / "libexec" / program);
+            fs::create_symlink(build_path("tests/unit/dummy_daemon"), dir_ / "libexec" / program);
         // The unprivileged daemons have to be able to execute it.
         fs::permissions(dir_, fs::perms::others_exec | fs::perms::others_read,
                         fs::perm_options::add);
@@ -105,9 +106,9 @@ class MasterRun : public testing::Test {
         exit_.reset();
         auto started = runtime::ChildProcess::start(
             loop_,
-            {.argv = {HB_MASTER, "--config-dir", base / "etc", "--state-dir", base / "state",
-                      "--run-dir", base / "run", "--libexec-dir", base / "libexec", "--node",
-                      "node1", "--no-realtime"},
+            {.argv = {built_daemon("hb-master"), "--config-dir", base / "etc", "--state-dir",
+                      base / "state", "--run-dir", base / "run", "--libexec-dir", base / "libexec",
+                      "--node", "node1", "--no-realtime"},
              .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"},
              .directory = here,
              .most_lines = 100000},

@@ -17,6 +17,7 @@
 #include "common/base/ipc/comm_membership.hpp"
 #include "common/base/obstacle.hpp"
 #include "common/base/outage_record.hpp"
+#include "common/base/readiness.hpp"
 #include "common/base/status_view.hpp"
 #include "common/base/time.hpp"
 
@@ -279,11 +280,12 @@ struct ClusterStatus {
     std::optional<OutageRecord> outages = {};  // older daemons keep none
     // For so much longer this node waits for nodes that it has not heard since its start.
     std::optional<Duration> first_wait = {};
+    std::optional<HostReadiness> readiness = {};  // the daemons before 0.4.0 do not tell it
     HB_FIELDS(ClusterStatus, HB_F(self), HB_F(nodes, Most{limits::kNodes}),
               HB_F(groups, Most{limits::kGroups}), HB_F(view), HB_F(installed),
               HB_F(pings, Most{limits::kPingNodes}), HB_F(quorum), HB_F(witness), HB_F(is_removing),
               HB_F(passing, Most{limits::kPassingProblems}), HB_F(knows_passing),
-              HB_F(data, Most{limits::kDataSets}), HB_F(outages), HB_F(first_wait))
+              HB_F(data, Most{limits::kDataSets}), HB_F(outages), HB_F(first_wait), HB_F(readiness))
 };
 // All that it names is among its nodes.
 [[nodiscard]] std::string_view fault(const ClusterStatus& status);

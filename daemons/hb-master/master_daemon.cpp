@@ -275,7 +275,7 @@ void MasterDaemon::act(const StartClient& action) {
     if (start.environment.empty())
         start.environment = client_environment(suite_.prepared.options, suite_.prepared.loaded);
     if (client.tells_roles) give_role_memory(suite_.prepared.options.run_dir, start);
-    if (client.is_watched) troubles_.client_starts(action.client, start);
+    troubles_.client_starts(action.client, start);
     if (client.has_memory && suite_.prepared.client_memory)
         start.fds.push_back({.fd = suite_.prepared.client_memory.get(), .as = kMemoryFd});
     if (channel) start.fds.push_back({.fd = channel.get(), .as = skeleton::kMasterFd});

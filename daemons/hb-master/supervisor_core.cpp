@@ -353,6 +353,11 @@ bool SupervisorCore::wants(Program program) const {
     return at != daemons_.end() && !at->second.unwanted;
 }
 
+bool SupervisorCore::misses(std::size_t client) const {
+    const Client& its = clients_.at(client);
+    return !its.alive && !its.gone && (!its.over || its.short_lives > kMostShortClientLives);
+}
+
 // ---- what follows
 
 Duration SupervisorCore::back_off(unsigned short_lives) const {

@@ -147,6 +147,8 @@ class SupervisorCore {
     // It runs, or will be started again.
     [[nodiscard]] bool wants(Program program) const;
     [[nodiscard]] bool wants(std::size_t client) const { return !clients_.at(client).over; }
+    // Its line asks for it, but it does not run. After exit code 100, it is not missed.
+    [[nodiscard]] bool misses(std::size_t client) const;
 
     // The configuration was read again.
     void set_deadtime(Duration deadtime) { settings_.deadtime = deadtime; }

@@ -26,13 +26,20 @@ TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, Fill fill,
       signal_client_(std::move(signal_client)),
       silence_(!suite.prepared.loaded.settings.watchdog.empty()),
       files_(suite, orders, [this] { update(); }),
-      timer_(suite.loop, [this]() noexcept { look(); }) {
+      timer_(suite.loop, [this]() noexcept { look(); }),
+      update_soon_(suite.loop, [this]() noexcept { update(); }) {
     timer_.arm(runtime::now() + SilenceCore::kBetweenLooks);
 }
 
 void TroubleWatch::daemon_started(Program program) {
     silence_.started(program);
-    if (program == Program::kMembership && told_ != ipc::HostTroubles{}) tell();
+    update();
+    if (program == Program::kMembership) tell();
+}
+
+void TroubleWatch::daemon_ended(Program program) {
+    silence_.ended(program);
+    update_soon_.schedule();
 }
 
 void TroubleWatch::daemon_answered(Program program, const std::optional<HostTrouble>& trouble) {
@@ -42,10 +49,14 @@ void TroubleWatch::daemon_answered(Program program, const std::optional<HostTrou
 }
 
 void TroubleWatch::client_starts(std::size_t client, runtime::ChildSpec& start) {
+    update_soon_.schedule();
+    if (!suite_.prepared.clients.at(client).is_watched) return;
     auto link = skeleton::ChildLink::open(suite_.loop, start,
                                           [this, client](const ipc::StillHere& answer) noexcept {
                                               silence_.answered(client);
                                               clients_.at(client).trouble = answer.trouble;
+                                              clients_.at(client).is_listening =
+                                                  answer.is_listening;
                                               update();
                                           });
     if (!link) return suite_.log.log(Level::kError, "no-channel", link.error().text);
@@ -56,6 +67,7 @@ void TroubleWatch::client_starts(std::size_t client, runtime::ChildSpec& start) 
 void TroubleWatch::client_ended(std::size_t client) {
     silence_.ended(client);
     clients_.erase(client);
+    update_soon_.schedule();
 }
 
 // hb-web has given up the right to open a port, so only a new one can try again.
@@ -119,11 +131,29 @@ std::string TroubleWatch::name_of(Watched who) const {
     return suite_.prepared.clients.at(std::get<std::size_t>(who)).name;
 }
 
+// Of a program that has no channel to us, we only know whether it runs.
+HostReadiness TroubleWatch::readiness() const {
+    std::vector<std::string> awaited;
+    const std::set<Program> ready = suite_.core.ready_programs();
+    for (const Program program : kStartOrder)
+        if (suite_.core.wants(program) && !ready.contains(program))
+            awaited.push_back(name_of(program));
+    for (std::size_t place = 0; place < suite_.prepared.clients.size(); ++place) {
+        const auto client = clients_.find(place);
+        const bool is_deaf = client != clients_.end() && !client->second.is_listening;
+        if (suite_.core.misses(place) || (is_deaf && suite_.core.wants(place)))
+            awaited.push_back(name_of(place));
+    }
+    if (awaited.size() > HostReadiness::kMost) awaited.resize(HostReadiness::kMost);
+    return {.awaited = std::move(awaited)};
+}
+
 ipc::HostTroubles TroubleWatch::report() const {
     using enum HostTrouble::Kind;
     const MonoTime now = runtime::now();
     ipc::HostTroubles report{.troubles = {},
-                             .record = {.has_unapplied_edit = files_.has_unapplied_edit()}};
+                             .record = {.has_unapplied_edit = files_.has_unapplied_edit()},
+                             .readiness = readiness()};
     fill_(report);
     std::vector<HostTrouble>& all = report.troubles;
     for (const Watched who : silence_.silent())

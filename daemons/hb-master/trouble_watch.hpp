@@ -25,8 +25,8 @@ class TroubleWatch {
 
     void daemon_started(Program program);
     void daemon_answered(Program program, const std::optional<HostTrouble>& trouble = {});
-    void daemon_ended(Program program) { silence_.ended(program); }
-    // Before its start: one of our own programs gets its channel.
+    void daemon_ended(Program program);
+    // Before its start. One of our own programs gets its channel.
     void client_starts(std::size_t client, runtime::ChildSpec& start);
     void client_ended(std::size_t client);
     void reloaded();
@@ -38,6 +38,7 @@ class TroubleWatch {
     struct Client {
         std::unique_ptr<skeleton::ChildLink> link;
         std::optional<HostTrouble> trouble;  // as it said last
+        bool is_listening = false;
     };
 
     void look() noexcept;
@@ -45,6 +46,7 @@ class TroubleWatch {
     void replace(Watched who);
     void look_at_rotation();
     [[nodiscard]] std::string name_of(Watched who) const;
+    [[nodiscard]] HostReadiness readiness() const;
     [[nodiscard]] ipc::HostTroubles report() const;
     void tell();
 
@@ -60,6 +62,7 @@ class TroubleWatch {
     std::uint64_t files_count_ = 0;
     ipc::HostTroubles told_;
     runtime::Timer timer_;
+    runtime::Defer update_soon_;  // when SupervisorCore, too, knows of a start or an end
 };
 
 }  // namespace hb::master

@@ -166,6 +166,7 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
                                         .peer_ignores_vote = view.witness->peer_ignores_vote};
     status.data = summarize_data(view, setup_.settings);
     status.pings = pings_here_.summaries(now);
+    status.readiness = readiness_;
     outages_.explain(status);
     note_slow_stops(status, view, setup_.settings);
     note_failing_checks(status, setup_.settings);
@@ -507,6 +508,7 @@ void MembershipDaemon::on_programs_on_disk(const ipc::ProgramsOnDisk& programs) 
 }
 
 void MembershipDaemon::on_host_troubles(const ipc::HostTroubles& troubles) noexcept {
+    readiness_ = troubles.readiness;
     handle(troubles);
     change_.follow(troubles.notice, troubles.record.change_phase);
     control_.changed();

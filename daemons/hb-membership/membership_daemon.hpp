@@ -89,6 +89,7 @@ class MembershipDaemon final
     StatusAges ages_;
     PassingProblems passing_;
     WitnessSilence witness_silence_{};
+    HostReadiness readiness_{.awaited = {"hb-membership"}};  // until hb-master has reported
     Outages outages_;
     OutageRecorder recorder_;
     PingNodes pings_here_;

@@ -106,6 +106,7 @@ class Notifier {
                 tell(event);
         status_ = status;
         is_connected_ = true;
+        supervisor_.set_listening(true);
         if (feeder_) look_for_problems(fresh);
         if (is_test_) send_test();
     }
@@ -146,6 +147,7 @@ class Notifier {
     }
     void has_lost_membership(const std::string& why) {
         is_connected_ = false;
+        supervisor_.set_listening(false);
         if (is_test_) return send_test();
         if (is_stopping_) return end();
         log_.log(Level::kInfo, "notify-waits", fmt::format("waiting for hb-membership ({})", why));

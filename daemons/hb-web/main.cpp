@@ -80,13 +80,15 @@ class Site {
                           said_ms_ = now();
                           note_watching();
                           metrics_.clear();
+                          supervisor_.set_listening(has_all_ports_);
                       },
                   .on_event =
                       [this](const Event& event) noexcept {
                           if (incidents_.see(event, now())) file_->changed();
                           metrics_.clear();
                       },
-                  .on_trouble = [](const std::string&) noexcept {},
+                  .on_trouble =
+                      [this](const std::string&) noexcept { supervisor_.set_listening(false); },
                   .on_answer =
                       [this]() noexcept {
                           healthz_.heard(loop_.now());
@@ -95,6 +97,7 @@ class Site {
           question_(loop_, [this]() noexcept { ask_membership(); }) {
         for (const std::string& failure : server_.listen(options.endpoints)) {
             log.log(Level::kError, "status-page", "cannot serve the status page at " + failure);
+            has_all_ports_ = false;
             supervisor_.report(
                 HostTrouble{.kind = HostTrouble::Kind::kNoStatusPage, .detail = failure});
         }
@@ -139,6 +142,7 @@ class Site {
 
     std::optional<ClusterStatus> status_;
     std::int64_t said_ms_ = 0;
+    bool has_all_ports_ = true;
     Healthz healthz_;
     Incidents incidents_;
     std::string metrics_;  // empty: something happened since they were asked for

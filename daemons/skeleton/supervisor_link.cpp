@@ -36,13 +36,17 @@ SupervisorLink::SupervisorLink(runtime::EventLoop& loop, OnQuestion on_question)
 }
 
 void SupervisorLink::report(std::optional<HostTrouble> trouble) {
-    if (trouble == trouble_) return;
-    trouble_ = std::move(trouble);
+    if (trouble == state_.trouble) return;
+    state_.trouble = std::move(trouble);
     answer();
 }
 
+void SupervisorLink::set_listening(bool is_listening) {
+    if (std::exchange(state_.is_listening, is_listening) != is_listening) answer();
+}
+
 void SupervisorLink::answer() {
-    if (channel_) channel_->send(proto::encode(ipc::DaemonToMaster(ipc::StillHere{trouble_})));
+    if (channel_) channel_->send(proto::encode(ipc::DaemonToMaster(state_)));
 }
 
 Result<std::unique_ptr<ChildLink>> ChildLink::open(runtime::EventLoop& loop,

@@ -21,12 +21,14 @@ class SupervisorLink {
     explicit SupervisorLink(runtime::EventLoop& loop, OnQuestion on_question = {});
 
     void report(std::optional<HostTrouble> trouble);
+    // The program has the status, and misses no event and no request from now on; or no longer.
+    void set_listening(bool is_listening);
 
   private:
     void answer();
 
     OnQuestion on_question_;
-    std::optional<HostTrouble> trouble_;
+    ipc::StillHere state_;
     std::unique_ptr<runtime::Channel> channel_;
 };
 

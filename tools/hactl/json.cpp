@@ -280,6 +280,8 @@ std::string status_json(const ClusterStatus& status, int indent) {
         {"data", all_data_json(status)},
         {"problems", problems_json(status)},
         {"in_progress", in_progress(status)},
+        {"ready", status.readiness ? Json(status.readiness->awaited.empty()) : Json(nullptr)},
+        {"not_ready", status.readiness.value_or(HostReadiness{}).awaited},
     };
     return json.dump(indent);
 }

@@ -101,6 +101,15 @@ std::string edit_line(const ClusterStatus& status, const Look& look) {
                look);
 }
 
+// A program that stays away becomes a problem of the verdict. This line is also about a start.
+std::string readiness_line(const ClusterStatus& status, const Look& look) {
+    if (!status.readiness || status.readiness->awaited.empty()) return {};
+    return row("",
+               fmt::format("These programs are not ready on this node: {}.",
+                           fmt::join(status.readiness->awaited, ", ")),
+               look);
+}
+
 std::string link_text(const LinkStatus& link) {
     std::string text = link.state.up ? "up" : "dead";
     switch (link.state.fault) {
@@ -241,6 +250,7 @@ std::string show(const ClusterStatus& status, const Look& look) {
     std::string text = show_verdict(status, problems, look) + "\n";
     text += row("", view_line(status), look);
     if (status.quorum) text += row("", quorum_line(status, *status.quorum), look);
+    text += readiness_line(status, look);
     text +=
         restart_line(status, look) + edit_line(status, look) + rehearsal_line(status) + "\nNodes\n";
     const auto add = [&](const std::string& name, const std::string& what) {

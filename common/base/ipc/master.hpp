@@ -26,6 +26,7 @@
 #include "common/base/orders.hpp"
 #include "common/base/outage_record.hpp"
 #include "common/base/parcel.hpp"
+#include "common/base/readiness.hpp"
 #include "common/base/reload_outcome.hpp"
 #include "common/base/time.hpp"
 #include "common/base/witness.hpp"
@@ -187,8 +188,9 @@ struct HostTroubles {
     std::vector<HostTrouble> troubles;
     HostRecord record = {};
     ChangeNotice notice = {};  // of the change in `record`
+    HostReadiness readiness = {};
     HB_MESSAGE(HostTroubles, host_troubles, HB_F(troubles, Most{HostTrouble::kMost}),
-               HB_F(record, Spread{}), HB_F(notice, OrNone{}))
+               HB_F(record, Spread{}), HB_F(notice, OrNone{}), HB_F(readiness, OrNone{}))
 };
 
 // hb-notify and hb-web are asked, too. The answer is StillHere.
@@ -338,7 +340,8 @@ struct ReloadRequest {
 // The loop of this process works. hb-notify and hb-web also send it when their trouble changes.
 struct StillHere {
     std::optional<HostTrouble> trouble;  // for those two, hb-master fills in `about`
-    HB_MESSAGE(StillHere, still_here, HB_F(trouble))
+    bool is_listening = false;           // only those two say it
+    HB_MESSAGE(StillHere, still_here, HB_F(trouble), HB_F(is_listening))
 };
 
 using DaemonToMaster =

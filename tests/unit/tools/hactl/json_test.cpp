@@ -214,7 +214,9 @@ TEST(StatusJson, IsAContract) {
       "details": ""
     }
   ],
-  "in_progress": []
+  "in_progress": [],
+  "ready": null,
+  "not_ready": []
 })");
 }
 

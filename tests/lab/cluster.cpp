@@ -42,6 +42,11 @@ std::vector<std::vector<std::string>> lines_of_words(std::string text) {
     return all;
 }
 
+bool names_problem(const nlohmann::json& status, const std::string& id) {
+    return std::ranges::any_of(status.at("problems"),
+                               [&](const auto& problem) { return problem.at("id") == id; });
+}
+
 }  // namespace
 
 std::vector<std::string> ClusterConfig::Group::addresses() const {
@@ -143,21 +148,24 @@ void Cluster::start_all() {
 void Cluster::run() {
     start_all();
     wait_settled();
-    for (unsigned n = 1; n <= config_.nodes; ++n)
-        wait_ready(n);
 }
 
-// A group may run before `systemctl start` would return, and hb-web starts later still.
+bool Cluster::is_ready(unsigned n) {
+    const std::optional<nlohmann::json> said = status(n);
+    if (!said) return false;
+    // The releases before 0.4.0 only log this, and their wording cannot change.
+    if (said->at("ready").is_null())
+        return lab_.log()
+            .find(node(n).name(), "all daemons are ready", log_marks_.at(n))
+            .has_value();
+    return said->at("ready") == true;
+}
+
 void Cluster::wait_ready(unsigned n) {
-    wait_log(n, "all daemons are ready", log_marks_.at(n));
-    const auto is_usual_page = [](const std::vector<std::string>& words) {
-        return words[0] == "status_page" && words.back().ends_with(":9694");
-    };
-    if (std::ranges::none_of(lines_of_words(config_.ha_cf()), is_usual_page)) return;
-    const Argv ask = {"curl",       "--silent", "--fail",
-                      "--max-time", "5",        "http://127.0.0.1:9694/healthz"};
-    wait(fmt::format("the status page of node{} answers", n),
-         [&] { return node(n).run(ask).exit_code == 0; });
+    wait(fmt::format("all programs of node{} are ready", n), [&] {
+        expect_no_end(n);
+        return is_ready(n);
+    });
 }
 
 void Cluster::boot(unsigned n) {
@@ -212,6 +220,16 @@ std::optional<nlohmann::json> Cluster::status(unsigned n) {
     return nlohmann::json::parse(hactl::status_json(*status, -1));
 }
 
+bool Cluster::has_problem(unsigned asked, const std::string& id) {
+    const std::optional<nlohmann::json> said = status(asked);
+    return said && names_problem(*said, id);
+}
+
+bool Cluster::lacks_problem(unsigned asked, const std::string& id) {
+    const std::optional<nlohmann::json> said = status(asked);
+    return said && !names_problem(*said, id);
+}
+
 std::string Cluster::node_status(unsigned asked, unsigned about) {
     const std::optional<nlohmann::json> all = status(asked);
     if (!all) return {};
@@ -238,8 +256,18 @@ nlohmann::json Cluster::link(unsigned asked, const std::string& name) {
 }
 
 void Cluster::wait(const std::string& what, const std::function<bool()>& holds, Duration at_most) {
+    const LabTime from = LabClock::now();
     if (lab_.wakeup().wait(at_most, holds, 50ms, kRest)) return;
-    throw WaitError(fmt::format("not within {:.0f} s: {}", to_ms(at_most) / 1000, what));
+    const std::string text = fmt::format("not within {:.0f} s: {}", to_ms(at_most) / 1000, what);
+    time_out_ = TimeOut{.from = from, .until = LabClock::now(), .text = text};
+    throw WaitError(text);
+}
+
+// A story with replicated data has not compared its commits by then, so it may have lost one.
+void Cluster::report_time_out(const std::string& test_case) const {
+    if (!time_out_ || config_.haresources().contains("Replicated::")) return;
+    fmt::print("\ntime-out: {:.3f} {:.3f} {}\n", to_ms(time_out_->from.time_since_epoch()) / 1000,
+               to_ms(time_out_->until.time_since_epoch()) / 1000, test_case);
 }
 
 bool Cluster::has_alone(unsigned n, const std::string& address) {
@@ -324,6 +352,8 @@ void Cluster::wait_settled() {
                 expect_no_end();
                 return has_alone(group.preferred, address);
             });
+    for (unsigned n = 1; n <= config_.nodes; ++n)
+        if (is_running(n)) wait_ready(n);
 }
 
 LogLine Cluster::wait_log(unsigned n, const std::string& text, std::size_t mark) {

@@ -55,6 +55,13 @@ class WaitError : public LabError {
     using LabError::LabError;
 };
 
+// A wait that ran out of time.
+struct TimeOut {
+    LabTime from;
+    LabTime until;
+    std::string text;  // of its WaitError
+};
+
 class Cluster {
   public:
     static constexpr const char* kVip = "10.77.0.100";
@@ -75,7 +82,7 @@ class Cluster {
     // --- the suite on one node
     void start(unsigned node);
     void start_all();
-    void run();                // on all nodes, until they are ready and settled
+    void run();                // on all nodes, until they are settled
     void boot(unsigned node);  // it is switched on again, and starts the suite
     // SIGTERM to the master, as the service manager does it; returns its exit code.
     int stop(unsigned node);
@@ -90,6 +97,9 @@ class Cluster {
     void ask(unsigned node, const Argv& wish);  // throws LabError when it is refused
     // Nothing while the node does not answer.
     [[nodiscard]] std::optional<nlohmann::json> status(unsigned node);
+    // Neither is true of a node that does not answer, so never negate them.
+    [[nodiscard]] bool has_problem(unsigned asked, const std::string& id);
+    [[nodiscard]] bool lacks_problem(unsigned asked, const std::string& id);
     // Fields of status(): "active"; none when it cannot be said.
     [[nodiscard]] std::string node_status(unsigned asked, unsigned about);
     [[nodiscard]] nlohmann::json group(unsigned asked, const std::string& name);
@@ -109,11 +119,18 @@ class Cluster {
     void wait_answer(unsigned node);
     // Every node that runs the suite says that all of those are active.
     void wait_all_active();
-    // The nodes are active and in one view, and every address of the configuration is on its
+    // The status says that every program of the node is ready.
+    void wait_ready(unsigned node);
+    // The nodes are ready, active and in one view, and every address of the configuration is on its
     // preferred node. A suite that ends meanwhile ends the wait, with its last words.
     void wait_settled();
     // A line of `node` from `mark` on; returns it.
     LogLine wait_log(unsigned node, const std::string& text, std::size_t mark = 0);
+
+    [[nodiscard]] const std::optional<TimeOut>& time_out() const { return time_out_; }
+    // Tells tools/check that this time-out was the story's only failure (tests/check/stalls.py).
+    // The caller has seen that no address had two owners.
+    void report_time_out(const std::string& test_case) const;
 
     // All addresses of the configuration, in order.
     [[nodiscard]] std::vector<std::string> addresses() const;
@@ -127,12 +144,13 @@ class Cluster {
     [[nodiscard]] bool has_alone(unsigned node, const std::string& address);
     void expect_no_end(unsigned node);  // of a suite on a node that is on
     void expect_no_end();
-    void wait_ready(unsigned node);
+    [[nodiscard]] bool is_ready(unsigned node);
 
     Lab& lab_;
     const ClusterConfig config_;
     std::map<unsigned, std::shared_ptr<Process>> masters_;
     std::map<unsigned, std::size_t> log_marks_;  // where the log of each of them begins
+    std::optional<TimeOut> time_out_;            // the latest
 };
 
 inline constexpr const char* kVip = Cluster::kVip;

@@ -33,7 +33,7 @@ class ClusterTest : public ::testing::Test {
     }
     // Boots the nodes, and starts nothing.
     void prepare_cluster(ClusterConfig config = {}) {
-        if (fails_back_at_once_) config.more.emplace_back("failback_delay 0");
+        if (fails_back_soon_) config.more.emplace_back("failback_delay 1s");
         lab_ = std::make_unique<Lab>(LabOptions{.nodes = config.nodes, .cgroups = config.cgroups});
         cluster_ = std::make_unique<Cluster>(*lab_, std::move(config));
         arp_ = std::make_unique<ArpWatch>(lab_->client(), cluster_->addresses(), kArpPeriod);
@@ -62,10 +62,10 @@ class ClusterTest : public ::testing::Test {
     }
 
     bool has_problem(unsigned asked, const std::string& id) {
-        const auto status = cluster_->status(asked);
-        return status && std::ranges::any_of(status->at("problems"), [&](const auto& problem) {
-                   return problem.at("id") == id;
-               });
+        return cluster_->has_problem(asked, id);
+    }
+    bool lacks_problem(unsigned asked, const std::string& id) {
+        return cluster_->lacks_problem(asked, id);
     }
     void wait_problem(unsigned asked, const std::string& id) {
         cluster_->wait("the status names " + id, [&] { return has_problem(asked, id); });
@@ -90,6 +90,7 @@ class ClusterTest : public ::testing::Test {
         if (!cluster_) return;
         if (!two_owners_allowed_) expect_one_owner();
         if (HasFailure()) std::printf("%s", cluster_->story().c_str());
+        report_lone_time_out();
         arp_.reset();
         dogs_.clear();
         cluster_.reset();
@@ -123,10 +124,19 @@ class ClusterTest : public ::testing::Test {
 
     std::size_t log_ = 0;
     std::size_t addresses_ = 0;
-    // Otherwise each story would wait a minute after each cut. No release knows the directive.
-    bool fails_back_at_once_ = true;
+    // Otherwise each story would wait a minute after each cut. 0.2.0 lacks the directive.
+    bool fails_back_soon_ = true;
 
   private:
+    void report_lone_time_out() {
+        const ::testing::TestInfo& test = *::testing::UnitTest::GetInstance()->current_test_info();
+        const ::testing::TestResult& result = *test.result();
+        const std::optional<TimeOut>& time_out = cluster_->time_out();
+        if (time_out && result.total_part_count() == 1 &&
+            std::string_view(result.GetTestPartResult(0).message()).contains(time_out->text))
+            cluster_->report_time_out(std::string(test.test_suite_name()) + "." + test.name());
+    }
+
     std::unique_ptr<Lab> lab_;
     std::unique_ptr<Cluster> cluster_;
     std::unique_ptr<ArpWatch> arp_;

@@ -45,7 +45,7 @@ TEST_F(ComposeStack, does_not_move_to_a_node_without_its_image) {
     EXPECT_NE(cluster().hactl(1, {"move", "app", "node2"}).exit_code, 0);
     nothing_moved();
     node(2).run({"rm", "/usr/local/bin/no-image"});
-    cluster().wait("the problem is gone", [&] { return !has_problem(1, "unit-missing"); });
+    cluster().wait("the problem is gone", [&] { return lacks_problem(1, "unit-missing"); });
     hactl(1, {"move", "app", "node2"});
     wait_state(2, "running");
     wait_state(1, "exited");

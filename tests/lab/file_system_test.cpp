@@ -32,7 +32,8 @@ TEST_F(FileSystem, is_mounted_on_one_node_kept_and_moved) {
 
     // hb-resource dies; its successor finds what is there.
     cluster().wait("the restart has ended", [&] {
-        return !cluster().hactl(1, {"status", "--json"}).out.contains("is being restarted");
+        const auto status = cluster().status(1);
+        return status && !status->dump().contains("is being restarted");
     });
     cluster().respawn(1, "hb-resource");
     cluster().wait("the successor has found it", [&] {

@@ -64,7 +64,7 @@ TEST_F(StoredState, a_failed_write_is_a_problem_until_it_succeeds) {
         hactl(1, {"maintenance", "on"});
         wait_problem(1, "state-not-saved");
         node(2).run({"rm", "-r", path});
-        cluster().wait("it is saved", [&] { return !has_problem(1, "state-not-saved"); });
+        cluster().wait("it is saved", [&] { return lacks_problem(1, "state-not-saved"); });
         EXPECT_NE(said_by(2, path), "");
     }
 }

@@ -35,6 +35,7 @@ constexpr const char* kAsker = R"(#!/bin/sh
 /media/bin/hactl loglevel 0 >/dev/null 2>&1; change=$?
 /media/bin/hactl status >/dev/null 2>&1; look=$?
 echo $change $look > /tmp/$1.new && mv /tmp/$1.new /tmp/$1
+[ $1 != respawn ] || exit 100
 )";
 
 class Privileges : public ClusterTest {
@@ -127,13 +128,9 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     cluster().write_script("/etc/ha.d/rc.d/status", "#!/bin/sh\nexec /run/bin/of-hook 600\n");
     cluster().write_script("/etc/ha.d/resource.d/Lingering", kLingeringAgent);
     start_cluster();
-    // Nothing shows when hb-notify begins to listen, and only later news runs the hook.
-    cluster().wait("the hook has had news", [&] {
-        if (node(1).pid_of("of-hook")) return true;
-        EXPECT_EQ(cluster().stop(2), 0);
-        cluster().run();
-        return false;
-    });
+    // Only news runs the hook.
+    EXPECT_EQ(cluster().stop(2), 0);
+    cluster().run();
     cluster().write_script("/etc/ha.d/replication.d/slow",
                            "#!/bin/sh\nexec /run/bin/of-driver 600\n");
     shell("echo 'node1 Replicated::slow::x' >>/etc/ha.d/haresources");

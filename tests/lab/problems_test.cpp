@@ -32,18 +32,12 @@ class Problems : public ClusterTest {
         prepare(std::move(config));
         start_cluster();
     }
-    bool has(unsigned asked, const std::string& id) {
-        const auto status = cluster().status(asked);
-        if (!status) return false;
-        for (const auto& problem : status->at("problems"))
-            if (problem.at("id") == id) return true;
-        return false;
-    }
     void named(unsigned asked, const std::string& id) {
-        cluster().wait(fmt::format("node{} names {}", asked, id), [&] { return has(asked, id); });
+        cluster().wait(fmt::format("node{} names {}", asked, id),
+                       [&] { return has_problem(asked, id); });
     }
     void gone(unsigned asked, const std::string& id) {
-        cluster().wait(fmt::format("{} is over", id), [&] { return !has(asked, id); });
+        cluster().wait(fmt::format("{} is over", id), [&] { return lacks_problem(asked, id); });
     }
     void touch(unsigned n, const std::string& path) { node(n).write_file(path, ""); }
     // The length of a fault, not a wait for anything.
@@ -67,7 +61,7 @@ TEST_F(Problems, of_nodes) {
     cluster().wait("it counts down", [&] { return hactl(1, {"status"}).contains(" s for node2"); });
     cluster().start(2);
     cluster().wait_settled();
-    EXPECT_FALSE(has(1, "starting"));
+    EXPECT_TRUE(lacks_problem(1, "starting"));
     hactl(2, {"standby", "--stay"});
     named(1, "node-standby");
     hactl(2, {"active"});
@@ -159,7 +153,7 @@ TEST_F(Problems, of_links_and_cables) {
         gone(2, "link-dead");
         node(1).pull(Cable::kHeartbeat, Carrier::kLost);
         cluster().wait("it is out again",
-                       [&] { return has(2, "link-dead") || has(2, "link-flaps"); });
+                       [&] { return has_problem(2, "link-dead") || has_problem(2, "link-flaps"); });
     }
     node(1).plug(Cable::kHeartbeat);
     named(2, "link-flaps");
@@ -229,7 +223,7 @@ TEST_F(Problems, of_two_owners) {
     for (const Cable cable : {Cable::kHeartbeat, Cable::kService})
         node(1).plug(cable);
     cluster().wait("one of them names it",
-                   [&] { return has(1, "group-twice") || has(2, "group-twice"); });
+                   [&] { return has_problem(1, "group-twice") || has_problem(2, "group-twice"); });
 }
 
 }  // namespace

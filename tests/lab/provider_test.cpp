@@ -63,7 +63,7 @@ class ProviderTest : public ClusterTest {
     }
     void wait_all_well() {
         cluster().wait("the status has nothing against the provider", [&] {
-            return !has_problem(1, "not-routed") && !has_problem(1, "provider-fails");
+            return lacks_problem(1, "not-routed") && lacks_problem(1, "provider-fails");
         });
     }
 };

@@ -8,7 +8,7 @@ namespace {
 
 class Reload : public ClusterTest {
   protected:
-    Reload() { fails_back_at_once_ = false; }  // these stories write the whole file
+    Reload() { fails_back_soon_ = false; }  // these stories write the whole file
     void write_ha_cf(unsigned n, const ClusterConfig& config) {
         node(n).write_file("/etc/ha.d/ha.cf", config.ha_cf(), 0644);
     }

@@ -51,7 +51,7 @@ class ReplaceHeartbeat : public ClusterTest {
 
     // Both nodes run Heartbeat; node1 has everything.
     void run_heartbeat() {
-        fails_back_at_once_ = false;
+        fails_back_soon_ = false;
         ClusterConfig config;
         config.ha_cf_text = kHaCf;
         config.groups = {{1, kAddress}, {1, "scribe"}};

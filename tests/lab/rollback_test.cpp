@@ -65,12 +65,8 @@ class Rollback : public ::testing::Test {
     }
     bool has_row(unsigned n) { return !db().sql(n, "SELECT 1 FROM commits WHERE n = -1").empty(); }
     void wait_problem(unsigned n, const std::string& id) {
-        db().wait(fmt::format("node{} reports {}", n, id), [&] {
-            const auto status = cluster().status(n);
-            return status && std::ranges::any_of(status->at("problems"), [&](const auto& problem) {
-                       return problem.at("id") == id;
-                   });
-        });
+        db().wait(fmt::format("node{} reports {}", n, id),
+                  [&] { return cluster().has_problem(n, id); });
     }
     void decide(unsigned n, const std::string& what) {
         db().shell(n, fmt::format("/media/bin/hactl data {} db --yes", what));

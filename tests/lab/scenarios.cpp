@@ -480,6 +480,7 @@ std::optional<std::vector<Narrator::Outage>> play(const Scenario& scenario, Clus
         if (narrator.end()) return narrator.outages();
     } catch (const WaitError& e) {
         if (!is_quiet) fmt::print("\n>>> {}\n{}", e.what(), cluster.story());
+        if (!is_quiet && narrator.end()) cluster.report_time_out("");
     }
     return std::nullopt;
 }

@@ -231,7 +231,7 @@ esac
     cluster().respawn(1, "hb-resource");
     cluster().wait("the group moves",
                    [&] { return cluster().hactl(2, {"move", "web", "node2"}).exit_code == 0; });
-    EXPECT_TRUE(stays([&] { return !has_problem(2, "no-route"); }, 5s));
+    EXPECT_TRUE(stays([&] { return lacks_problem(2, "no-route"); }, 5s));
 }
 
 TEST_F(SickHosts, learned_ports_are_reported_and_move_nothing) {
@@ -258,7 +258,7 @@ TEST_F(SickHosts, learned_ports_are_reported_and_move_nothing) {
 }
 
 TEST_F(SickHosts, a_pause_costs_one_move_and_a_restart_ends_the_delay) {
-    fails_back_at_once_ = false;
+    fails_back_soon_ = false;
     two_owners_are_allowed();  // the paused kernel keeps the address
     run_greeter();
     node(1).pull(Cable::kService, Carrier::kKept);

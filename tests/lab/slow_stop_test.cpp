@@ -36,8 +36,8 @@ class SlowService : public ClusterTest {
     bool serves(unsigned n) { return node(n).has_file("/run/serves.web"); }
     bool has_an_address(unsigned n) { return node(n).holds(kVip) || node(n).holds(kVipV6); }
     nlohmann::json listed(unsigned n, const char* what) {
-        const auto status = cluster().status(n);
-        return status ? status->at(what) : nlohmann::json::array();
+        cluster().wait_answer(n);
+        return cluster().status(n).value().at(what);
     }
     std::ptrdiff_t slow_groups(unsigned n) {
         const nlohmann::json groups = listed(n, "groups");

@@ -38,6 +38,12 @@ class Troubles : public ClusterTest {
                     all += problem.at("text").get<std::string>() + "\n";
         return all;
     }
+    bool is_over(unsigned asked, const std::string& id) {
+        const auto status = cluster().status(asked);
+        return status && std::ranges::none_of(status->at("problems"), [&](const auto& problem) {
+                   return problem.at("id") == id && problem.at("about") == "node1";
+               });
+    }
     void named(const std::string& id, const std::string& text) {
         for (const unsigned n : {2U, 1U})
             cluster().wait(fmt::format("node{} names {}: {}", n, id, text),
@@ -45,8 +51,13 @@ class Troubles : public ClusterTest {
     }
     void over(const std::string& id) {
         for (const unsigned n : {2U, 1U})
-            cluster().wait(
-                id + " is over", [&] { return cluster().status(n) && said(n, id).empty(); }, 60s);
+            cluster().wait(id + " is over", [&] { return is_over(n, id); }, 60s);
+    }
+    void wait_not_ready(const std::vector<std::string>& programs) {
+        cluster().wait("node1 waits for " + join(programs), [&] {
+            const auto status = cluster().status(1);
+            return status && status->at("ready") == false && status->at("not_ready") == programs;
+        });
     }
     void listen_on_node1() {
         node(1).write_file("/run/hook.py", kMovedHook);
@@ -61,6 +72,35 @@ class Troubles : public ClusterTest {
             .out;
     }
 };
+
+TEST_F(Troubles, a_node_is_ready_only_while_its_page_and_its_notifier_listen) {
+    prepare({"status_page [::]:9694", "notify /bin/cat", "respawn root /etc/ha.d/once"});
+    cluster().write_script("/etc/ha.d/once", "#!/bin/sh\nexit 100\n");
+    const CommandResult delayed = node(1).run({"sh", "-ec", R"(
+        cp -a /media/libexec /run/real; cp -a /media/libexec /run/late; cd /run/late
+        for name in hb-web hb-notify; do
+            rm $name
+            printf '#!/bin/sh\nuntil [ -e /run/go ]; do sleep 0.1; done\nexec /run/real/%s "$@"\n' \
+                $name >$name
+            chmod 755 $name
+        done
+        mount --bind /run/late /media/libexec)"});
+    ASSERT_EQ(delayed.exit_code, 0) << delayed.err;
+    cluster().start_all();
+    cluster().wait_owner(1);
+    wait_not_ready({"hb-notify for /bin/cat", "hb-web"});
+    node(1).write_file("/run/go", "");
+    cluster().wait_ready(1);
+    EXPECT_EQ(healthz(), "200");
+
+    node(1).run({"rm", "/run/go"});
+    node(1).kill("hb-web");
+    wait_not_ready({"hb-web"});
+    node(1).write_file("/run/go", "");
+    cluster().wait_ready(1);
+    cluster().respawn(1, "hb-membership");
+    cluster().wait_ready(1);
+}
 
 TEST_F(Troubles, silent_daemons_are_named_and_replaced) {
     prepare({"status_page [::]:9694", "notify /bin/cat", "health all file /etc/ha.d/ha.cf"});
@@ -84,7 +124,7 @@ TEST_F(Troubles, a_pause_of_hb_master_kills_nobody) {
     node(1).signal(cluster().master(1), SIGSTOP);
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }, 15s));
     node(1).signal(cluster().master(1), SIGCONT);
-    EXPECT_TRUE(stays([&] { return said(2, "daemon-silent").empty(); }));
+    EXPECT_TRUE(stays([&] { return lacks_problem(2, "daemon-silent"); }));
     unsaid({"does not answer"});
 }
 
@@ -92,7 +132,7 @@ TEST_F(Troubles, a_daemon_or_a_program_that_keeps_failing) {
     prepare({"respawn root /etc/ha.d/picky secret", "notify /etc/ha.d/picky secret"});
     cluster().write_script("/etc/ha.d/picky",
                            "#!/bin/sh\n[ -e /run/go ] || exit 3\ncat; sleep 999\n");
-    start_cluster();
+    cluster().start_all();
     named("notify-fails", "'/etc/ha.d/picky' keeps failing on node1: exited with return code 3");
     named("program-fails", "'/etc/ha.d/picky' keeps failing on node1: exited with return code 3");
     for (int i = 0; i < 4; ++i)
@@ -144,7 +184,7 @@ TEST_F(Troubles, messages_count_only_when_they_arrive) {
     EXPECT_THAT(hactl(1, test), HasSubstr("'hb-message webhook' (line 7 of ha.cf) was delivered"));
     EXPECT_THAT(node(1).read_file("/run/message"),
                 HasSubstr(R"("subject":"test message from node1","health":"at risk")"));
-    cluster().wait("it is over", [&] { return said(1, "messages-undelivered").empty(); });
+    cluster().wait("it is over", [&] { return is_over(1, "messages-undelivered"); });
     EXPECT_THAT(node(1).read_file("/run/message"), HasSubstr("node2 is dead"));
 }
 
@@ -166,13 +206,13 @@ TEST_F(Troubles, a_test_message_goes_to_a_pipe_with_a_reader_as_the_user_of_its_
 TEST_F(Troubles, a_status_page_whose_port_is_taken) {
     prepare({"status_page 127.0.0.1:8000"});
     listen_on_node1();
-    start_cluster();
+    cluster().start_all();
     named("no-status-page", "127.0.0.1:8000: Address already in use");
+    wait_not_ready({"hb-web"});
     ASSERT_EQ(node(1).kill("python3"), 1U);
     hactl(1, {"reload"});
-    cluster().wait("the page answers", [&] {
-        return node(1).run({"curl", "--silent", "--fail", "http://127.0.0.1:8000/"}).exit_code == 0;
-    });
+    cluster().wait_ready(1);
+    EXPECT_EQ(node(1).run({"curl", "--silent", "--fail", "http://127.0.0.1:8000/"}).exit_code, 0);
     over("no-status-page");
 }
 

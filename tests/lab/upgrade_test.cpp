@@ -19,7 +19,7 @@ namespace {
 
 class Upgrade : public ClusterTest {
   protected:
-    Upgrade() { fails_back_at_once_ = false; }
+    Upgrade() { fails_back_soon_ = false; }
     void in_node(unsigned n, const std::string& commands) {
         const CommandResult result = node(n).run({"sh", "-ec", commands});
         ASSERT_EQ(result.exit_code, 0) << result.err;
@@ -318,7 +318,7 @@ TEST_F(BesideRelease, a_lost_node_that_starts_behind_a_cut_is_named) {
     cluster().boot(1);
     wait_problem(1, "node-dead");
     hactl(1, {"lost", "node2", "--yes"});
-    EXPECT_FALSE(has_problem(1, "node-runs-apart"));
+    EXPECT_TRUE(lacks_problem(1, "node-runs-apart"));
 
     node(2).boot();
     node(2).block_heartbeats(Direction::kBoth);
@@ -327,7 +327,7 @@ TEST_F(BesideRelease, a_lost_node_that_starts_behind_a_cut_is_named) {
     cluster().wait("node2 starts alone", [&] { return runs_on(2); });
     wait_problem(1, "node-runs-apart");
     node(2).power_off();
-    cluster().wait("the remedy has worked", [&] { return !has_problem(1, "node-runs-apart"); });
+    cluster().wait("the remedy has worked", [&] { return lacks_problem(1, "node-runs-apart"); });
     EXPECT_TRUE(runs_on(1));
 }
 

@@ -122,7 +122,7 @@ TEST_F(Waking, that_a_firewall_prevents_is_in_the_status_until_it_works) {
     wait_problem(2, "clients-not-woken");
     node(2).network().run({"nft", "delete", "table", "wall"});
     expect_all_woken();
-    cluster().wait("the problem is gone", [&] { return !has_problem(2, "clients-not-woken"); });
+    cluster().wait("the problem is gone", [&] { return lacks_problem(2, "clients-not-woken"); });
 }
 
 TEST_F(Waking, that_keeps_failing_is_in_the_status_and_can_be_turned_off) {
@@ -136,7 +136,7 @@ TEST_F(Waking, that_keeps_failing_is_in_the_status_and_can_be_turned_off) {
                        node(1).read_file("/etc/ha.d/ha.cf") + "wake_clients off\n");
     hactl(1, {"apply"});
     cluster().wait("the problem and the processes are gone", [&] {
-        return !has_problem(1, "clients-not-woken") && !node(1).pid_of("hb-connections");
+        return lacks_problem(1, "clients-not-woken") && !node(1).pid_of("hb-connections");
     });
     connect(lab().client(), kVip);
     let_them_wait();

@@ -183,13 +183,16 @@ class Cluster:
     # --- what the cluster says ------------------------------------------------------------------
 
     def owner(self):
-        """Where the group runs, if both nodes say the same."""
+        """Where the group runs, if both nodes are ready and say the same."""
         said = set()
         for node in self.nodes.values():
             code, text = node.call('hactl', 'status', '--json')
             if code != 0:
                 return None
-            group = json.loads(text)['groups'][0]
+            status = json.loads(text)
+            if status.get('ready') is False:  # the releases before 0.4.0 do not tell
+                return None
+            group = status['groups'][0]
             said.add(group['owner'] if group['state'] == 'running' else None)
         return said.pop() if len(said) == 1 else None
 
@@ -224,7 +227,7 @@ class Cluster:
             if (found := look()) is not None:
                 return found
             if (left := until - time.monotonic()) <= 0:
-                raise TimeUp(f'not within {seconds} s: {why}')
+                raise TimeUp(seconds, why)
             self.watch.more_than(seen, min(left, 0.5))
 
     def wait_for_owner(self, seconds=PATIENCE):

@@ -741,7 +741,7 @@ def main():
         return 77
     machine.enter_namespaces()
     cluster = c.Cluster(c.meson_install(build), machine.scratch_directory())
-    return cases.run_all(cluster, CASES, sys.argv[2:])
+    return cases.run_all(cluster, CASES, sys.argv[2:], check_safety=cluster.check_one_owner)
 
 
 if __name__ == '__main__':

@@ -21,7 +21,10 @@ class Event:
 
 
 class TimeUp(AssertionError):
-    pass
+    def __init__(self, seconds, why):
+        super().__init__(f'not within {seconds} s: {why}')
+        self.until = time.monotonic()
+        self.since = self.until - seconds
 
 
 class Watch:
@@ -65,7 +68,7 @@ class Watch:
                 looked_at = len(self.events)
                 left = until - time.monotonic()
                 if left <= 0:
-                    raise TimeUp(f'not within {seconds} s: {why}')
+                    raise TimeUp(seconds, why)
                 self._news.wait(left)
 
     def more_than(self, count, seconds):

@@ -67,6 +67,8 @@ def check_text(name, text, complain):
             complain(f'{name}:{number}', 'something left open: finish it, or write a decision')
         if not name.startswith(('tests/', 'tools/ha-lab/')) and re.search(r'\bstd::(stoi|stol|stoul)\b', line):
             complain(f'{name}:{number}', 'throws on bad input: std::from_chars')
+        if name.startswith('tests/lab/') and re.search(r'(!|_FALSE\()[\w().>-]*(has|lacks)_problem\(', line):
+            complain(f'{name}:{number}', 'a silent node would pass: use has_problem or lacks_problem without negation')
     if name.endswith('.hpp') and not text.startswith('//'):
         complain(name, 'a header opens with its contract: what it is, owns, never does')
     if name.endswith('.hpp') and '#pragma once' not in text:

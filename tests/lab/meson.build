@@ -34,7 +34,7 @@ scenario_files = files('narrator.cpp', 'scenario_needs.cpp', 'scenarios.cpp', 's
 # The plans and judges of `ha-lab chaos`. They need no lab, and the unit tests use them too.
 chaos_core_files = []
 foreach name : ['circumstances', 'judge_commands', 'judge_data', 'judge_groups', 'judge_processes', 'judge_status', 'judges',
-    'kinds', 'plan', 'service', 'story']
+    'kinds', 'plan', 'service', 'story', 'coverage', 'judge_disks', 'scripts']
   chaos_core_files += files('../../tools/ha-lab/chaos' / name + '.cpp')
 endforeach
 chaos_core_dep = declare_dependency(dependencies: common_dep,

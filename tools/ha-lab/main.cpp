@@ -238,26 +238,33 @@ void add_chaos_command(CLI::App& app, chaos::CampaignOptions& o, Action& chosen)
     option("--profile", o.profiles, "NAME",
            "pair, witness, three, nodes or routed; all if none is named");
     option("--workload", o.workloads, "NAME", "services or postgresql; both if none is named");
-    option("--theme", o.theme, "NAME", "of every round: plain, cut, rollback or any")
+    option("--theme", o.theme, "NAME", "of every round: plain, cut, rollback, rescue or any")
         ->capture_default_str();
     option("--rounds", o.rounds, "N", "of each history")
-        ->check(CLI::Range(1, 1000))
+        ->check(CLI::Range(0, 1000))
         ->capture_default_str();
     option("--jobs", o.jobs, "N", "histories side by side")
         ->check(CLI::Range(1, 64))
         ->capture_default_str();
-    option("--minutes", o.minutes, "N", "begin no history after that time");
+    option("--minutes", o.minutes, "N",
+           "begin no history after that time; from 10 on, every kind of step must be played");
     option("--histories", o.histories, "N", "end when that many are judged, and fail with fewer");
     option("--least-judged", o.least_judged, "PERCENT", "fail if fewer of the rounds are judged")
         ->check(CLI::Range(0, 100))
         ->capture_default_str();
     option("--programs", o.programs, "DIR", "run those of this unpacked package, not of the build");
     option("--without", o.without, "KIND", "leave the steps of these kinds out");
+    option("--first", o.first, "KIND", "begin with a round for each of these kinds alone");
+    auto* known =
+        option("--known-faults", o.known_faults, "DIR",
+               "play scripts that must break the releases in DIR/COMMIT, but not the build");
+    option("--script", o.scripts, "NAME", "play only these scripts")->needs(known);
     option("--logs", o.logs, "DIR", "keep story and log of each history that fails");
     sub->add_flag("--plan", o.only_plan, "print the plans, and play nothing");
     sub->add_flag("--story", o.all_stories, "tell the histories that pass, too");
     sub->footer(
-        "Exit code 1: a history broke a promise or could not be played, or too few were judged.");
+        "Exit code 1: a history broke a promise, or too little was judged or played.\n"
+        "Exit code 3: no promise was broken, but a lab failed or a cluster did not start.");
 }
 
 // What follows `exec WHERE` is somebody else's command line: it is kept from our parser.

@@ -5,6 +5,7 @@ scenario_programs = [lab_init, hactl] + suite_links
 chaos_lib = static_library('chaos',
   'chaos/admin.cpp', 'chaos/campaign.cpp', 'chaos/database.cpp', 'chaos/disks.cpp', 'chaos/observer.cpp',
   'chaos/player.cpp', 'chaos/stage.cpp', 'chaos/stall_watch.cpp',
+  'chaos/drive.cpp', 'chaos/known_faults.cpp', 'chaos/programs.cpp', 'chaos/set_up.cpp', 'chaos/workers.cpp',
   dependencies: [lab_dep, chaos_core_dep])
 
 # For people, from the build directory; it is not installed.

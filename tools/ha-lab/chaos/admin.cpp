@@ -4,12 +4,13 @@
 #include <iterator>
 #include <sstream>
 
+#include "daemons/control/exit_code.hpp"
 #include "tools/ha-lab/chaos/judges.hpp"
 
 namespace hb::chaos {
 
 void Admin::give(const Step& step, unsigned node, const std::string& words, bool is_undo) {
-    if (!stage_.node(node).is_on()) return;
+    if (!stage_.is_awake(node)) return;
     lab::Argv argv = {kHactl};
     std::istringstream all(words);
     for (std::string word; all >> word;)
@@ -18,41 +19,77 @@ void Admin::give(const Step& step, unsigned node, const std::string& words, bool
     running_[commands_.size() - 1] = stage_.node(node).spawn(argv, "hactl");
 }
 
+void Admin::expect_data_trouble(const Step& step) {
+    data_step_ = step;
+    data_step_->group = kDataGroup;
+    data_complaints_ = 0;
+    has_forced_ = false;
+}
+
 void Admin::begin(const Step& step) {
-    if (step.kind->has(kRollsBack)) {
-        rollback_ = step;
-        rollback_->group = kDataGroup;
-        data_complaints_ = 0;
-        has_forced_ = false;
+    if (step.kind->has(kRollsBack | kAcceptsLoss)) expect_data_trouble(step);
+    if (step.kind->claim == Claim::kGroupStopped) stop_ = step;
+    if (step.kind->has(kReplacesHost)) {
+        replacement_ = step;
+        replacement_tried_ = clock_.now();
     }
     if (!step.kind->remedies.empty()) remedied_[std::string(step.kind->name)] = step;
     if (step.kind->command.empty()) return;
     const std::string words = step.fill(step.kind->command);
     if (step.kind->must_be_finished) debts_[words] = {step, clock_.now()};
-    give(step, step.node, words, false);
+    give(step, step.desk(), words, false);
+    if (step.kind->has(kAcceptsLoss) && stage_.is_awake(step.desk()))
+        commands_.back().gives_up = {clock_.now(),
+                                     stage_.database()->in_copy(step.node),
+                                     {stage_.database()->in_copy(step.desk())}};
 }
 
 void Admin::end(const Step& step) {
     if (!step.kind->undo.empty()) give(step, step.node, step.fill(step.kind->undo), true);
-    if (!step.kind->interrupts) return;
+    if (step.kind->interrupts) interrupt(step);
+}
+
+void Admin::interrupt(const Step& step) {
     for (const auto& [place, process] : running_) {
         const Step& given = commands_[place].step;
         if (given.kind == step.kind && given.at == step.at && !process->has_ended())
-            stage_.node(step.node).signal(*process, SIGKILL);
+            stage_.node(step.desk()).signal(*process, SIGKILL);
+    }
+}
+
+// A fault may end the command, or the join after it has used up its invitation.
+void Admin::see_to_replacement() {
+    const Step step = *replacement_;
+    if (!stage_.read(step.node, kHaCfPath).empty()) return replacement_.reset();
+    const Time waited = clock_.now() - replacement_tried_;
+    if (std::ranges::any_of(running_, [&](const auto& one) {
+            return commands_[one.first].step.kind == step.kind;
+        })) {
+        stage_.accept_invitation(step.node);
+        if (waited > 15 * kDeadtime) interrupt(step);
+    } else if (waited > kDeadtime && stage_.is_awake(step.desk())) {
+        replacement_tried_ = clock_.now();
+        give(step, step.desk(), step.fill(step.kind->command), false);
+        commands_.back().is_tidying = true;
     }
 }
 
 void Admin::watch() {
+    if (replacement_) see_to_replacement();
     for (auto one = running_.begin(); one != running_.end();) {
         Command& command = commands_[one->first];
         command.exit_code = one->second->exit_code();
         if (!command.exit_code) {
-            if (command.step.kind->has(kAddsGuest)) stage_.accept_invitation();
+            if (command.step.kind->has(kAddsGuest)) stage_.accept_invitation(kGuest);
             ++one;
             continue;
         }
         command.keys_agree = observer_.keys_agree();
+        command.runs_installed = observer_.runs_installed_programs();
         command.span.until = clock_.now();
+        if (command.step.kind->has(kRestoresBackup) && !command.is_undo && command.exit_code != 0 &&
+            command.exit_code != static_cast<int>(control::ExitCode::kRefused))
+            expect_data_trouble(command.step);
         const auto debt = debts_.find(
             command.is_undo ? command.words : command.step.fill(command.step.kind->command));
         if (debt != debts_.end() && command.exit_code == 0 &&
@@ -100,14 +137,14 @@ void Admin::force_fullest_copy(const Scene& scene) {
         fullest = look.node;
         erasure.left = {copy};
     }
-    give(*rollback_, fullest, rollback_->fill("data force {group} --yes"), true);
+    give(*data_step_, fullest, data_step_->fill("data force {group} --yes"), true);
     commands_.back().gives_up = std::move(erasure);
 }
 
 // The admin acts only on what a status asks for, and has asked for some time.
 void Admin::decide_on_data(const Scene& scene) {
     constexpr unsigned kComplaints = 4;
-    if (!rollback_ || stage_.database() == nullptr) return;
+    if (!data_step_ || stage_.database() == nullptr) return;
     std::set<unsigned> waiting;
     unsigned primary = 0;
     bool is_split = false;
@@ -124,11 +161,14 @@ void Admin::decide_on_data(const Scene& scene) {
     data_complaints_ = 0;
     has_forced_ =
         primary == 0 || waiting.empty() || waiting.contains(primary) || (is_split && !has_forced_);
+    // `hactl lost` has chosen a copy already.
+    if (data_step_->kind->has(kAcceptsLoss)) has_forced_ = false;
     if (has_forced_) return force_fullest_copy(scene);
+    if (primary == 0) return;
     const Database& database = *stage_.database();
     for (const unsigned node : waiting) {
         Erasure erasure{clock_.now(), database.in_copy(node), {database.in_copy(primary)}};
-        give(*rollback_, node, rollback_->fill("data rebuild {group} --yes"), true);
+        give(*data_step_, node, data_step_->fill("data rebuild {group} --yes"), true);
         commands_.back().gives_up = std::move(erasure);
     }
 }
@@ -154,6 +194,12 @@ void Admin::tidy_up(const Scene& scene) {
                     due[std::string(remedy.command)] = &step;
         for (const auto& [words, step] : due)
             give(*step, look.node, words, true);
+    }
+    // The start may have been refused, or its node may have been away.
+    for (const std::string& group : scene.looks.front().stopped) {
+        if (!stop_) break;
+        stop_->group = group;
+        give(*stop_, scene.looks.front().node, stop_->fill(stop_->kind->undo), true);
     }
     decide_on_data(scene);
     if (!debts_.empty()) {

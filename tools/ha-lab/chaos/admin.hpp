@@ -1,7 +1,7 @@
 // The admin of a history. It gives the commands of the steps without waiting for them, and notes
 // how they end. After a round it does only what the manual leaves to an admin: it gives a command
 // again that did not get through, and applies the remedies of the steps so far. It decides
-// between copies of the data only in a round with a rollback.
+// between copies of the data only after a rollback, an accepted loss, or a restore that broke off.
 #pragma once
 
 #include <map>
@@ -19,7 +19,7 @@ class Admin {
     Admin(Stage& stage, Observer& observer, const Clock& clock)
         : stage_(stage), observer_(observer), clock_(clock) {}
 
-    void begin_round() { rollback_.reset(); }
+    void begin_round() { data_step_.reset(); }
     void begin(const Step& step);
     void end(const Step& step);
     // To be called often, so that the end of a command is seen soon.
@@ -32,6 +32,9 @@ class Admin {
 
   private:
     void give(const Step& step, unsigned node, const std::string& words, bool is_undo);
+    void expect_data_trouble(const Step& step);
+    void see_to_replacement();
+    void interrupt(const Step& step);
     void free_guest(const Scene& scene);
     void decide_on_data(const Scene& scene);
     void force_fullest_copy(const Scene& scene);
@@ -47,7 +50,10 @@ class Admin {
     };
     std::map<std::string, Debt> debts_;     // by the words of the command
     std::map<std::string, Step> remedied_;  // by the name of the kind
-    std::optional<Step> rollback_;          // of this round
+    std::optional<Step> data_step_;         // of this round; it may leave the copies to an admin
+    std::optional<Step> stop_;              // the last stop of a group
+    std::optional<Step> replacement_;       // until the new host has its files
+    Time replacement_tried_{};
     unsigned data_complaints_ = 0;  // tidyings in a row at which the data waited for an admin
     bool has_forced_ = false;       // as the last decision
     bool has_stopped_guest_ = false;

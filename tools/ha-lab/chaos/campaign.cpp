@@ -2,31 +2,23 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
-#include <csignal>
-#include <filesystem>
-#include <fstream>
 #include <stdexcept>
-#include <thread>
 
-#include "tests/lab/lab.hpp"
 #include "tests/lab/replicated_postgresql.hpp"
 #include "tools/ha-lab/chaos/clock.hpp"
-#include "tools/ha-lab/chaos/player.hpp"
+#include "tools/ha-lab/chaos/coverage.hpp"
+#include "tools/ha-lab/chaos/known_faults.hpp"
 #include "tools/ha-lab/chaos/story.hpp"
+#include "tools/ha-lab/chaos/workers.hpp"
 
 namespace hb::chaos {
 namespace {
 
-// Building a lab keeps a processor busy for a moment. Many at once would stall each other.
-constexpr Time kBetweenBeginnings = 500ms;
-constexpr Time kBetweenDatabases = 2s;
+// A campaign of this length has to play every kind of step.
+constexpr unsigned kMinutesOfLongRun = 10;
 
 struct NamedTheme {
     std::string_view name;
@@ -34,22 +26,27 @@ struct NamedTheme {
 };
 constexpr std::array kThemes = {NamedTheme{"any", Theme::kAny}, NamedTheme{"plain", Theme::kPlain},
                                 NamedTheme{"cut", Theme::kCut},
-                                NamedTheme{"rollback", Theme::kRollback}};
+                                NamedTheme{"rollback", Theme::kRollback},
+                                NamedTheme{"rescue", Theme::kRescue}};
 
 // Returns why the workload cannot run here, or nothing.
-std::string cannot_run(const Workload& workload, const CampaignOptions& options) {
+std::string cannot_run(const Workload& workload, const CampaignOptions& options,
+                       const Programs& programs) {
     if (!workload.has_database || options.only_plan) return {};
-    if (!options.programs.empty() &&
-        !std::filesystem::exists(options.programs + "/usr/lib/ha-suite/hb-postgresql"))
-        return options.programs + " has no hb-postgresql";
+    if (!programs.are_at_least(kVersionWithData)) return options.programs + " has no hb-postgresql";
     return lab::ReplicatedPostgresql::cannot_run(lab::Arbiter::kNone);
+}
+
+std::string_view workload_of(const Profile& profile) {
+    return std::ranges::find(kWorkloads, profile.has_database, &Workload::has_database)->name;
 }
 
 // The plans that the options ask for: each seed with each profile and each workload.
 class Agenda {
   public:
     // Throws std::invalid_argument, with words for the user.
-    explicit Agenda(const CampaignOptions& options) : options_(options) {
+    explicit Agenda(const CampaignOptions& options)
+        : options_(options), programs_(options.programs), left_out_(options.without) {
         const std::string_view seeds = options.seeds;
         const std::size_t dots = seeds.find("..");
         seed_ = number(seeds.substr(0, dots));
@@ -58,28 +55,55 @@ class Agenda {
         theme_ = named(kThemes, options.theme, "theme").theme;
         for (const std::string& name : options.without)
             named(kinds(), name, "kind of step");
-        lab::Lab::check_programs(options.programs);
+        for (const std::string& name : options.first)
+            named(kinds(), name, "kind of step");
+        for (const Kind& kind : kinds())
+            if (!programs_.are_at_least(kind.since)) left_out_.emplace_back(kind.name);
         for (const Workload& workload : chosen(kWorkloads, options.workloads, "workload")) {
-            if (const std::string why = cannot_run(workload, options); !why.empty()) {
+            if (const std::string why = cannot_run(workload, options, programs_); !why.empty()) {
                 if (!options.workloads.empty()) throw std::invalid_argument(why);
                 fmt::print(stderr, "The workload {} is left out: {}\n", workload.name, why);
                 continue;
             }
             for (const Profile& profile : chosen(kProfiles, options.profiles, "profile"))
-                profiles_.push_back(profile.with_database(workload.has_database));
+                if (!options.profiles.empty() || programs_.are_at_least(kVersionWithData) ||
+                    !(profile.changes_nodes || profile.is_routed))
+                    profiles_.push_back(profile.with_database(workload.has_database));
         }
     }
 
     [[nodiscard]] bool is_done() const { return seed_ > last_; }
 
-    Plan take() {
-        const Plan plan = make_plan(profiles_[turn_], seed_, options_.rounds, theme_);
+    [[nodiscard]] const Profile& next_profile() const { return profiles_[turn_]; }
+    [[nodiscard]] Coverage coverage() const { return {profiles_, left_out_}; }
+
+    // The history begins with a round for each of these kinds.
+    Job take(std::vector<std::string> first = {}) {
+        first.insert(first.end(), options_.first.begin(), options_.first.end());
+        const Profile& profile = next_profile();
+        Job job{fmt::format("{}-{}-{}", profile.name, workload_of(profile), seed_),
+                without(beginning_with(make_plan(profile, seed_, options_.rounds, theme_), first),
+                        left_out_),
+                programs_, command_for(profile, first)};
         turn_ = (turn_ + 1) % profiles_.size();
         if (turn_ == 0) ++seed_;
-        return without(plan, options_.without);
+        return job;
     }
 
   private:
+    [[nodiscard]] std::string command_for(const Profile& profile,
+                                          const std::vector<std::string>& first) const {
+        std::string command =
+            fmt::format("ha-lab chaos --profile {} --workload {} --seeds {} --rounds {}",
+                        profile.name, workload_of(profile), seed_, options_.rounds);
+        if (theme_ != Theme::kAny) command += " --theme " + options_.theme;
+        if (!options_.programs.empty()) command += " --programs " + options_.programs;
+        if (!first.empty()) command += fmt::format(" --first {}", fmt::join(first, " "));
+        if (!options_.without.empty())
+            command += fmt::format(" --without {}", fmt::join(options_.without, " "));
+        return command;
+    }
+
     static std::uint32_t number(std::string_view text) {
         std::uint32_t value = 0;
         const auto [end, error] = std::from_chars(text.begin(), text.end(), value);
@@ -111,6 +135,8 @@ class Agenda {
     }
 
     const CampaignOptions& options_;
+    Programs programs_;
+    std::vector<std::string> left_out_;
     Theme theme_ = Theme::kAny;
     std::vector<Profile> profiles_;
     std::uint64_t seed_ = 0;
@@ -118,158 +144,120 @@ class Agenda {
     std::size_t turn_ = 0;
 };
 
-std::string_view workload_of(const Plan& plan) {
-    return std::ranges::find(kWorkloads, plan.profile.has_database, &Workload::has_database)->name;
-}
+class Campaign {
+  public:
+    Campaign(Agenda& agenda, const CampaignOptions& options)
+        : agenda_(agenda), options_(options), coverage_(agenda.coverage()) {}
 
-std::string title_of(const Plan& plan) {
-    return fmt::format("{}, {}, seed {}", plan.profile.name, workload_of(plan), plan.seed);
-}
-
-std::string command_for(const Plan& plan, std::size_t rounds, const CampaignOptions& options) {
-    std::string command =
-        fmt::format("ha-lab chaos --profile {} --workload {} --seeds {} --rounds {}",
-                    plan.profile.name, workload_of(plan), plan.seed, rounds);
-    if (options.theme != kThemes.front().name) command += " --theme " + options.theme;
-    if (!options.programs.empty()) command += " --programs " + options.programs;
-    if (!options.without.empty())
-        command += fmt::format(" --without {}", fmt::join(options.without, " "));
-    return command;
-}
-
-std::string report_on(const Plan& plan, const History& history, const CampaignOptions& options) {
-    const Record& record = history.record;
-    const std::string story = tell_history(record, history.violations);
-    if (history.violations.empty()) {
-        const unsigned stalled = tally_rounds(record, {}).not_judged;
-        return fmt::format(
-            "{}: {}: {} steps, {}{} s{}\n{}", stalled == 0 ? "passed" : "not judged",
-            title_of(plan), record.acts.size(),
-            plan.profile.has_database ? fmt::format("{} commits, ", record.commits.size()) : "",
-            record.rounds.back().span.until / 1s,
-            stalled == 0 ? "" : fmt::format("; rounds in which the machine stalled: {}", stalled),
-            options.all_stories ? story : "");
-    }
-    const Violation& first = history.violations.front();
-    std::string report = fmt::format(
-        "failed: {}: {}: {}\n{}  To play it again: {}\n", title_of(plan), first.judge, first.text,
-        story, command_for(plan, std::max<std::size_t>(record.rounds.size(), 2) - 1, options));
-    if (options.logs.empty()) return report;
-    const std::string path = fmt::format("{}/{}-{}-{}.log", options.logs, plan.profile.name,
-                                         workload_of(plan), plan.seed);
-    const bool is_kept = (std::ofstream(path) << report << "\n"
-                                              << history.log << std::flush)
-                             .good();
-    return report +
-           fmt::format("  The log {} {}\n", is_kept ? "is in" : "cannot be written to", path);
-}
-
-struct Job {
-    Plan plan;
-    lab::Fd report;  // a file, so that the reports of several histories do not mix
-    lab::Fd tally;
-};
-
-[[noreturn]] void work(const Job& job, const CampaignOptions& options) {
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    // Linux may share the processors among sessions, and each process of PostgreSQL has its own. In
-    // one session, all players and their stall watches together would get a single share.
-    ::setsid();
-    ::dup2(job.report.get(), STDOUT_FILENO);
-    const History history = play(job.plan, options.programs);
-    fmt::print("{}", report_on(job.plan, history, options));
-    std::fflush(stdout);
-    const Tally tally = tally_rounds(history.record, history.violations);
-    ::_exit(::write(job.tally.get(), &tally, sizeof tally) > 0 ? 0 : 1);
-}
-
-// A lab that has died has written none.
-Tally tally_of(const Job& job) {
-    Tally tally;
-    return ::pread(job.tally.get(), &tally, sizeof tally, 0) > 0 ? tally : Tally{.failed = 1};
-}
-
-lab::Fd file_in_memory() {
-    return lab::Fd(lab::must(::memfd_create("report", MFD_CLOEXEC), "a report"));
-}
-
-int conclude(const Tally& histories, const Tally& rounds, const CampaignOptions& options) {
-    std::string lack;
-    if (!rounds.has_judged(options.least_judged))
-        lack = fmt::format("fewer than {} % of the rounds were judged; lower --jobs",
-                           options.least_judged);
-    else if (histories.passed + histories.failed < options.histories)
-        lack = fmt::format("fewer than {} histories were judged; give more seeds or time",
-                           options.histories);
-    if (!lack.empty()) fmt::print("failed: {}\n", lack);
-    for (const auto& [label, tally] : {std::pair{"rounds: ", rounds}, std::pair{"", histories}})
-        fmt::print("{}{} passed, {} failed, {} not judged\n", label, tally.passed, tally.failed,
-                   tally.not_judged);
-    return histories.failed == 0 && lack.empty() ? 0 : 1;
-}
-
-void print_report(const Job& job, int exit_code, const CampaignOptions& options) {
-    const std::ifstream report(fmt::format("/proc/self/fd/{}", job.report.get()));
-    const std::string text{std::istreambuf_iterator<char>(report.rdbuf()), {}};
-    if (text.empty())
-        fmt::print("failed: {}: its lab ended with {}\n  To play it again: {}\n",
-                   title_of(job.plan), exit_code, command_for(job.plan, options.rounds, options));
-    fmt::print("{}", text);
-    std::fflush(stdout);
-}
-
-int play_all(Agenda& agenda, const CampaignOptions& options) {
-    if (!options.logs.empty()) std::filesystem::create_directories(options.logs);
-    const Clock clock;
-    std::map<pid_t, Job> jobs;
-    Tally histories;
-    Tally rounds;
-    const auto has_more = [&] {
-        return !agenda.is_done() &&
-               (options.histories == 0 ||
-                histories.passed + histories.failed + jobs.size() < options.histories) &&
-               (options.minutes == 0 || clock.now() < std::chrono::minutes(options.minutes));
-    };
-    while (has_more() || !jobs.empty()) {
-        if (has_more() && jobs.size() < options.jobs) {
-            Job job{agenda.take(), file_in_memory(), file_in_memory()};
-            const pid_t pid = lab::must(::fork(), "fork");
-            if (pid == 0) work(job, options);
-            std::this_thread::sleep_for(job.plan.profile.has_database ? kBetweenDatabases
-                                                                      : kBetweenBeginnings);
-            jobs.emplace(pid, std::move(job));
-            continue;
+    int run() {
+        while (has_more() || workers_.busy() > 0) {
+            if (!has_more() || workers_.busy() >= options_.jobs)
+                count(workers_.collect());
+            else if (is_long() && 3 * clock_.now() > std::chrono::minutes(options_.minutes))
+                workers_.start(agenda_.take(coverage_.take_turn(agenda_.next_profile())));
+            else
+                workers_.start(agenda_.take());
         }
-        int status = 0;
-        const auto ended = jobs.find(lab::must(::wait(&status), "wait"));
-        if (ended == jobs.end()) continue;
-        const Tally one = tally_of(ended->second);
-        rounds = {rounds.passed + one.passed, rounds.failed + one.failed,
-                  rounds.not_judged + one.not_judged};
-        ++(one.failed > 0       ? histories.failed
-           : one.not_judged > 0 ? histories.not_judged
-                                : histories.passed);
-        print_report(ended->second, lab::exit_code_of(status), options);
-        jobs.erase(ended);
+        return conclude();
     }
-    return conclude(histories, rounds, options);
-}
+
+  private:
+    [[nodiscard]] bool is_long() const {
+        return options_.minutes >= kMinutesOfLongRun && options_.theme == kThemes.front().name;
+    }
+
+    [[nodiscard]] bool has_more() const {
+        return !agenda_.is_done() &&
+               (options_.histories == 0 ||
+                histories_.passed + histories_.failed + not_played_ + workers_.busy() <
+                    options_.histories) &&
+               (options_.minutes == 0 || clock_.now() < std::chrono::minutes(options_.minutes));
+    }
+
+    void count(const Outcome& outcome) {
+        const Tally& one = outcome.rounds;
+        rounds_ = {rounds_.passed + one.passed, rounds_.failed + one.failed,
+                   rounds_.not_judged + one.not_judged};
+        coverage_.note(outcome.kinds);
+        for (const std::string& name : outcome.limits)
+            ++limits_[name];
+        const auto say = [&](unsigned& counter, std::string_view word) {
+            ++counter;
+            fmt::print("{}: {}: {}\n", word, outcome.job.name, outcome.summary);
+        };
+        if (!outcome.is_played)
+            say(not_played_, "not played");
+        else if (one.failed > 0)
+            say(histories_.failed, "failed");
+        else if (one.not_judged > 0)
+            say(histories_.not_judged, "not judged");
+        else
+            say(histories_.passed, "passed");
+        if (!outcome.is_played || one.failed > 0 || options_.all_stories)
+            outcome.tell(options_.logs);
+    }
+
+    [[nodiscard]] std::vector<std::string> shortcomings() const {
+        std::vector<std::string> all;
+        if (!rounds_.has_judged(options_.least_judged))
+            all.push_back(fmt::format("fewer than {} % of the rounds were judged; lower --jobs",
+                                      options_.least_judged));
+        if (histories_.passed + histories_.failed < options_.histories)
+            all.push_back(
+                fmt::format("fewer than {} histories were judged; give more seeds or time",
+                            options_.histories));
+        if (const std::vector<std::string> missing = coverage_.missing();
+            is_long() && !missing.empty())
+            all.push_back(
+                fmt::format("these kinds of step were never played: {}", fmt::join(missing, " ")));
+        return all;
+    }
+
+    [[nodiscard]] int conclude() const {
+        for (const auto& [name, histories] : limits_)
+            fmt::print("limit: {}: {} of the histories\n", name, histories);
+        fmt::print("kinds of step: {} of {} played\n", coverage_.due() - coverage_.missing().size(),
+                   coverage_.due());
+        for (const auto& [label, tally] :
+             {std::pair{"rounds", rounds_}, std::pair{"histories", histories_}})
+            fmt::print("{}: {} passed, {} failed, {} not judged\n", label, tally.passed,
+                       tally.failed, tally.not_judged);
+        const std::vector<std::string> lacks = shortcomings();
+        for (const std::string& lack : lacks)
+            fmt::print("failed: {}\n", lack);
+        fmt::print("{} passed, {} failed\n", histories_.passed,
+                   histories_.failed + not_played_ + lacks.size());
+        if (histories_.failed == 0 && not_played_ > 0) return kExitNotPlayed;
+        return histories_.failed == 0 && lacks.empty() ? 0 : kExitFailed;
+    }
+
+    Agenda& agenda_;
+    const CampaignOptions& options_;
+    Clock clock_;
+    Workers workers_;
+    Coverage coverage_;
+    Tally histories_;
+    Tally rounds_;
+    unsigned not_played_ = 0;
+    std::map<std::string, unsigned> limits_;  // the number of histories that have met each
+};
 
 }  // namespace
 
 int run_campaign(const CampaignOptions& options) {
     try {
+        if (!options.known_faults.empty()) return find_known_faults(options);
         Agenda agenda(options);
-        if (!options.only_plan) return play_all(agenda, options);
+        if (!options.only_plan) return Campaign(agenda, options).run();
         while (!agenda.is_done()) {
-            const Plan plan = agenda.take();
-            fmt::print("{}, auto_failback {}\n{}", title_of(plan),
-                       plan.auto_failback ? "on" : "off", tell_plan(plan));
+            const Job job = agenda.take();
+            fmt::print("{}, auto_failback {}\n{}", job.name, job.plan.auto_failback ? "on" : "off",
+                       tell_plan(job.plan));
         }
         return 0;
     } catch (const std::invalid_argument& e) {
         fmt::print(stderr, "ha-lab: {}\n", e.what());
-        return 2;
+        return kExitUsage;
     }
 }
 

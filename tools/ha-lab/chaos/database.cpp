@@ -43,25 +43,25 @@ void search_below(const Disks::Path& directory, Numbers& found) {
 
 }  // namespace
 
-std::string Database::resource() {
-    return fmt::format("Replicated::postgresql::{}", Servers::kData);
-}
-
 Database::Database(lab::Cluster& cluster, const Disks& disks, const Clock& clock,
                    const std::string& address)
     : disks_(disks), clock_(clock), servers_(cluster, lab::Arbiter::kNone) {
-    for (unsigned node = 1; node <= cluster.lab().size(); ++node)
+    for (unsigned node = 1; node <= cluster.lab().size(); ++node) {
         boot(node, true);
+        servers_.shell(node, fmt::format("chown postgres {}", Servers::kDisk));
+        cluster.node(node).write_file(
+            "/etc/fetch-backup",
+            fmt::format("#!/bin/sh\nexec cp -a {}/. .\n",
+                        disks.shelf_in_node(node, kData, std::string(kLatestBackup)).string()),
+            0755);
+    }
     servers_.make_database(1);
     writers_.emplace(cluster.lab(), address, kGentlePace, kMark);
 }
 
 void Database::boot(unsigned node, bool has_volume) {
     servers_.power_on(node);
-    if (!has_volume) return;
-    servers_.shell(node, fmt::format("install -d -o postgres {0}/node{1}/volume\n"
-                                     "mount --bind {0}/node{1}/volume {2}",
-                                     lab::Vault::mount_point(), node, Servers::kDisk));
+    if (has_volume) disks_.mount(servers_.cluster().node(node), kVolume, Servers::kDisk);
 }
 
 // The table is not that of the heartbeats' firewall, so that each is opened by itself.
@@ -122,6 +122,8 @@ std::optional<Audit> Database::audit(const Look& look) {
         for (const auto& entry : std::filesystem::directory_iterator(driver_files(node), none))
             if (entry.path().filename().string().starts_with("rewound-"))
                 search_below(entry.path(), audit.rewound);
+            else if (entry.path().filename().string().starts_with("kept-newer-"))
+                search_below(entry.path(), audit.kept);
         if (std::filesystem::exists(disks_.path(node, Servers::kData) / "PG_VERSION"))
             audit.filled_mount_points.insert(node);
     }

@@ -15,9 +15,6 @@ namespace hb::chaos {
 
 class Database {
   public:
-    // Its word in haresources.
-    [[nodiscard]] static std::string resource();
-
     // Makes the database on node1, and starts the clients.
     Database(lab::Cluster& cluster, const Disks& disks, const Clock& clock,
              const std::string& address);

@@ -37,19 +37,43 @@ void copy_from_running(const fs::path& from, const fs::path& to) {
 }  // namespace
 
 // cp has to reach the vault through the descriptor of this process.
-Disks::Disks(const lab::Lab& lab, Path witness)
+Disks::Disks(const lab::Lab& lab, const Profile& profile)
     : vault_(fmt::format("/proc/{}", ::getpid()) /
-             Path(lab.vault().path("")).lexically_relative("/proc/self")),
-      witness_(std::move(witness)) {}
+             Path(lab.vault().path("")).lexically_relative("/proc/self")) {
+    const auto add = [&](const Path& where, off_t megabytes) {
+        drives_.try_emplace(where, lab.vault(), where.lexically_relative(vault_), megabytes << 20);
+    };
+    if (profile.witness) add(place(0, kBallots), 8);
+    for (unsigned node = 1; node <= profile.nodes; ++node) {
+        add(place(node, kState), 16);
+        if (profile.has_database) add(place(node, kVolume), 1024);
+    }
+}
+
+Disks::Path Disks::in_node(const Path& path) const {
+    return lab::Vault::mount_point() / path.lexically_relative(vault_);
+}
+
+Disks::Path Disks::shelf_in_node(unsigned node, Parts part, const std::string& backup) const {
+    return in_node(shelf(node, part, backup));
+}
+
+// A node sees all mounts that it has not made itself as read-only.
+void Disks::mount(lab::Node& node, Parts part, const std::string& target) const {
+    const lab::CommandResult result =
+        node.run({"sh", "-ec", "mount --bind $0 $1; mount -o remount,bind,rw $1",
+                  in_node(place(node.number(), part)), target});
+    if (result.exit_code != 0) throw lab::LabError(result.err);
+}
 
 Disks::Path Disks::path(unsigned node, const std::string& inside) const {
     return vault_ / fmt::format("node{}/{}", node, inside);
 }
 
 Disks::Path Disks::place(unsigned node, Parts part) const {
-    if (part == kBallots) return witness_;
+    if (part == kBallots) return vault_ / "witness";
     if (part == kConfiguration) return path(node, "etc/ha.d");
-    if (part == kState) return path(node, "var/lib/ha-suite");
+    if (part == kState) return path(node, "state");
     return path(node, part == kVolume ? "volume" : "volume/data");
 }
 

@@ -3,10 +3,13 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <string>
 
 #include "tests/lab/lab.hpp"
+#include "tools/ha-lab/chaos/drive.hpp"
 #include "tools/ha-lab/chaos/hands.hpp"
+#include "tools/ha-lab/chaos/profile.hpp"
 
 namespace hb::chaos {
 
@@ -14,8 +17,15 @@ class Disks {
   public:
     using Path = std::filesystem::path;
 
-    // `witness` is the state directory of the witness, if there is one.
-    Disks(const lab::Lab& lab, Path witness);
+    // No node has booted yet.
+    Disks(const lab::Lab& lab, const Profile& profile);
+
+    // For kState, kVolume and kBallots.
+    [[nodiscard]] Drive& drive(unsigned node, Parts part) { return drives_.at(place(node, part)); }
+    // Mounts the drive of that part in a node that has just booted.
+    void mount(lab::Node& node, Parts part, const std::string& target) const;
+    // Where the node itself finds a backup.
+    [[nodiscard]] Path shelf_in_node(unsigned node, Parts part, const std::string& backup) const;
 
     // A path below the node's own directory in the lab's vault.
     [[nodiscard]] Path path(unsigned node, const std::string& inside) const;
@@ -28,9 +38,10 @@ class Disks {
 
   private:
     [[nodiscard]] Path shelf(unsigned node, Parts part, const std::string& backup) const;
+    [[nodiscard]] Path in_node(const Path& path) const;
 
     Path vault_;
-    Path witness_;
+    std::map<Path, Drive> drives_;
 };
 
 }  // namespace hb::chaos

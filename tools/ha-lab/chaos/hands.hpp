@@ -33,6 +33,14 @@ class Hands {
 
     virtual void power_off(unsigned node) = 0;
     virtual void boot(unsigned node) = 0;
+    // Stops or continues all its processes. A loss of power ends that.
+    virtual void freeze(unsigned node, bool frozen) = 0;
+    // The suite is stopped in order, and a host with empty disks takes the name and the cables.
+    virtual void replace_host(unsigned node) = 0;
+
+    // These are for kState, kVolume and kBallots. A disk hangs only as long as its node has power.
+    virtual void fill_disk(unsigned node, Parts part, bool full) = 0;
+    virtual void hang_disk(unsigned node, Parts part, bool hangs) = 0;
 
     virtual void back_up(unsigned node, Parts parts, const std::string& backup) = 0;
     // The machine is off. A backup that was never made is empty.
@@ -69,6 +77,11 @@ class Hands {
     // Changes a setting of ha.cf that needs a restart.
     virtual void edit_setting(unsigned node) = 0;
     virtual void copy_files(unsigned from, unsigned to) = 0;
+    // These two change the files of kFilesGroup.
+    virtual void edit_site(unsigned node) = 0;
+    virtual void break_site(unsigned node, bool broken) = 0;
+    // Installs the same version again on all nodes, so that their restart is due.
+    virtual void install_programs() = 0;
 };
 
 }  // namespace hb::chaos

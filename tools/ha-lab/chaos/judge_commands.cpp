@@ -13,7 +13,8 @@ namespace {
 // Each of these functions says why an exit code is not true. It says nothing if the code is true,
 // or if the suite could not know better.
 
-std::string doubt_group_runs(const Record& record, const Command& command, unsigned node) {
+std::string doubt_group_runs(const Record& record, const Command& command, std::string_view group,
+                             unsigned node) {
     const Circumstances so_far(record, command.span.until);
     if (so_far.has(kBreaksService) || so_far.machine_stalled()) return {};
     Span span = command.span;
@@ -21,8 +22,8 @@ std::string doubt_group_runs(const Record& record, const Command& command, unsig
     if (so_far.heartbeats_were_cut() || so_far.has(kEndsSuite | kEndsDaemon))
         span.from -= 2 * kDeadtime;
     span.from -= kClockTick;
-    if (had_service(record, command.step.group, node, span)) return {};
-    return fmt::format("{} did not run on node{}", command.step.group, node);
+    if (had_service(record, group, node, span)) return {};
+    return fmt::format("{} did not run on node{}", group, node);
 }
 
 std::string doubt_nothing_here(const Record& record, const Command& command) {
@@ -34,12 +35,16 @@ std::string doubt_nothing_here(const Record& record, const Command& command) {
     return {};
 }
 
+// A restore ends the maintenance in order to serve its data.
+bool ends_maintenance(const Command& command) {
+    return command.step.kind->has(command.is_undo ? kMaintains : kRestoresBackup);
+}
+
 std::string doubt_left_alone(const Record& record, const Command& command) {
     // Calls that had begun are finished.
     Span quiet{command.span.until + kDeadtime, kNever};
     for (const Command& other : record.commands)
-        if (other.is_undo && other.step.kind == command.step.kind &&
-            other.span.until >= command.span.from)
+        if (ends_maintenance(other) && other.span.until >= command.span.from)
             quiet.until = std::min(quiet.until, other.span.from - kClockTick);
     if (quiet.until == kNever) return {};
     const Circumstances so_far(record, quiet.until);
@@ -53,13 +58,87 @@ std::string doubt_left_alone(const Record& record, const Command& command) {
     return {};
 }
 
-std::string doubt_keys(const Record& record, const Command& command) {
-    const bool has_rival = std::ranges::any_of(record.commands, [&](const Command& other) {
-        return &other != &command && other.step.kind->claim == Claim::kKeysEverywhere &&
+bool has_rival(const Record& record, const Command& command) {
+    return std::ranges::any_of(record.commands, [&](const Command& other) {
+        return &other != &command && other.step.kind->claim == command.step.kind->claim &&
                other.span.meets(command.span);
     });
+}
+
+std::string doubt_keys(const Record& record, const Command& command) {
     if (Circumstances(record, command.span.until).has(kRevertsFiles)) return {};
-    return command.keys_agree || has_rival ? "" : "the nodes had different keys";
+    return command.keys_agree || has_rival(record, command) ? "" : "the nodes had different keys";
+}
+
+std::string doubt_stopped(const Record& record, const Command& command) {
+    const std::string& group = command.step.group;
+    Span quiet{command.span.until + kClockTick, kNever};
+    for (const Command& other : record.commands)
+        if (other.is_undo && other.step.kind == command.step.kind && other.step.group == group &&
+            other.span.until >= command.span.from)
+            quiet.until = std::min(quiet.until, other.span.from - kClockTick);
+    if (quiet.until < quiet.from) return {};
+    const Circumstances all(
+        record, Circumstances(record, command.span.from).round().span.until - 2 * kClockTick);
+    // A state directory that goes back takes the order with it.
+    if (all.has_copy_of(group) || all.has(kForgetsVotes)) return {};
+    for (unsigned node = 1; node <= record.profile.nodes; ++node)
+        if (had_service(record, group, node, quiet))
+            return fmt::format("{} ran on node{} afterwards", group, node);
+    return {};
+}
+
+std::string doubt_restarted(const Record& record, const Command& command) {
+    const bool has_started = std::ranges::any_of(record.runs, [&](const Run& run) {
+        return !run.is_address && run.group == command.step.group &&
+               command.span.meets({run.span.from, run.span.from + kClockTick});
+    });
+    return has_started ? "" : "its service was not started";
+}
+
+std::string doubt_all_run(const Record& record, const Command& command) {
+    const Circumstances so_far(record, command.span.until);
+    for (const Group& group : kGroups) {
+        bool is_settled = std::ranges::any_of(so_far.acts(), [&](const Act* act) {
+            return act->step.kind->claim == Claim::kGroupStopped && act->step.group == group.name;
+        });
+        for (unsigned node = 1; node <= record.profile.nodes; ++node)
+            is_settled |= doubt_group_runs(record, command, group.name, node).empty();
+        if (!is_settled) return fmt::format("{} ran nowhere", group.name);
+    }
+    return {};
+}
+
+std::string doubt_files_pass(const Record& record, const Command& command) {
+    const bool were_broken = std::ranges::any_of(record.acts, [&](const Act& act) {
+        return act.step.kind == command.step.kind && act.span.from <= command.span.from &&
+               command.span.until < act.span.until;
+    });
+    return were_broken ? "the files failed their test" : "";
+}
+
+std::string doubt_upgraded(const Record& record, const Command& command) {
+    return command.runs_installed || has_rival(record, command) ? "" : "an old hb-master still ran";
+}
+
+std::string doubt_data_restarted(const Record& record, const Command& command) {
+    std::set<std::string> earlier;
+    for (const Commit& commit : record.commits) {
+        if (commit.span.until < command.span.from) earlier.insert(commit.promotion);
+        if (commit.span.from > command.span.until && earlier.contains(commit.promotion))
+            return fmt::format("the old server on node{} went on", commit.node);
+    }
+    return {};
+}
+
+std::string doubt_data_restored(const Record& record, const Command& command) {
+    const Circumstances so_far(record, command.span.from);
+    const Round& round = so_far.round();
+    for (const Commit& commit : record.commits)
+        if (round.audit && commit.span.from > round.span.from &&
+            commit.span.until < command.span.from && round.audit->served.contains(commit.number))
+            return fmt::format("commit {} is served, which came after the backup", commit.number);
+    return {};
 }
 
 std::string doubt_success(const Record& record, const Command& command) {
@@ -67,15 +146,29 @@ std::string doubt_success(const Record& record, const Command& command) {
         case Claim::kNothing:
             return {};
         case Claim::kGroupHere:
-            return doubt_group_runs(record, command, command.step.node);
+            return doubt_group_runs(record, command, command.step.group, command.step.node);
         case Claim::kGroupOnOther:
-            return doubt_group_runs(record, command, command.step.other);
+            return doubt_group_runs(record, command, command.step.group, command.step.other);
         case Claim::kNothingHere:
             return doubt_nothing_here(record, command);
         case Claim::kLeftAlone:
             return doubt_left_alone(record, command);
         case Claim::kKeysEverywhere:
             return doubt_keys(record, command);
+        case Claim::kGroupStopped:
+            return doubt_stopped(record, command);
+        case Claim::kGroupRestarted:
+            return doubt_restarted(record, command);
+        case Claim::kAllGroupsRun:
+            return doubt_all_run(record, command);
+        case Claim::kFilesPass:
+            return doubt_files_pass(record, command);
+        case Claim::kUpgraded:
+            return doubt_upgraded(record, command);
+        case Claim::kDataRestarted:
+            return doubt_data_restarted(record, command);
+        case Claim::kDataRestored:
+            return doubt_data_restored(record, command);
     }
     return {};
 }

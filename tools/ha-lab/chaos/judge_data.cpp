@@ -53,13 +53,26 @@ bool may_be_unsaved(const Circumstances& so_far, const Commit& commit) {
     });
 }
 
-bool may_be_missing(const Record& record, const Round& round, const Commit& commit) {
+// The admin has asked for a backup from before the commit, and the newer data is still there.
+bool was_taken_back(const Record& record, const Round& round, const Commit& commit) {
+    return commit.span.until >= round.backed_up && round.audit->kept.contains(commit.number) &&
+           std::ranges::any_of(record.commands, [&](const Command& command) {
+               return command.step.kind->has(kRestoresBackup) && !command.is_undo &&
+                      command.span.meets(round.span) && commit.span.from < command.span.until &&
+                      command.exit_code != static_cast<int>(control::ExitCode::kRefused);
+           });
+}
+
+std::string_view limit_of_loss(const Record& record, const Round& round, const Commit& commit) {
     const Circumstances so_far(record, round.audit->at);
-    if (!so_far.has(kRollsBack)) return false;
-    if (round.audit->rewound.contains(commit.number) && may_be_unsaved(so_far, commit)) return true;
-    return std::ranges::any_of(erasures_in(record, round), [&](const Erasure* erasure) {
-        return took_last_copy(record, *erasure, commit);
-    });
+    if (so_far.has(kRollsBack) && round.audit->rewound.contains(commit.number) &&
+        may_be_unsaved(so_far, commit))
+        return limit::kUnsaved;
+    if (!so_far.has(kRollsBack | kAcceptsLoss)) return {};
+    const bool is_erased = std::ranges::any_of(
+        erasures_in(record, round),
+        [&](const Erasure* erasure) { return took_last_copy(record, *erasure, commit); });
+    return is_erased ? limit::kLastCopy : "";
 }
 
 std::string tell_commits(const std::vector<const Commit*>& commits) {
@@ -81,8 +94,13 @@ Violations judge_commits(const Record& record) {
         for (const Commit& commit : record.commits) {
             if (commit.span.until >= audit.at) continue;
             if (!audit.served.contains(commit.number)) {
-                if (missing.insert(commit.number).second && !may_be_missing(record, round, commit))
+                if (!missing.insert(commit.number).second || was_taken_back(record, round, commit))
+                    continue;
+                if (const std::string_view allowed = limit_of_loss(record, round, commit);
+                    allowed.empty())
                     lacking["the database"].push_back(&commit);
+                else
+                    found.push_back({.at = audit.at, .limit = allowed});
                 continue;
             }
             for (const auto& [node, copy] : audit.in_sync)
@@ -109,11 +127,12 @@ Violations judge_primaries(const Record& record) {
         for (const lab::TwoPrimaries& both : lab::find_two_primaries(commits)) {
             const Time at =
                 std::chrono::duration_cast<Time>(both.of_deposed.begun.time_since_epoch());
-            if (Circumstances(record, at).has(kForgetsVotes)) continue;
             found.push_back(
-                {at, fmt::format("node{} acknowledged commit {} after node{} had taken over",
-                                 both.of_deposed.node, both.of_deposed.number,
-                                 both.of_successor.node)});
+                {at,
+                 fmt::format("node{} acknowledged commit {} after node{} had taken over",
+                             both.of_deposed.node, both.of_deposed.number, both.of_successor.node),
+                 {},
+                 Circumstances(record, at).has(kForgetsVotes) ? limit::kForgottenVote : ""});
         }
     }
     return found;

@@ -27,27 +27,42 @@ bool stopped_too_slowly(const Record& record, const Run& first, Time second_bega
     });
 }
 
+// One of the two nodes stood still, and the overlap ended soon after it went on.
+bool lasted_for_freeze(const Record& record, const Run& first, const Run& second) {
+    const Time until = std::min(first.span.until, second.span.until);
+    const Circumstances so_far(record, until);
+    bool began_in_it = false;
+    Time free_to_stop{};
+    for (const Act* act : so_far.acts()) {
+        const Step& step = act->step;
+        if (step.kind->has(kFreezes) && (step.node == first.node || step.node == second.node))
+            began_in_it |= act->span.meets({second.span.from - kLongestSafeStop, second.span.from});
+        if (step.kind->has(kFreezes | kSlowsService | kMaintains))
+            free_to_stop = std::max(free_to_stop, act->span.until);
+    }
+    return began_in_it && until <= free_to_stop + kDeadtime + kLongestSafeStop;
+}
+
 // The tables of docs/reference/promises.md, for a group that one node has when a second one begins
-// it.
-bool never_is_promised(const Record& record, const Run& first, const Run& second) {
+// it. Returns nothing where they say "safe".
+std::string_view limit_of_overlap(const Record& record, const Run& first, const Run& second) {
     const Circumstances so_far(record, second.span.from);
-    // A stall matters only between the loss of contact and the takeover, or just before.
-    const Span near{second.span.from - 2 * kDeadtime - kLongestSafeStop,
-                    second.span.from + kClockTick};
-    if (stalled_during(record, near) || so_far.has_copy_of(first.group)) return false;
+    if (so_far.has_copy_of(first.group)) return limit::kStrayCopy;
     const bool is_cut = so_far.heartbeats_were_cut();
     const bool is_abandoned = so_far.has_on(first.node, kAbandonsGroups);
     const bool is_unheard = is_cut || so_far.has_on(first.node, kEndsSuite);
     // With no evidence configured, a node asks the network for the address.
     const bool address_answers =
         !group_of(first).address.empty() && !so_far.has(kHidesAddress) && !record.profile.is_routed;
-    if (address_answers || !is_unheard) return true;
-    if (is_abandoned) return false;
-    if (so_far.has(kMaintains) && so_far.has(kLosesMemory)) return false;
-    if (!is_cut) return true;
+    if (address_answers || !is_unheard) return {};
+    if (is_abandoned) return limit::kKilledOwner;
+    if (lasted_for_freeze(record, first, second)) return limit::kFrozenOwner;
+    if (so_far.has(kMaintains) && so_far.has(kLosesMemory)) return limit::kForgottenMaintenance;
+    if (!is_cut) return {};
     const bool has_majority_rule = (record.profile.nodes > 2 && !so_far.may_be_outside(kGuest)) ||
                                    (so_far.round().witness_counts && !so_far.has(kLosesWitness));
-    return has_majority_rule && !stopped_too_slowly(record, first, second.span.from);
+    if (!has_majority_rule) return limit::kNoArbiter;
+    return stopped_too_slowly(record, first, second.span.from) ? limit::kSlowStop : "";
 }
 
 // A service writes its own time, but an address has the time at which the lab read of it. If the
@@ -90,13 +105,16 @@ Violations judge_two_runs(const Record& record) {
             if (first.span.from > second.span.from || until - second.span.from <= kClockTick)
                 continue;
             if (was_read_late(record, first, second)) continue;
-            if (!never_is_promised(record, first, second) || !told.insert(first.group).second)
-                continue;
+            const std::string_view allowed = limit_of_overlap(record, first, second);
+            if (allowed.empty() && !told.insert(first.group).second) continue;
             const std::string length =
                 until == kNever ? "until the end"
                                 : fmt::format("for {} ms", (until - second.span.from).count());
-            found.push_back({second.span.from, fmt::format("{} ran beside {} {}", part_of(second),
-                                                           part_of(first), length)});
+            found.push_back(
+                {second.span.from,
+                 fmt::format("{} ran beside {} {}", part_of(second), part_of(first), length),
+                 {},
+                 allowed});
         }
     return found;
 }
@@ -114,9 +132,12 @@ Violations judge_takeovers(const Record& record) {
             return commit.node != act.step.node && commit.span.from > act.span.from + kDeadtime &&
                    commit.span.until <= due;
         };
-        if (record.profile.has_database && !waits && std::ranges::none_of(record.commits, is_new))
-            found.push_back({due, fmt::format("{} ms after node{} was lost, writes still wait",
-                                              limit.count(), act.step.node)});
+        if (record.profile.has_database && std::ranges::none_of(record.commits, is_new))
+            found.push_back({due,
+                             fmt::format("{} ms after node{} was lost, writes still wait",
+                                         limit.count(), act.step.node),
+                             {},
+                             waits ? limit::kPairWaits : ""});
         // The router still has the route of the lost node, and must not prefer it.
         for (const Look& look : record.looks)
             if (!waits && look.span.from > due - kDeadtime && look.span.until < act.span.until &&

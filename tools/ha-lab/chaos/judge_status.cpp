@@ -39,6 +39,8 @@ std::set<std::string> untruths(const Record& record, const Look& look) {
     if (look.data && !look.data->need_admin.empty())
         found.insert("that all is well, although a copy waits for an admin");
     const auto hits_cluster = [&](const Step& step) {
+        // A loss of power ends the hang of a disk.
+        if (step.kind->has(kHangsDisk) && so_far.has_on(step.node, kLosesMemory)) return false;
         return !so_far.may_be_outside(step.node) || look.configured == kGuest;
     };
     // The time keeps looks that fall into several short cuts from counting as one long untruth.
@@ -48,6 +50,14 @@ std::set<std::string> untruths(const Record& record, const Look& look) {
             found.insert(fmt::format("that all is well, although {} (at {} ms)",
                                      act->step.beginning(), act->span.from.count()));
     return found;
+}
+
+// A suite that starts has to save its generation first, and so waits for a disk that hangs.
+bool may_be_silent(const Record& record, const Look& look) {
+    const Circumstances so_far(record, look.span.until);
+    return so_far.machine_stalled() ||
+           (so_far.has_on(look.node, kHangsDisk) &&
+            (so_far.has_on(look.node, kEndsSuite) || so_far.has(kRestartsSuites)));
 }
 
 std::set<unsigned> nodes_with(const std::map<std::string, std::set<unsigned>>& parts,
@@ -81,8 +91,9 @@ void look_at_group(const Scene& scene, const Group& group, std::vector<std::stri
 }  // namespace
 
 bool says_all_well(const Look& look) {
-    return std::ranges::all_of(look.problems,
-                               [&](const std::string& id) { return is_advice(look, id); });
+    return look.answered && std::ranges::all_of(look.problems, [&](const std::string& id) {
+               return is_advice(look, id);
+           });
 }
 
 Violations judge_status(const Record& record) {
@@ -91,7 +102,8 @@ Violations judge_status(const Record& record) {
         std::map<std::string, Time> since;  // what the node has said at every look from then on
         std::set<std::string> told;
         for (const Look& look : record.looks) {
-            if (look.node != node) continue;
+            // Silence takes no untruth back.
+            if (look.node != node || (look.is_due && !look.answered)) continue;
             const std::set<std::string> untrue = untruths(record, look);
             std::erase_if(since, [&](const auto& old) { return !untrue.contains(old.first); });
             for (const std::string& words : untrue) {
@@ -104,6 +116,22 @@ Violations judge_status(const Record& record) {
         }
     }
     return found;
+}
+
+Violations judge_answers(const Record& record) {
+    std::map<unsigned, Time> silent_since;
+    for (const Look& look : record.looks) {
+        if (look.answered || !look.is_due || may_be_silent(record, look)) {
+            silent_since.erase(look.node);
+            continue;
+        }
+        const Time silence =
+            look.span.until - silent_since.emplace(look.node, look.span.from).first->second;
+        if (silence >= kLongestLag)
+            return {{look.span.until,
+                     fmt::format("node{} has not answered for {} ms", look.node, silence.count())}};
+    }
+    return {};
 }
 
 Violations judge_witness(const Record& record) {
@@ -150,6 +178,8 @@ std::vector<std::string> what_is_amiss(const Scene& scene) {
     if (!scene.keys_agree) amiss.emplace_back("the nodes have different keys");
     for (const unsigned node : scene.without_last_edit)
         amiss.push_back(fmt::format("haresources of node{} lacks the last edit", node));
+    for (const unsigned node : scene.with_other_site)
+        amiss.push_back(fmt::format("node{} lacks the last files of {}", node, kFilesGroup));
     for (const std::string& words : scene.unfinished)
         amiss.push_back(fmt::format("'hactl {}' does not get through", words));
     return amiss;

@@ -6,8 +6,9 @@
 #include "tools/ha-lab/chaos/circumstances.hpp"
 
 namespace hb::chaos {
+namespace {
 
-Violations judge(const Record& record) {
+Violations all_findings(const Record& record) {
     struct Judge {
         std::string_view name;
         Violations (*look_at)(const Record&);
@@ -18,6 +19,8 @@ Violations judge(const Record& record) {
                                            Judge{"no recovery", judge_recovery},
                                            Judge{"exit code", judge_exit_codes},
                                            Judge{"untrue status", judge_status},
+                                           Judge{"no answer", judge_answers},
+                                           Judge{"sick disk", judge_sick_disks},
                                            Judge{"crash", judge_crashes},
                                            Judge{"growth", judge_growth},
                                            Judge{"lost commit", judge_commits},
@@ -27,9 +30,24 @@ Violations judge(const Record& record) {
     Violations all;
     for (const Judge& one : kJudges)
         for (const Violation& found : one.look_at(record))
-            all.push_back({found.at, found.text, one.name});
+            all.push_back({found.at, found.text, one.name, found.limit});
     std::ranges::stable_sort(all, {}, &Violation::at);
     return all;
+}
+
+}  // namespace
+
+Violations judge(const Record& record) {
+    Violations all = all_findings(record);
+    std::erase_if(all, [](const Violation& found) { return !found.limit.empty(); });
+    return all;
+}
+
+std::set<std::string> limits_met(const Record& record) {
+    std::set<std::string> names;
+    for (const Violation& found : all_findings(record))
+        if (!found.limit.empty()) names.emplace(found.limit);
+    return names;
 }
 
 Tally tally_rounds(const Record& record, const Violations& violations) {

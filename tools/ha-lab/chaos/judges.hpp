@@ -1,11 +1,12 @@
-// The judges of a history. Each holds the record to one promise of the users' manual, and is silent
-// where the manual makes an exception. They are pure, and know the suite from outside only.
+// The judges of a history. Each holds the record to one promise of the users' manual, and names a
+// limit where the manual makes an exception. They are pure, and know the suite from outside only.
 #pragma once
 
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "tools/ha-lab/chaos/limits.hpp"
 #include "tools/ha-lab/chaos/record.hpp"
 
 namespace hb::chaos {
@@ -14,11 +15,14 @@ struct Violation {
     Time at{};
     std::string text;
     std::string_view judge;  // judge() fills it in
+    std::string_view limit;  // if this is not empty, the manual allows it
 };
 using Violations = std::vector<Violation>;
 
 // All judges. The earliest violation comes first.
 [[nodiscard]] Violations judge(const Record& record);
+// What the judges have found, but the manual states as a limit.
+[[nodiscard]] std::set<std::string> limits_met(const Record& record);
 
 // The rounds of one history or of many. A round in which the machine stalled has excused too much
 // to count as passed. The start of a cluster counts only if it fails.
@@ -38,6 +42,8 @@ struct Tally {
 [[nodiscard]] Violations judge_two_runs(const Record& record);
 // The groups of a node that is lost, with nothing else amiss, are taken over.
 [[nodiscard]] Violations judge_takeovers(const Record& record);
+// With nothing else amiss, a sick disk is reported, and writes go on beside one that hangs.
+[[nodiscard]] Violations judge_sick_disks(const Record& record);
 // No group is stopped without a cause.
 [[nodiscard]] Violations judge_stops(const Record& record);
 // A cut that is too short for a vote leaves a healthy witness in use.
@@ -48,6 +54,8 @@ struct Tally {
 [[nodiscard]] Violations judge_exit_codes(const Record& record);
 // No status goes on saying what is not so.
 [[nodiscard]] Violations judge_status(const Record& record);
+// A suite that runs answers.
+[[nodiscard]] Violations judge_answers(const Record& record);
 // No process of the suite ends by itself.
 [[nodiscard]] Violations judge_crashes(const Record& record);
 // No daemon gains descriptors or memory round after round.
@@ -55,13 +63,14 @@ struct Tally {
 
 // An acknowledged commit is served, and is in each in-sync copy. Only after a rollback it may be
 // missing: if the fault or the admin took its last copy, or if it was new and a rewind has kept it.
+// An admin may also ask for its loss, by a restore or by `lost --accept-data-loss`.
 [[nodiscard]] Violations judge_commits(const Record& record);
 // A primary acknowledges nothing after its successor has.
 [[nodiscard]] Violations judge_primaries(const Record& record);
 // Nothing is copied to the place of a volume that is missing.
 [[nodiscard]] Violations judge_mount_points(const Record& record);
 
-// It names no problem but those that a whole cluster may have.
+// The node has answered, and names no problem but those that a whole cluster may have.
 [[nodiscard]] bool says_all_well(const Look& look);
 // In what the scene differs from a whole cluster at rest; empty: in nothing.
 [[nodiscard]] std::vector<std::string> what_is_amiss(const Scene& scene);

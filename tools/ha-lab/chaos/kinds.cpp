@@ -29,6 +29,14 @@ bool has_database(const Profile& profile) {
     return profile.has_database;
 }
 
+bool keeps_nodes(const Profile& profile) {
+    return !profile.changes_nodes;
+}
+
+bool keeps_nodes_with_database(const Profile& profile) {
+    return keeps_nodes(profile) && has_database(profile);
+}
+
 // The condition has the name of the kind.
 void begin_condition(Hands& h, const Step& s) {
     h.set_condition(s.node, std::string(s.kind->name), s.choice.empty() ? "yes" : s.choice);
@@ -40,6 +48,10 @@ void end_condition(Hands& h, const Step& s) {
 
 void edit_files(Hands& h, const Step& s) {
     h.edit_files(s.node);
+}
+
+void edit_site(Hands& h, const Step& s) {
+    h.edit_site(s.node);
 }
 
 void start_suite(Hands& h, const Step& s) {
@@ -154,6 +166,34 @@ const std::vector<Kind> kKinds = {
      .begin = [](Hands& h, const Step& s) { h.power_off(s.node); },
      .told_repair = "{node} boots",
      .repair = boot},
+    {.name = "pause",
+     .weight = 4,
+     .effects = kMovesAny | kFreezes | kCutsHeartbeats | kHidesAddress | kIsTakenOver | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the cables of {node}",
+     .told = "{node} is paused like a virtual machine",
+     .begin =
+         [](Hands& h, const Step& s) {
+             h.freeze(s.node, true);
+             h.pull(s.node, Wire::kHeartbeat, true);
+             h.pull(s.node, Wire::kService, true);
+         },
+     .told_repair = "{node} resumes",
+     .repair =
+         [](Hands& h, const Step& s) {
+             h.plug(s.node, Wire::kService);
+             h.plug(s.node, Wire::kHeartbeat);
+             h.freeze(s.node, false);
+         }},
+    // It occupies the same as a pause, whose repair would end it.
+    {.name = "freeze",
+     .effects = kMovesAny | kFreezes | kCutsHeartbeats,
+     .length = Length::kAny,
+     .occupies = "the cables of {node}",
+     .told = "all processes of {node} are frozen",
+     .begin = [](Hands& h, const Step& s) { h.freeze(s.node, true); },
+     .told_repair = "the processes of {node} go on",
+     .repair = [](Hands& h, const Step& s) { h.freeze(s.node, false); }},
     {.name = "kill-daemon",
      .weight = 5,
      .effects = kEndsDaemon,
@@ -203,6 +243,78 @@ const std::vector<Kind> kKinds = {
      .repair = [](Hands& h, const Step&) { h.run_witness(true); }},
 
     // --- disks
+    {.name = "state-full",
+     .since = kVersionWithSelfTests,
+     .effects = kHarmsDisk | kIsProblem,
+     .length = Length::kSickness,
+     .occupies = "the disks of {node}",
+     .problem = "disk-full",
+     .told = "the state disk of {node} is full",
+     .begin = [](Hands& h, const Step& s) { h.fill_disk(s.node, kState, true); },
+     .told_repair = "the state disk of {node} has room again",
+     .repair = [](Hands& h, const Step& s) { h.fill_disk(s.node, kState, false); }},
+    {.name = "state-hangs",
+     .since = kVersionWithSelfTests,
+     .effects = kHarmsDisk | kHangsDisk | kIsProblem,
+     .length = Length::kSickness,
+     .occupies = "the disks of {node}",
+     .problem = "host-sick",
+     .told = "the state disk of {node} hangs",
+     .begin = [](Hands& h, const Step& s) { h.hang_disk(s.node, kState, true); },
+     .told_repair = "the state disk of {node} works again",
+     .repair = [](Hands& h, const Step& s) { h.hang_disk(s.node, kState, false); }},
+    {.name = "volume-full",
+     .since = kVersionWithSelfTests,
+     .fits = has_database,
+     .effects = kHarmsDisk | kBlocksData | kMovesGroup | kBreaksService,
+     .length = Length::kSickness,
+     .occupies = "the disks of {node}",
+     .group = kDataGroup,
+     .told = "the data volume of {node} is full",
+     .begin = [](Hands& h, const Step& s) { h.fill_disk(s.node, kVolume, true); },
+     .told_repair = "the data volume of {node} has room again",
+     .repair = [](Hands& h, const Step& s) { h.fill_disk(s.node, kVolume, false); },
+     .remedies = kCleanUp},
+    {.name = "volume-hangs",
+     .since = kVersionWithSelfTests,
+     .fits = has_database,
+     .effects = kHarmsDisk | kHangsDisk | kBlocksData | kMovesGroup,
+     .length = Length::kSickness,
+     .occupies = "the disks of {node}",
+     .group = kDataGroup,
+     .told = "the data volume of {node} hangs",
+     .begin = [](Hands& h, const Step& s) { h.hang_disk(s.node, kVolume, true); },
+     .told_repair = "the data volume of {node} works again",
+     .repair = [](Hands& h, const Step& s) { h.hang_disk(s.node, kVolume, false); }},
+    {.name = "all-disks-hang",
+     .since = kVersionWithSelfTests,
+     .fits = has_database,
+     .effects = kHarmsDisk | kHangsDisk | kBlocksData | kMovesAny | kIsProblem,
+     .length = Length::kSickness,
+     .occupies = "the disks of {node}",
+     .problem = "host-sick",
+     .told = "the state disk and the data volume of {node} hang",
+     .begin =
+         [](Hands& h, const Step& s) {
+             h.hang_disk(s.node, kState, true);
+             h.hang_disk(s.node, kVolume, true);
+         },
+     .told_repair = "the disks of {node} work again",
+     .repair =
+         [](Hands& h, const Step& s) {
+             h.hang_disk(s.node, kState, false);
+             h.hang_disk(s.node, kVolume, false);
+         }},
+    {.name = "witness-full",
+     .since = kVersionWithSelfTests,
+     .fits = has_witness,
+     .effects = kHarmsDisk | kLosesWitness | kIsProblem,
+     .length = Length::kSickness,
+     .occupies = "hb-witness",
+     .told = "the disk of the witness is full",
+     .begin = [](Hands& h, const Step& s) { h.fill_disk(s.node, kBallots, true); },
+     .told_repair = "the disk of the witness has room again",
+     .repair = [](Hands& h, const Step& s) { h.fill_disk(s.node, kBallots, false); }},
     {.name = "restore-data",
      .weight = 4,
      .fits = has_database,
@@ -346,7 +458,28 @@ const std::vector<Kind> kKinds = {
      .fits = has_database,
      .effects = kDiscardsCopy,
      .group = kDataGroup,
+     .aim = Aim::kStandby,
      .command = "data rebuild {group} --yes"},
+    {.name = "data-restart",
+     .since = kVersionWithSelfTests,
+     .weight = 3,
+     .fits = has_database,
+     .effects = kCutsReplication,
+     .group = kDataGroup,
+     .command = "data restart {group} --timeout 40",
+     .claim = Claim::kDataRestarted},
+    {.name = "data-restore",
+     .since = kVersionWithSelfTests,
+     .weight = 3,
+     .fits = keeps_nodes_with_database,
+     .effects = kRestoresBackup | kMovesGroup | kMaintains,
+     .choices = {kLatestBackup},
+     .restores = kData,
+     .group = kDataGroup,
+     .aim = Aim::kOwner,
+     .command = "data restore {group} --yes --timeout 40 /etc/fetch-backup",
+     .claim = Claim::kDataRestored,
+     .remedies = {{"maintenance", "maintenance off"}}},
 
     // --- BGP
     {.name = "bgp-shutdown",
@@ -377,6 +510,8 @@ const std::vector<Kind> kKinds = {
      .begin = [](Hands& h, const Step& s) { h.kill(s.node, "hb-bgp"); }},
     {.name = "routes-removed",
      .fits = is_routed,
+     .group = "web",
+     .aim = Aim::kOwner,
      .told = "another program flushes the suite's routes on {node}",
      .begin = [](Hands& h, const Step& s) { h.remove_routes(s.node); }},
 
@@ -427,12 +562,14 @@ const std::vector<Kind> kKinds = {
      .remedies = kCleanUp},
     {.name = "service-dies",
      .effects = kMovesGroup | kBreaksService,
+     .aim = Aim::kOwner,
      .told = "the service of {group} dies, if {node} has it",
      .begin = [](Hands& h, const Step& s) { h.call_service(s.node, s.group, "die"); },
      .remedies = kCleanUp},
     {.name = "stray-service",
      .weight = 1,
      .effects = kMovesGroup | kStartsCopy,
+     .aim = Aim::kStandby,
      .told = "somebody starts the service of {group} on {node}",
      .begin = [](Hands& h, const Step& s) { h.call_service(s.node, s.group, "stray"); },
      .taken_back_by = "service-dies"},
@@ -440,6 +577,7 @@ const std::vector<Kind> kKinds = {
      .weight = 1,
      .effects = kMovesGroup | kHidesAddress | kBreaksService,
      .group = "web",
+     .aim = Aim::kOwner,
      .told = "somebody removes the address of {group}, if {node} has it",
      .begin = [](Hands& h, const Step& s) { h.set_address(s.node, s.group, false); },
      .remedies = kCleanUp},
@@ -447,6 +585,7 @@ const std::vector<Kind> kKinds = {
      .weight = 1,
      .effects = kMovesGroup | kStartsCopy,
      .group = "web",
+     .aim = Aim::kStandby,
      .told = "somebody adds the address of {group} on {node}",
      .begin = [](Hands& h, const Step& s) { h.set_address(s.node, s.group, true); }},
 
@@ -481,6 +620,81 @@ const std::vector<Kind> kKinds = {
      .claim = Claim::kLeftAlone,
      .undo = "maintenance off --timeout 15",
      .remedies = {{"maintenance", "maintenance off"}}},
+    {.name = "group-stop",
+     .since = kVersionWithSelfTests,
+     .weight = 3,
+     .effects = kMovesGroup,
+     .length = Length::kAny,
+     .occupies = "the order for {group}",
+     .command = "stop {group} --timeout 15",
+     .claim = Claim::kGroupStopped,
+     .undo = "start {group} --timeout 15"},
+    {.name = "group-restart",
+     .since = kVersionWithSelfTests,
+     .weight = 1,
+     .effects = kMovesGroup,
+     .command = "restart {group} --timeout 15",
+     .claim = Claim::kGroupRestarted},
+    {.name = "lost",
+     .since = kVersionWithSelfTests,
+     .weight = 3,
+     .fits = keeps_nodes,
+     .effects = kDeclaresLost,
+     .command = "lost {node} --yes --timeout 15",
+     .claim = Claim::kAllGroupsRun},
+    {.name = "lost-with-data",
+     .since = kVersionWithSelfTests,
+     .fits = keeps_nodes_with_database,
+     .effects = kDeclaresLost | kAcceptsLoss,
+     .command = "lost {node} --yes --accept-data-loss --timeout 15",
+     .claim = Claim::kAllGroupsRun},
+    {.name = "node-replace",
+     .since = kVersionWithSelfTests,
+     .fits = keeps_nodes,
+     .effects = kReplacesHost | kReboots,
+     .told = "{node} is shut down, and an empty host takes its place",
+     .begin = [](Hands& h, const Step& s) { h.replace_host(s.node); },
+     .command = "node replace {node} --yes"},
+    {.name = "upgrade",
+     .since = kVersionWithSelfTests,
+     .effects = kChangesFiles | kMaintains | kRestartsSuites,
+     .told = "all nodes get new programs",
+     .begin = [](Hands& h, const Step&) { h.install_programs(); },
+     .command = "upgrade --yes",
+     .claim = Claim::kUpgraded,
+     .remedies = {{"maintenance", "maintenance off"}}},
+    {.name = "files-apply",
+     .since = kVersionWithSelfTests,
+     .effects = kChangesFiles,
+     .group = kFilesGroup,
+     .told = "a file of {group} is edited on {node}",
+     .begin = edit_site,
+     .command = "apply --files {group}",
+     .must_be_finished = true},
+    {.name = "files-apply-interrupted",
+     .since = kVersionWithSelfTests,
+     .weight = 1,
+     .effects = kChangesFiles,
+     .length = Length::kMoment,
+     .group = kFilesGroup,
+     .told = "a file of {group} is edited on {node}",
+     .begin = edit_site,
+     .command = "apply --files {group}",
+     .interrupts = true,
+     .must_be_finished = true},
+    {.name = "files-broken",
+     .since = kVersionWithSelfTests,
+     .weight = 1,
+     .effects = kChangesFiles,
+     .length = Length::kLong,
+     .occupies = "the mistake",
+     .group = kFilesGroup,
+     .told = "the files of {group} on {node} get a mistake",
+     .begin = [](Hands& h, const Step& s) { h.break_site(s.node, true); },
+     .command = "apply --files {group}",
+     .claim = Claim::kFilesPass,
+     .told_repair = "the mistake on {node} is taken back",
+     .repair = [](Hands& h, const Step& s) { h.break_site(s.node, false); }},
     {.name = "reload", .command = "reload"},
     {.name = "apply",
      .effects = kChangesFiles,
@@ -510,12 +724,14 @@ const std::vector<Kind> kKinds = {
      .command = "node add node3 --yes",
      .must_be_finished = true},
     {.name = "apply-restart",
+     .since = kVersionWithData,
      .effects = kChangesFiles | kMaintains | kRestartsSuites,
      .told = "ha.cf of {node} gets another rtprio",
      .begin = [](Hands& h, const Step& s) { h.edit_setting(s.node); },
      .command = "apply ha.cf --restart",
      .must_be_finished = true},
     {.name = "rehearse-interrupted",
+     .since = kVersionWithData,
      .effects = kMovesAny | kKillsOwnDaemons,
      .length = Length::kAny,
      .command = "rehearse --yes --timeout 15",
@@ -546,6 +762,10 @@ const Kind* find_kind(std::string_view name) {
     return found == kKinds.end() ? nullptr : &*found;
 }
 
+unsigned Step::desk() const {
+    return kind->has(kDeclaresLost | kReplacesHost) ? other : node;
+}
+
 std::string Step::fill(std::string_view text) const {
     return fmt::format(fmt::runtime(text), fmt::arg("node", fmt::format("node{}", node)),
                        fmt::arg("other", fmt::format("node{}", other)), fmt::arg("group", group),
@@ -555,7 +775,7 @@ std::string Step::fill(std::string_view text) const {
 std::string Step::beginning() const {
     if (kind->command.empty()) return fill(kind->told);
     return fmt::format("{}{}on node{}: hactl {}", fill(kind->told), kind->told.empty() ? "" : "; ",
-                       node, fill(kind->command));
+                       desk(), fill(kind->command));
 }
 
 std::string Step::ending() const {

@@ -3,6 +3,7 @@
 // the judges know no row by its name.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,7 +14,7 @@
 namespace hb::chaos {
 
 // What a step may do to a cluster, as bits. The judges conclude from these what is still promised.
-using Effects = unsigned;
+using Effects = std::uint64_t;
 inline constexpr Effects kMovesAny = 1U << 0;    // any group may stop because of it
 inline constexpr Effects kMovesGroup = 1U << 1;  // the step's group may
 inline constexpr Effects kCutsServiceLink = 1U << 2;
@@ -44,6 +45,16 @@ inline constexpr Effects kForgetsVotes = 1U << 24;  // so a second primary may g
 inline constexpr Effects kRevertsFiles = 1U << 25;  // perhaps to a key that no other node has
 inline constexpr Effects kBootsTwice = 1U << 26;    // without its data, and at the repair with it
 inline constexpr Effects kTouchesDisk = kRollsBack | kBootsTwice;
+inline constexpr Effects kFreezes = 1U << 27;    // all processes of the step's node
+inline constexpr Effects kHarmsDisk = 1U << 28;  // it is full, or it hangs
+inline constexpr Effects kHangsDisk = 1U << 29;
+inline constexpr Effects kBlocksData = 1U << 30;      // the harmed disk is that of the database
+inline constexpr Effects kDeclaresLost = 1ULL << 31;  // the step's node
+inline constexpr Effects kAcceptsLoss = 1ULL << 32;   // of the commits that only that node has
+inline constexpr Effects kReplacesHost = 1ULL << 33;
+inline constexpr Effects kRestoresBackup = 1ULL << 34;  // of the database, as the admin wants it
+// The manual attaches conditions to these commands, so a round is built around one of them.
+inline constexpr Effects kIsRescue = kDeclaresLost | kReplacesHost | kRestoresBackup;
 
 // The choices of a step that restores: the backup from before the first round, or before its own.
 inline constexpr std::string_view kFirstBackup = "first";
@@ -52,15 +63,25 @@ inline constexpr std::string_view kLatestBackup = "latest";
 // What the exit code 0 of a command says.
 enum class Claim {
     kNothing,
-    kGroupHere,      // the step's group runs on the step's node
-    kGroupOnOther,   // it runs on the step's other node
-    kNothingHere,    // all groups have left the step's node
-    kLeftAlone,      // no group is started or stopped until the step is undone
-    kKeysEverywhere  // all nodes have the same keys
+    kGroupHere,       // the step's group runs on the step's node
+    kGroupOnOther,    // it runs on the step's other node
+    kNothingHere,     // all groups have left the step's node
+    kLeftAlone,       // no group is started or stopped until the step is undone
+    kKeysEverywhere,  // all nodes have the same keys
+    kGroupStopped,    // the step's group runs nowhere until the step is undone
+    kGroupRestarted,  // its service has been started anew
+    kAllGroupsRun,    // but for those that an admin has stopped
+    kFilesPass,       // the files of the group pass their test
+    kUpgraded,        // all nodes run the installed programs
+    kDataRestarted,   // the earlier server acknowledges nothing any more
+    kDataRestored,    // the commits after the backup are not served
 };
 
 // How long a step lasts until its repair.
-enum class Length { kNone, kMoment, kAny, kLong };
+enum class Length { kNone, kMoment, kAny, kLong, kSickness };
+
+// Which node a step needs, in relation to its group at the beginning of the round.
+enum class Aim { kAnyNode, kOwner, kStandby };
 
 // What an admin does when the status names a problem that the manual leaves to an admin.
 struct Remedy {
@@ -79,7 +100,10 @@ struct Step {
     unsigned other = 2;  // never the same as `node`
     std::string group;
     std::string choice;
+    Aim aim = Aim::kAnyNode;  // the player replaces `node` if that does not suit
 
+    // The node on which its command is given.
+    [[nodiscard]] unsigned desk() const;
     // Replaces {node}, {other}, {group} and {choice}.
     [[nodiscard]] std::string fill(std::string_view text) const;
     // For people: what happens at its beginning, and at its repair.
@@ -91,16 +115,19 @@ struct Kind {
     using Deed = void (*)(Hands&, const Step&);
 
     std::string_view name;
-    unsigned weight = 2;                     // how often it is drawn, in relation to the others
+    std::string_view since;  // the first version of the suite that it fits; empty: all
+    unsigned weight = 2;     // how often it is drawn, in relation to the others
     bool (*fits)(const Profile&) = nullptr;  // none: it fits every profile
     Effects effects = 0;
     Length length = Length::kNone;
     // Steps that occupy the same thing never overlap, because one's repair would end both.
     std::string_view occupies;
     std::vector<std::string_view> choices;
-    Parts restores = 0;       // from the backup that the choice names
-    std::string_view group;   // empty: any
-    std::string_view brings;  // a kind that follows at once, since this one shows only then
+    Parts restores = 0;        // from the backup that the choice names
+    std::string_view group;    // empty: any
+    std::string_view brings;   // a kind that follows at once, since this one shows only then
+    Aim aim = Aim::kAnyNode;   // elsewhere it does nothing, or is refused
+    std::string_view problem;  // the id by which the status has to name it
 
     std::string_view told;
     Deed begin = nullptr;
@@ -121,6 +148,9 @@ struct Kind {
     // alone.
     std::string_view taken_back_by;
 
+    [[nodiscard]] bool suits(const Profile& profile) const {
+        return fits == nullptr || fits(profile);
+    }
     [[nodiscard]] bool has(Effects any) const { return (effects & any) != 0; }
 };
 

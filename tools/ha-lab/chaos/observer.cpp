@@ -41,6 +41,7 @@ void read_status(const nlohmann::json& status, Look& look) {
         if (!label.is_string()) continue;
         const auto name = label.get<std::string>();
         if (group.at("maintenance").get<bool>()) look.maintained.insert(name);
+        if (group.value("stopped", false)) look.stopped.insert(name);
         if (group.at("state").get<std::string>() != "running") continue;
         look.running[name] = node_number(group.at("owner"));
     }
@@ -91,7 +92,8 @@ std::set<std::string> lines_with_meaning(const std::string& text) {
 
 Look Observer::look(unsigned node) {
     Look look{.node = node, .span = {clock_.now(), clock_.now()}};
-    if (!stage_.master(node)) return look;
+    look.is_due = stage_.is_in_service(node);
+    if (!stage_.master(node) || !stage_.is_awake(node)) return look;
     const lab::CommandResult said = stage_.node(node).run({kHactl, "status", "--json"}, kPatience);
     look.span.until = clock_.now();
     look.answered = said.exit_code == 0;
@@ -146,10 +148,23 @@ std::vector<Run> Observer::runs() {
 
 bool Observer::keys_agree() {
     const auto keys_of = [&](unsigned node) {
-        return lines_with_meaning(stage_.node(node).read_file("/etc/ha.d/authkeys"));
+        return lines_with_meaning(stage_.read(node, kKeysPath));
     };
     for (unsigned node = 2; node <= stage_.members(); ++node)
         if (keys_of(node) != keys_of(1)) return false;
+    return true;
+}
+
+bool Observer::runs_installed_programs() {
+    for (unsigned node = 1; node <= stage_.members(); ++node) {
+        const std::optional<int> master = stage_.master(node);
+        if (!master) continue;
+        // The kernel marks the link to a program whose file has been replaced.
+        std::error_code gone;
+        const auto program = std::filesystem::read_symlink(
+            fmt::format("/proc/{}/root/proc/{}/exe", stage_.node(node).init_pid(), *master), gone);
+        if (!gone && program != "/media/libexec/hb-master") return false;
+    }
     return true;
 }
 
@@ -164,8 +179,11 @@ Scene Observer::scene() {
     Scene scene;
     for (unsigned node = 1; node <= stage_.members(); ++node) {
         scene.looks.push_back(look(node));
-        if (!stage_.node(node).read_file("/etc/ha.d/haresources").contains(stage_.last_edit()))
+        if (!stage_.read(node, kGroupsPath).contains(stage_.last_edit()))
             scene.without_last_edit.insert(node);
+        if (stage_.read(node, kSitePage) != stage_.last_page() ||
+            stage_.node(node).has_file(kSiteMistake))
+            scene.with_other_site.insert(node);
     }
     for (const Run& run : runs())
         if (run.span.until == kNever)

@@ -18,6 +18,7 @@ class Observer {
     // Since the history began.
     [[nodiscard]] std::vector<Run> runs();
     [[nodiscard]] bool keys_agree();
+    [[nodiscard]] bool runs_installed_programs();
     [[nodiscard]] bool files_agree(unsigned one, unsigned other);
     [[nodiscard]] Scene scene();
 

@@ -1,6 +1,7 @@
 #include "tools/ha-lab/chaos/plan.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "tests/sim/prng.hpp"
 
@@ -17,6 +18,7 @@ enum class Style { kMixed, kGentle, kSingle };
 // It has lots of its own, so that a plain round does not depend on the other themes.
 Theme draw_theme(std::uint64_t seed) {
     const std::uint64_t lot = sim::Prng(~seed).below(100);
+    if (lot >= 85) return Theme::kRescue;
     return lot < 12 ? Theme::kCut : lot < 32 ? Theme::kRollback : Theme::kPlain;
 }
 
@@ -25,7 +27,8 @@ class RoundPlanner {
     RoundPlanner(const Profile& profile, std::uint64_t seed, Theme theme)
         : profile_(profile), prng_(seed), theme_(theme == Theme::kAny ? draw_theme(seed) : theme) {
         const std::uint64_t lot = prng_.below(100);
-        style_ = lot < 8 ? Style::kSingle : lot < 25 ? Style::kGentle : Style::kMixed;
+        style_ = lot < 12 ? Style::kSingle : lot < 28 ? Style::kGentle : Style::kMixed;
+        if (theme_ == Theme::kRescue && profile.changes_nodes) theme_ = Theme::kPlain;
         if (theme_ != Theme::kPlain) style_ = Style::kMixed;
         focus_ = any_node();
         desk_ = any_node();
@@ -44,11 +47,28 @@ class RoundPlanner {
         return steps;
     }
 
+    // The step lasts long enough for the judges to demand a takeover or a report.
+    std::vector<Step> plan_alone(const Kind& kind) {
+        if (kind.has(kIsRescue)) {
+            add_rescue(kind, 0);
+            return steps_;
+        }
+        Step step = make_step(kind, 0s);
+        step.aim = kind.aim;
+        if (kind.has(kIsTakenOver)) step.lasts = takeover_limit(profile_) + 500ms;
+        if (kind.has(kHarmsDisk)) step.lasts = kSickTimeout + takeover_limit(profile_) + 500ms;
+        if (!kind.undo.empty()) step.lasts = draw_length(Length::kLong);
+        if (kind.has(kTouchesDisk)) spare_guest(step);
+        add_with_followers(step);
+        return steps_;
+    }
+
     std::vector<Step> plan() {
-        if (style_ == Style::kSingle) {
-            Step step = make_step(draw_kind(kIsTakenOver), 0s);
-            step.lasts = takeover_limit(profile_) + 500ms;
-            return {step};
+        if (style_ == Style::kSingle)
+            return plan_alone(draw_kind(prng_.chance(600) ? kIsTakenOver : kHarmsDisk));
+        if (theme_ == Theme::kRescue) {
+            const Kind& kind = draw_kind(0, kIsRescue);
+            add_rescue(kind, prng_.between(1, 3));
         }
         if (theme_ == Theme::kCut) add_cut_and_fault();
         if (theme_ == Theme::kRollback) add_rollback();
@@ -58,8 +78,7 @@ class RoundPlanner {
     }
 
   private:
-    void add_at_random(std::int64_t count) {
-        Time at = 0s;
+    void add_at_random(std::int64_t count, Time at = 0s) {
         for (auto left = count; left > 0; --left) {
             const Step step = make_step(draw_kind(), at);
             add_with_followers(step);
@@ -90,17 +109,50 @@ class RoundPlanner {
         steps_.push_back(fault);
     }
 
+    void add_rescue(const Kind& kind, std::int64_t faults) {
+        Step step = make_step(kind, 0s);
+        step.aim = kind.aim;
+        if (kind.has(kDeclaresLost)) return add_loss(step, faults);
+        // A restore needs some commits to take back.
+        if (kind.has(kRestoresBackup)) step.at = kDeadtime;
+        steps_.push_back(step);
+        add_at_random(faults, step.at + between(kDeadtime / 2, 3 * kDeadtime));
+    }
+
+    // As the manual asks, the host is off, and is switched on only when it can reach the others.
+    void add_loss(Step order, std::int64_t faults) {
+        const Time fails = between(100ms, kDeadtime);
+        add_outage(order.node, fails, kNever);
+        order.at = fails + between(2 * kDeadtime, 3 * kDeadtime);
+        steps_.push_back(order);
+        // The command has most to do if the witness cannot vote.
+        if (faults > 0 && profile_.witness && prng_.chance(700)) {
+            Step fault = make_step(draw_kind(kLosesWitness), fails - 50ms);
+            fault.lasts = order.at + 2 * kDeadtime;
+            add(fault);
+        }
+        focus_ = order.other;
+        add_at_random(faults);
+        Time repaired = order.at + 3 * kDeadtime;
+        for (const Step& step : steps_ | std::views::drop(1))
+            repaired = std::max(repaired, step.at + step.lasts);
+        steps_.front().lasts = repaired + kDeadtime - fails;
+    }
+
+    // The guest's disks are wiped when it leaves, and older files name other nodes.
+    void spare_guest(Step& step) const {
+        if (!profile_.changes_nodes) return;
+        if (step.node == kGuest) step.node = desk_;
+        step.other = kGuest - step.node;
+        if (step.kind->restores != 0) step.choice = kLatestBackup;
+    }
+
     // One in a round: a second one could erase all that the cluster knows of the first. It comes
     // late, so that the backup lacks commits whose position has been saved.
     void add_rollback() {
-        const Kind& kind = draw_kind(0, /*touches_disk=*/true);
+        const Kind& kind = draw_kind(0, kTouchesDisk);
         Step step = make_step(kind, between(kDeadtime, kLastBeginning));
-        if (profile_.changes_nodes) {
-            // The guest's disks are wiped when it leaves, and older files name other nodes.
-            if (step.node == kGuest) step.node = desk_;
-            step.other = kGuest - step.node;
-            if (kind.restores != 0) step.choice = kLatestBackup;
-        }
+        spare_guest(step);
         if (kind.has(kBootsTwice)) step.lasts *= 2;  // a new copy has time to get in sync
         Time leaves = kind.has(kBootsTwice) ? step.at + step.lasts : step.at;
         if (!kind.has(kEndsSuite)) {
@@ -144,20 +196,25 @@ class RoundPlanner {
         if (kind.has(kChangesNodes)) return false;
         // After a rollback it may be the last copy, and the admin looks before he discards that.
         if (kind.has(kDiscardsCopy) && theme_ == Theme::kRollback) return false;
-        if (kind.fits != nullptr && !kind.fits(profile_)) return false;
+        // The lab could not write a backup to such a disk.
+        if (kind.has(kHarmsDisk) && theme_ == Theme::kRollback) return false;
+        // An admin does not change other things in the middle of a rescue.
+        if (kind.has(kDiscardsCopy | kChangesFiles) && theme_ == Theme::kRescue) return false;
+        if (!kind.suits(profile_)) return false;
         return style_ != Style::kGentle ||
                (!kind.has(kMovesAny | kMovesGroup) && kind.brings.empty());
     }
 
     // Each kind draws as many lots as its weight, by its name, and the highest lot wins. So a new
     // row of the table changes only the rounds in which it wins, and most seeds keep their meaning.
-    const Kind& draw_kind(Effects needed = 0, bool touches_disk = false) {
+    // The kinds around which a theme is built are drawn only as its `subject`.
+    const Kind& draw_kind(Effects needed = 0, Effects subject = 0) {
         const std::uint64_t salt = prng_.next();
         const Kind* winner = &kinds().front();
         std::uint64_t highest = 0;
         for (const Kind& kind : kinds()) {
             if (!allows(kind) || (kind.effects & needed) != needed) continue;
-            if (kind.has(kTouchesDisk) != touches_disk) continue;
+            if (subject == 0 ? kind.has(kTouchesDisk | kIsRescue) : !kind.has(subject)) continue;
             std::uint64_t seed = salt;
             for (const char letter : kind.name)
                 seed = seed * 131 + static_cast<unsigned char>(letter);
@@ -185,6 +242,7 @@ class RoundPlanner {
         const Time until_taken_over = kDeadtime + kLongestSafeStop + 1s;
         if (length == Length::kNone) return 0s;
         if (length == Length::kMoment) return between(5ms, 400ms);
+        if (length == Length::kSickness) return between(kSickTimeout / 2, 5 * kSickTimeout / 2);
         if (length == Length::kLong || lot < 60)
             return between(until_taken_over, until_taken_over + 3s);
         return lot < 80 ? between(50ms, kDeadtime) : between(kDeadtime, until_taken_over);
@@ -257,11 +315,25 @@ Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds, Them
     std::uint64_t salt = std::uint64_t{profile.nodes} * 2 + (profile.witness ? 1 : 0);
     if (profile.has_database) salt += profile.changes_nodes || profile.is_routed ? 32U : 16U;
     sim::Prng prng(seed * 64 + salt);
-    Plan plan{.profile = profile, .seed = seed, .auto_failback = prng.chance(600)};
+    Plan plan{.profile = profile,
+              .seed = seed,
+              .auto_failback = prng.chance(400) || !profile.has_database};
     for (unsigned n = 0; n < rounds; ++n) {
         RoundPlanner round(profile, prng.next(), theme);
         const Effects change = n % 2 == 0 ? kRemovesGuest : kAddsGuest;
         plan.rounds.push_back(profile.changes_nodes ? round.plan_with(change) : round.plan());
+    }
+    return plan;
+}
+
+Plan beginning_with(Plan plan, const std::vector<std::string>& names) {
+    sim::Prng prng(~(plan.seed * 64 + plan.profile.name.size()));
+    auto place = plan.rounds.begin();
+    for (const std::string& name : names) {
+        const Kind& kind = *find_kind(name);
+        if (!kind.suits(plan.profile) || kind.has(kChangesNodes)) continue;
+        RoundPlanner round(plan.profile, prng.next(), Theme::kRescue);
+        place = plan.rounds.insert(place, round.plan_alone(kind)) + 1;
     }
     return plan;
 }

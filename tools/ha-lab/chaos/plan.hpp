@@ -19,17 +19,22 @@ enum class Theme {
     kPlain,     // steps at random
     kCut,       // a cut of any length, and a second fault right after its repair
     kRollback,  // a disk goes back or is missing, most often while the other nodes are away too
+    kRescue,    // the admin gives a host up, replaces it, or restores the database, among faults
 };
 
 struct Plan {
     Profile profile;
     std::uint64_t seed = 0;
-    bool auto_failback = true;
+    bool auto_failback = true;              // false: it is as `hactl init` writes it for a database
     std::vector<std::vector<Step>> rounds;  // the steps of each in the order of their beginnings
 };
 
 [[nodiscard]] Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds,
                              Theme theme = Theme::kAny);
+
+// The same plan after one more round for each of these kinds that suits its profile. In such a
+// round nothing keeps the step from taking effect.
+[[nodiscard]] Plan beginning_with(Plan plan, const std::vector<std::string>& names);
 
 // The same plan without the steps of these kinds; the others keep their times.
 [[nodiscard]] Plan without(Plan plan, const std::vector<std::string>& names);

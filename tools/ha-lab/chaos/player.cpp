@@ -34,26 +34,46 @@ bool witness_counts(const Scene& scene) {
     return std::ranges::all_of(scene.looks, &Look::witness_counts);
 }
 
+// The scene is one of rest, so each group has one owner.
+unsigned owner_in(const Scene& scene, std::string_view group) {
+    return *scene.services.at(std::string(group)).begin();
+}
+
+bool all_are_home(const Scene& scene) {
+    return std::ranges::all_of(kGroups, [&](const Group& group) {
+        return owner_in(scene, group.name) == group.preferred;
+    });
+}
+
+void take_aim(Step& step, const Scene& scene) {
+    const unsigned owner = owner_in(scene, step.group);
+    if (step.aim == Aim::kAnyNode || (step.aim == Aim::kOwner) == (step.node == owner)) return;
+    step.other = std::exchange(step.node, step.aim == Aim::kOwner ? owner : step.other);
+}
+
 class Player {
   public:
-    Player(const Plan& plan, const std::string& programs, History& history)
-        : plan_(plan), history_(history), record_(history.record), stage_(plan, programs, clock_) {}
+    Player(const Plan& plan, const Programs& programs, History& history)
+        : plan_(plan), history_(history), record_(history.record), stage_(plan, clock_, programs) {}
 
-    void play() {
+    void play(const Programs& programs) {
         try {
             record_.rounds.emplace_back();
-            stage_.open();
+            stage_.open(plan_, programs);
             finish_round();
+            history_.is_played = history_.violations.empty() || !record_.runs.empty();
             for (const std::vector<Step>& steps : plan_.rounds)
                 back_up(steps, kFirstBackup);
-            for (const std::vector<Step>& steps : plan_.rounds) {
+            for (std::vector<Step> steps : plan_.rounds) {
                 if (!history_.violations.empty()) break;
-                back_up(steps, kLatestBackup);
+                for (Step& step : steps)
+                    take_aim(step, record_.rounds.back().last);
                 play_round(steps);
                 finish_round();
             }
         } catch (const std::exception& e) {
             history_.violations.push_back({clock_.now(), e.what(), "the lab failed"});
+            history_.is_played = false;
         }
         if (!history_.violations.empty()) log_last_words();
         copy_log();
@@ -75,9 +95,12 @@ class Player {
 
     void play_round(const std::vector<Step>& steps) {
         admin_.begin_round();
+        const Time backed_up = clock_.now();
+        back_up(steps, kLatestBackup);
         const Time began = clock_.now();
         const bool counts = witness_counts(record_.rounds.back().last);
-        record_.rounds.push_back({.span = {began, kNever}, .witness_counts = counts});
+        record_.rounds.push_back(
+            {.span = {began, kNever}, .witness_counts = counts, .backed_up = backed_up});
         std::vector<Cue> cues;
         for (const Step& step : steps) {
             cues.push_back({began + step.at, &step, false});
@@ -102,7 +125,9 @@ class Player {
     void begin(const Step& step) {
         record_.acts.push_back({step, {clock_.now(), kNever}});
         witness_was_lost_ |= step.kind->has(kLosesWitness);
+        const bool meets_suite = stage_.is_in_service(step.node);
         if (step.kind->begin != nullptr) step.kind->begin(stage_, step);
+        record_.acts.back().has_struck = !stage_.take_miss() && meets_suite;
         admin_.begin(step);
     }
 
@@ -193,7 +218,10 @@ class Player {
             const Time waited = clock_.now() - repaired - stalls_.stalled_since(repaired);
             const bool awaits_witness =
                 plan_.profile.witness && !witness_counts(scene) && waited < kWaitForWitness;
-            if (calm >= kScenesOfRest && !awaits_witness) {
+            // A failback that is still due would fall into the next round.
+            const bool awaits_failback = calm > 0 && plan_.auto_failback && !all_are_home(scene) &&
+                                         calm * between_looks_ <= kFailbackDelay + 1s;
+            if (calm >= kScenesOfRest && !awaits_witness && !awaits_failback) {
                 if (audit(round)) return;
                 calm = 0;
             }
@@ -227,7 +255,7 @@ class Player {
                         lab::ReplicatedPostgresql::kDriverFiles);
         for (unsigned n = 1; n <= plan_.profile.nodes; ++n) {
             lab::Node& node = stage_.node(n);
-            if (node.is_on())
+            if (stage_.is_awake(n))
                 stage_.lab().log().write(node.name(),
                                          node.run({"sh", "-c", commands}, kPatience).out);
         }
@@ -257,14 +285,15 @@ class Player {
 
 }  // namespace
 
-History play(const Plan& plan, const std::string& programs) {
+History play(const Plan& plan, const Programs& programs) {
     History history;
     history.record.profile = plan.profile;
     history.record.auto_failback = plan.auto_failback;
     try {
-        Player(plan, programs, history).play();
+        Player(plan, programs, history).play(programs);
     } catch (const std::exception& e) {
         history.violations.push_back({0s, e.what(), "the lab failed"});
+        history.is_played = false;
     }
     return history;
 }

@@ -8,6 +8,7 @@
 
 #include "tools/ha-lab/chaos/judges.hpp"
 #include "tools/ha-lab/chaos/plan.hpp"
+#include "tools/ha-lab/chaos/programs.hpp"
 
 namespace hb::chaos {
 
@@ -15,9 +16,9 @@ struct History {
     Record record;
     Violations violations;  // a lab that fails is one, too
     std::string log;        // all that the programs said
+    bool is_played = true;  // false: the lab failed, or the cluster did not start
 };
 
-// `programs` is an unpacked package; empty: those of the build.
-[[nodiscard]] History play(const Plan& plan, const std::string& programs);
+[[nodiscard]] History play(const Plan& plan, const Programs& programs);
 
 }  // namespace hb::chaos

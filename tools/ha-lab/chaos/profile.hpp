@@ -13,6 +13,10 @@ using namespace std::chrono_literals;
 using Time = std::chrono::milliseconds;
 inline constexpr Time kNever = std::chrono::hours(1'000'000);
 
+// The first versions of the suite that have some of the things that a history uses.
+inline constexpr std::string_view kVersionWithData = "0.2.0";
+inline constexpr std::string_view kVersionWithSelfTests = "0.3.0";
+
 struct Profile {
     std::string_view name;
     unsigned nodes = 2;
@@ -50,6 +54,7 @@ struct Group {
 
 inline constexpr std::array kGroups = {Group{"web", 1, "10.77.0.100"}, Group{"jobs", 2, ""}};
 inline constexpr std::string_view kDataGroup = kGroups.front().name;
+inline constexpr std::string_view kFilesGroup = kGroups.back().name;
 
 [[nodiscard]] constexpr std::string_view address_of(const Group& group, const Profile& profile) {
     return profile.is_routed && !group.address.empty() ? "192.0.2.10" : group.address;
@@ -58,6 +63,9 @@ inline constexpr std::string_view kDataGroup = kGroups.front().name;
 // These are long for a lab, because several histories share a machine with other work.
 inline constexpr Time kDeadtime = 2s;
 inline constexpr Time kHandover = 2s;
+// These are shorter than the defaults, so that a round takes seconds and not minutes.
+inline constexpr Time kSickTimeout = 9s;
+inline constexpr Time kFailbackDelay = 3s;
 // The longest stop for which docs/reference/promises.md says "never" of a node that is cut off.
 inline constexpr Time kLongestSafeStop = kDeadtime / 4 + kHandover;
 // The groups of a lost node run elsewhere after this time. Half of it is for a busy machine. A

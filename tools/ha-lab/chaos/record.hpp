@@ -27,6 +27,7 @@ struct Span {
 struct Act {
     Step step;
     Span span;
+    bool has_struck = true;  // it met a running suite, and what it is meant to break
 };
 
 // A node had the service or the address of a group. A service counts from the beginning of its
@@ -62,6 +63,7 @@ struct Audit {
     std::map<unsigned, Numbers> in_sync;  // in the files of the copies that are said to be
     Numbers rewound;                      // in the WAL that rewinds have kept
     std::set<unsigned> filled_mount_points;
+    Numbers kept;  // in the newer data that restores have put aside
 };
 
 struct Command {
@@ -74,6 +76,7 @@ struct Command {
     bool keys_agree = true;   // on the disks of all nodes, at its end
     bool is_tidying = false;  // it was given after the round, and is in no plan
     std::optional<Erasure> gives_up;
+    bool runs_installed = true;  // each hb-master is the installed one, at its end
 };
 
 // What a node says of the copies of the data.
@@ -97,6 +100,8 @@ struct Look {
     unsigned configured = 0;           // nodes
     std::optional<unsigned> next_hop;  // of the routed address at the router, at that time
     std::optional<DataLook> data;
+    std::set<std::string> stopped;  // by an admin
+    bool is_due = true;  // the suite runs there, and the lab is not stopping or freezing it
 };
 
 // The whole cluster at one time.
@@ -109,6 +114,7 @@ struct Scene {
     std::set<unsigned> without_last_edit;
     std::vector<std::string> unfinished;  // commands that the admin has not got through
     bool writes_wait = false;  // there is a database, and its clients get no commit through
+    std::set<unsigned> with_other_site;  // their files of kFilesGroup are not as last edited
 };
 
 // A daemon, or hb-master, at one time.
@@ -136,6 +142,7 @@ struct Round {
     Scene last;
     std::vector<Sighting> at_rest;  // each with the least figures that were seen at its end
     std::optional<Audit> audit;
+    Time backed_up{};  // its latest backups have all that was acknowledged by then
 };
 
 struct Record {

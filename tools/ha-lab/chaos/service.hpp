@@ -17,7 +17,8 @@ namespace hb::chaos {
 // It has a diary for each group, and a file for each condition.
 inline constexpr std::string_view kServiceDirectory = "/var/lib/chaos";
 
-// It is called with the group and a verb. The verbs `die` and `stray` are for the lab.
+// It is called with the group and a verb. The verbs `die` and `stray` are for the lab, and fail if
+// they change nothing.
 inline constexpr std::string_view kServiceScript = R"(#!/bin/sh
 cd /var/lib/chaos || exit 1
 diary=$1.diary
@@ -37,10 +38,15 @@ case $2 in
         ;;
     stop) ! runs || { note stopping; pause slow-stop; note stopped; } ;;
     status) if runs; then echo running; else echo stopped; exit 3; fi ;;
-    die) ! runs || note lost ;;
-    stray) runs || note started ;;
+    die) runs && note lost ;;
+    stray) ! runs && note started ;;
 esac
 )";
+
+// The files of kFilesGroup. They fail their test while the mistake exists.
+inline constexpr const char* kSiteDirectory = "/etc/site";
+inline constexpr const char* kSitePage = "/etc/site/page";
+inline constexpr const char* kSiteMistake = "/etc/site/mistake";
 
 // `began` is the uptime at which the history began.
 [[nodiscard]] std::vector<Run> read_diary(const std::string& diary, std::string_view group,

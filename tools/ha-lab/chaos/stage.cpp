@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
 
 #include "common/base/routing.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
@@ -11,41 +14,20 @@ namespace hb::chaos {
 namespace {
 
 constexpr const char* kScriptPath = "/etc/ha.d/resource.d/service";
-constexpr const char* kHaCfPath = "/etc/ha.d/ha.cf";
+constexpr const char* kStatePath = "/var/lib/ha-suite";
 constexpr int kKilled = 128 + SIGKILL;
 
 lab::Cable cable_of(Hands::Wire wire) {
     return wire == Hands::Wire::kService ? lab::Cable::kService : lab::Cable::kHeartbeat;
 }
 
-lab::ClusterConfig configuration(const Plan& plan) {
-    lab::ClusterConfig config;
-    config.nodes = plan.profile.nodes;
-    config.keepalive = fmt::format("{}ms", kDeadtime.count() / 8);
-    config.deadtime = fmt::format("{}ms", kDeadtime.count());
-    config.initdead = fmt::format("{}ms", 2 * kDeadtime.count());
-    config.media = {"bcast eth0 eth1"};
-    config.auto_failback = plan.auto_failback ? "on" : "off";
-    config.more = {fmt::format("handover {}ms", kHandover.count()), "monitor 1s",
-                   "failback_delay 0"};
-    config.authkeys =
-        "auth 1\n1 hmac-sha256 8c1f5e0b7a9d4c36e2b8f1a04d7c9e5361d0a7f3b94e28c5d7f60a1e3b8c4927\n";
-    config.groups.clear();
-    for (const Group& group : kGroups) {
-        // The address comes before the service, so that it protects that during its start and its
-        // stop.
-        const std::string address =
-            group.address.empty() ? ""
-            : plan.profile.is_routed
-                ? fmt::format("RoutedAddress::{} ", address_of(group, plan.profile))
-                : fmt::format("{}/24/eth0 ", group.address);
-        const bool has_data = plan.profile.has_database && group.name == kDataGroup;
-        config.groups.push_back(
-            {group.preferred, fmt::format("{0} = {1}{2}service::{0}", group.name,
-                                          has_data ? Database::resource() + " " : "", address)});
-    }
-    return config;
-}
+// During a maintenance, `hactl upgrade` asks systemd for the restart.
+constexpr const char* kRestartWish = "/run/restart-wanted";
+constexpr const char* kSystemctl = R"(#!/bin/sh
+[ "$1" = restart ] || exit 1
+: >/run/restart-wanted
+while [ -e /run/restart-wanted ]; do sleep 0.2; done
+)";
 
 }  // namespace
 
@@ -53,16 +35,25 @@ std::string diary_path(std::string_view group) {
     return fmt::format("{}/{}.diary", kServiceDirectory, group);
 }
 
-Stage::Stage(const Plan& plan, const std::string& programs, const Clock& clock)
+Stage::Stage(const Plan& plan, const Clock& clock, const Programs& programs)
     : clock_(clock),
       profile_(plan.profile),
-      lab_({.nodes = plan.profile.nodes, .programs = programs}),
-      cluster_(lab_, configuration(plan)),
-      witness_(plan.profile.witness ? std::make_unique<lab::WitnessHost>(lab_) : nullptr),
-      disks_(lab_, witness_ ? witness_->state_directory() : Disks::Path()) {
+      lab_({.nodes = plan.profile.nodes, .programs = programs.directory()}),
+      disks_(lab_, plan.profile),
+      cluster_(lab_, {.nodes = plan.profile.nodes}) {
+    if (plan.profile.witness) {
+        witness_ = std::make_unique<lab::WitnessHost>(lab_);
+        // Its state moves to a drive, which can be full.
+        witness_->kill();
+        std::filesystem::remove_all(witness_->state_directory());
+        std::filesystem::create_symlink(disks_.place(0, kBallots), witness_->state_directory());
+        witness_->start();
+    }
     cluster_.write_script(kScriptPath, std::string(kServiceScript));
     for (unsigned n = 1; n <= lab_.size(); ++n) {
         hosts_[n] = {};
+        disks_.mount(node(n), kState, kStatePath);
+        node(n).write_file(kSitePage, last_page_);
         for (const Group& group : kGroups)
             node(n).write_file(diary_path(group.name), "");
     }
@@ -77,15 +68,33 @@ Stage::Stage(const Plan& plan, const std::string& programs, const Clock& clock)
     cluster_.wait("the BGP sessions are up", [&] { return bgp_->has_all_sessions(); }, kPatience);
 }
 
-void Stage::open() {
+void Stage::open(const Plan& plan, const Programs& programs) {
+    const bool init_adds_witness = programs.are_at_least(kVersionWithData);
+    set_up(cluster_, plan, programs, init_adds_witness ? witness_.get() : nullptr);
+    first_groups_ = read(1, kGroupsPath);
+    invitations_from_ = lab_.log().mark();
     for (unsigned n = 1; n <= lab_.size(); ++n)
         start(n);
-    if (!witness_) return;
+    if (!witness_ || init_adds_witness) return;
     const auto is_up = [&](unsigned n) {
         return !master(n) || cluster_.node_status(n, 3 - n) == "active";
     };
     cluster_.wait("both nodes are active", [&] { return is_up(1) && is_up(2); }, kPatience);
     witness_->serve(cluster_);
+}
+
+bool Stage::is_awake(unsigned n) {
+    return node(n).is_on() && !hosts_.at(n).is_frozen;
+}
+
+bool Stage::is_in_service(unsigned n) {
+    const Host& host = hosts_.at(n);
+    return is_awake(n) && master(n) && !host.is_stopping && !host.needs_cleaning;
+}
+
+std::string Stage::read(unsigned n, const std::string& path) {
+    std::ifstream file(disks_.path(n, path));
+    return {std::istreambuf_iterator<char>(file), {}};
 }
 
 // --- in the place of systemd ---------------------------------------------------------------------
@@ -98,6 +107,7 @@ std::optional<int> Stage::master(unsigned n) const {
 void Stage::start(unsigned n) {
     Host& host = hosts_.at(n);
     cluster_.start(n);
+    node(n).remove_file(kRestartWish);
     host.is_started = true;
     host.is_stopping = false;
     ++host.starts;
@@ -106,7 +116,7 @@ void Stage::start(unsigned n) {
 std::vector<Death> Stage::supervise() {
     std::vector<Death> deaths;
     for (unsigned n = 1; n <= lab_.size(); ++n)
-        if (node(n).is_on()) supervise(n, deaths);
+        if (is_awake(n)) supervise(n, deaths);
     if (const std::optional<int> code = witness_ ? witness_->reap() : std::nullopt)
         deaths.push_back({clock_.now(), "hb-witness", *code});
     return deaths;
@@ -117,6 +127,10 @@ void Stage::supervise(unsigned n, std::vector<Death>& deaths) {
     if (bgp_ && host.wants_bird && host.bird_due.value_or(kNever) <= clock_.now()) {
         host.bird_due.reset();
         bgp_->start_daemon(n);
+    }
+    if (is_in_service(n) && node(n).has_file(kRestartWish)) {
+        stop_suite(n);
+        start_suite(n);
     }
     if (host.is_started) {
         const std::optional<int> code = cluster_.master(n).exit_code();
@@ -145,7 +159,7 @@ void Stage::supervise(unsigned n, std::vector<Death>& deaths) {
                       "clean-up");
 }
 
-// --- the guest -----------------------------------------------------------------------------------
+// --- new hosts -----------------------------------------------------------------------------------
 
 bool Stage::is_configured(unsigned n) {
     const std::shared_ptr<lab::Process>& joining = hosts_.at(n).joining;
@@ -155,31 +169,44 @@ bool Stage::is_configured(unsigned n) {
 unsigned Stage::members() {
     // One of the two may have been restored from a backup of a time without the guest.
     const auto lists_guest = [this](unsigned n) {
-        return node(n).read_file(kHaCfPath).contains(node(kGuest).name());
+        std::istringstream lines(read(n, kHaCfPath));
+        for (std::string line; std::getline(lines, line);)
+            if (line.starts_with("node ") && line.contains(node(kGuest).name())) return true;
+        return false;
     };
     const bool has_guest = lab_.size() >= kGuest && (lists_guest(1) || lists_guest(2));
     return has_guest ? lab_.size() : kGuest - 1;
 }
 
-void Stage::accept_invitation() {
-    for (const lab::LogLine& line : lab_.log().lines(log_read_)) {
-        ++log_read_;
-        if (line.text.starts_with("  hactl join ")) invitation_ = line.text.substr(2);
-    }
-    Host& host = hosts_.at(kGuest);
-    if (invitation_.empty() || !node(kGuest).is_on() || master(kGuest) ||
-        (host.joining && !host.joining->has_ended()) || clock_.now() < next_join_)
+void Stage::accept_invitation(unsigned n) {
+    Host& host = hosts_.at(n);
+    if (!is_awake(n) || master(n) || (host.joining && !host.joining->has_ended()) ||
+        clock_.now() < next_join_)
         return;
+    const std::string invitation = invitation_since(lab_.log(), invitations_from_);
+    if (invitation.empty()) return;
     next_join_ = clock_.now() + kDeadtime;
-    host.joining = node(kGuest).spawn({"sh", "-c", "/media/bin/" + invitation_}, "hactl");
+    host.joining = node(n).spawn({"sh", "-c", invitation}, "hactl");
 }
 
 void Stage::dismiss_guest() {
     power_off(kGuest);
-    restore(kGuest, kVolume, "nothing");
+    restore(kGuest, kState | kVolume, "nothing");
+    node(kGuest).remove_file(kHaCfPath);
     boot(kGuest);
-    node(kGuest).run({"rm", "-rf", kHaCfPath, "/var/lib/ha-suite"}, kPatience);
-    invitation_.clear();
+    invitations_from_ = lab_.log().mark();
+}
+
+void Stage::replace_host(unsigned n) {
+    stop_suite(n);
+    cluster_.wait("the suite of the old host ends", [&] { return !master(n); }, kPatience);
+    power_off(n);
+    disks_.restore(n, kConfiguration | kState | kVolume, "nothing");
+    node(n).write_file(kScriptPath, std::string(kServiceScript), 0755);
+    node(n).remove_file(kSitePage);
+    boot(n);
+    start_suite(n);
+    invitations_from_ = lab_.log().mark();
 }
 
 // --- the network ---------------------------------------------------------------------------------
@@ -246,6 +273,12 @@ std::optional<unsigned> Stage::next_hop() const {
 
 void Stage::power_off(unsigned n) {
     if (!node(n).is_on()) return;
+    // A process cannot die while it waits for a disk, and it must not go on when that works again.
+    for (const Parts part : {kState, kVolume}) {
+        if ((part == kVolume && !database_) || !disks_.drive(n, part).hangs()) continue;
+        node(n).freeze();
+        disks_.drive(n, part).hang(false);
+    }
     node(n).power_off();
     const std::string loss = line_of_loss(clock_.uptime_at_beginning() + clock_.now());
     for (const Group& group : kGroups) {
@@ -253,13 +286,14 @@ void Stage::power_off(unsigned n) {
         node(n).write_file(path, node(n).read_file(path) + loss);
     }
     Host& host = hosts_.at(n);
-    host.is_started = host.needs_cleaning = false;
+    host.is_started = host.needs_cleaning = host.is_frozen = false;
     host.cleaning.reset();
 }
 
 void Stage::boot(unsigned n) {
     if (node(n).is_on()) return;
     node(n).boot();
+    disks_.mount(node(n), kState, kStatePath);
     Host& host = hosts_.at(n);
     host.bird_due = clock_.now();
     if (bgp_) bgp_->reconnect(n);
@@ -271,12 +305,21 @@ void Stage::boot(unsigned n) {
     if (!host.replicates) database_->block_replication(n, true);
 }
 
+void Stage::freeze(unsigned n, bool frozen) {
+    if (!node(n).is_on()) return;
+    hosts_.at(n).is_frozen = frozen;
+    if (frozen)
+        node(n).freeze();
+    else
+        node(n).thaw();
+}
+
 void Stage::kill(unsigned n, const std::string& daemon) {
     // What is left without its hb-master is stopping the groups, and nobody would start it again.
     Host& host = hosts_.at(n);
-    if (!master(n) || host.needs_cleaning) return;
+    if (!master(n) || host.needs_cleaning || host.is_frozen) return;
     host.needs_cleaning = daemon == "hb-master";
-    node(n).kill(daemon);
+    has_missed_ = node(n).kill(daemon) == 0;
 }
 
 void Stage::kill_everything(unsigned n) {
@@ -302,6 +345,10 @@ void Stage::run_witness(bool runs) {
 }
 
 // --- disks ---------------------------------------------------------------------------------------
+
+void Stage::hang_disk(unsigned n, Parts part, bool hangs) {
+    disks_.drive(n, part).hang(hangs && node(n).is_on());
+}
 
 // The server stands still meanwhile, so the backup is what a snapshot of the volume would be.
 void Stage::back_up(unsigned n, Parts parts, const std::string& backup) {
@@ -334,13 +381,15 @@ void Stage::set_condition(unsigned n, const std::string& name, const std::string
 }
 
 void Stage::call_service(unsigned n, const std::string& group, const std::string& verb) {
-    if (node(n).is_on()) node(n).run({kScriptPath, group, verb}, kPatience);
+    if (is_awake(n))
+        has_missed_ = node(n).run({kScriptPath, group, verb}, kPatience).exit_code != 0;
 }
 
 // It is no error if the address is already as it should be.
 void Stage::set_address(unsigned n, const std::string& group, bool present) {
-    if (!node(n).is_on()) return;
+    if (!is_awake(n)) return;
     const std::string ip = address(*std::ranges::find(kGroups, group, &Group::name));
+    has_missed_ = node(n).holds(ip) == present;
     const std::string device = bgp_ ? "lo" : "eth0";
     node(n).run(present ? lab::Argv{"ip", "addr", "add", bgp_ ? ip : ip + "/24", "dev", device}
                         : lab::Argv{"ip", "addr", "flush", "to", ip, "dev", device},
@@ -350,7 +399,31 @@ void Stage::set_address(unsigned n, const std::string& group, bool present) {
 void Stage::edit_files(unsigned n) {
     ++edits_;
     last_edit_ = fmt::format("node{} spare{} = 10.77.0.{}/24/eth0\n", n, edits_, 110 + edits_ % 80);
-    node(n).write_file("/etc/ha.d/haresources", cluster_.config().haresources() + last_edit_);
+    node(n).write_file(kGroupsPath, first_groups_ + last_edit_);
+}
+
+void Stage::edit_site(unsigned n) {
+    last_page_ = fmt::format("page {}\n", ++edits_);
+    node(n).write_file(kSitePage, last_page_);
+}
+
+void Stage::break_site(unsigned n, bool broken) {
+    if (broken)
+        node(n).write_file(kSiteMistake, "a mistake\n");
+    else
+        node(n).remove_file(kSiteMistake);
+}
+
+// The nodes share their programs, and take a new file for hb-master as a new installation.
+void Stage::install_programs() {
+    for (unsigned n = 1; n <= lab_.size(); ++n) {
+        if (!node(n).is_on()) continue;
+        node(n).write_file("/media/bin/systemctl", kSystemctl, 0755);
+        const lab::CommandResult copied = node(n).run(
+            {"sh", "-ec", "cd /media/libexec; cp -L hb-master new; mv new hb-master"}, kPatience);
+        if (copied.exit_code != 0) throw lab::LabError(copied.err);
+        return;
+    }
 }
 
 void Stage::edit_setting(unsigned n) {

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "tests/lab/bgp_network.hpp"
 #include "tests/lab/cluster.hpp"
@@ -16,22 +17,16 @@
 #include "tools/ha-lab/chaos/database.hpp"
 #include "tools/ha-lab/chaos/plan.hpp"
 #include "tools/ha-lab/chaos/record.hpp"
+#include "tools/ha-lab/chaos/set_up.hpp"
 
 namespace hb::chaos {
 
-inline constexpr const char* kHactl = "/media/bin/hactl";
-inline constexpr std::array kConfigurationFiles = {"/etc/ha.d/ha.cf", "/etc/ha.d/haresources",
-                                                   "/etc/ha.d/authkeys"};
-// A busy machine runs a small command within this time.
-inline constexpr Time kPatience = 120s;
-
 class Stage final : public Hands {
   public:
-    // `programs` is an unpacked package; empty: those of the build.
-    Stage(const Plan& plan, const std::string& programs, const Clock& clock);
+    Stage(const Plan& plan, const Clock& clock, const Programs& programs);
 
-    // Starts the suite on all nodes, and gives them their witness.
-    void open();
+    // Configures the cluster, and starts the suite on all nodes.
+    void open(const Plan& plan, const Programs& programs);
     // To be called often. Returns the programs that have ended by themselves since the last call.
     [[nodiscard]] std::vector<Death> supervise();
 
@@ -42,8 +37,16 @@ class Stage final : public Hands {
     [[nodiscard]] unsigned starts(unsigned node) const { return hosts_.at(node).starts; }
     // The nodes from node1 to this one are the cluster, by the ha.cf of node1.
     [[nodiscard]] unsigned members();
-    // Runs the newest line of `hactl node add` on the guest, unless its suite or a join runs.
-    void accept_invitation();
+    // It has power, and is not frozen.
+    [[nodiscard]] bool is_awake(unsigned node);
+    // Its suite runs, and the lab is neither ending nor freezing it.
+    [[nodiscard]] bool is_in_service(unsigned node);
+    // Whether a fault has found nothing to break since the last call.
+    bool take_miss() { return std::exchange(has_missed_, false); }
+    // A file of a node, also while that is off. It is empty if it does not exist.
+    [[nodiscard]] std::string read(unsigned node, const std::string& path);
+    // Runs the newest `hactl join` on that host, unless its suite or a join runs.
+    void accept_invitation(unsigned node);
     // Does what the manual asks for a removed host: its suite ends, and never starts with its
     // files.
     void dismiss_guest();
@@ -54,6 +57,7 @@ class Stage final : public Hands {
     [[nodiscard]] std::optional<unsigned> next_hop() const;
     // The line that was written into haresources last.
     [[nodiscard]] const std::string& last_edit() const { return last_edit_; }
+    [[nodiscard]] const std::string& last_page() const { return last_page_; }
     // Null if the workload has none.
     [[nodiscard]] Database* database() { return database_.get(); }
     [[nodiscard]] const std::vector<Erasure>& erasures() const { return erasures_; }
@@ -65,6 +69,12 @@ class Stage final : public Hands {
     void heal() override { lab_.heal(); }
     void power_off(unsigned node) override;
     void boot(unsigned node) override;
+    void freeze(unsigned node, bool frozen) override;
+    void replace_host(unsigned node) override;
+    void fill_disk(unsigned node, Parts part, bool full) override {
+        disks_.drive(node, part).fill(full);
+    }
+    void hang_disk(unsigned node, Parts part, bool hangs) override;
     void back_up(unsigned node, Parts parts, const std::string& backup) override;
     void restore(unsigned node, Parts parts, const std::string& backup) override;
     void attach_volume(unsigned node, bool attached) override {
@@ -86,6 +96,9 @@ class Stage final : public Hands {
     void edit_files(unsigned node) override;
     void edit_setting(unsigned n) override;
     void copy_files(unsigned from, unsigned to) override;
+    void edit_site(unsigned node) override;
+    void break_site(unsigned node, bool broken) override;
+    void install_programs() override;
 
   private:
     struct Host {
@@ -95,6 +108,7 @@ class Stage final : public Hands {
         bool is_started = false;   // and the end of that hb-master was not seen yet
         bool is_stopping = false;  // in order
         bool needs_cleaning = false;
+        bool is_frozen = false;
         std::shared_ptr<lab::Process> cleaning;
         std::shared_ptr<lab::Process> joining;
         unsigned starts = 0;
@@ -112,18 +126,20 @@ class Stage final : public Hands {
     const Clock& clock_;
     Profile profile_;
     lab::Lab lab_;
+    Disks disks_;  // before the cluster, which boots the nodes
     lab::Cluster cluster_;
     std::unique_ptr<lab::WitnessHost> witness_;
-    Disks disks_;
     std::unique_ptr<lab::BgpNetwork> bgp_;
     std::unique_ptr<Database> database_;
     std::vector<Erasure> erasures_;
     std::map<unsigned, Host> hosts_;
-    std::size_t log_read_ = 0;
-    std::string invitation_;
+    std::size_t invitations_from_ = 0;  // a mark of the log
     Time next_join_{};
     unsigned edits_ = 0;
+    std::string first_groups_;
     std::string last_edit_;
+    std::string last_page_ = "the first page\n";
+    bool has_missed_ = false;
 };
 
 [[nodiscard]] std::string diary_path(std::string_view group);

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tools/ha-lab/chaos/circumstances.hpp"
+#include "tools/ha-lab/chaos/coverage.hpp"
 #include "tools/ha-lab/chaos/judges.hpp"
 #include "tools/ha-lab/chaos/story.hpp"
 
@@ -164,17 +165,53 @@ TEST(ChaosJudges, only_what_came_before_in_the_same_round_excuses) {
               "two runs");
 }
 
-TEST(ChaosJudges, a_machine_that_stalls_is_no_fault_of_the_suite) {
-    EXPECT_EQ(web_twice(kThree, "all-cables").stalled({13s, 16s}).verdict(), "");
-    EXPECT_EQ(web_twice(kThree, "all-cables").stalled({30s, 33s}).verdict(), "two runs");
+TEST(ChaosJudges, a_stall_excuses_a_stop_but_never_two_runs) {
+    EXPECT_EQ(web_twice(kThree, "all-cables").stalled({13s, 16s}).verdict(), "two runs");
     EXPECT_EQ(Case(kPair).stopped_web({20s, 20s}).stalled({16s, 19s}).verdict(), "");
 }
 
-TEST(ChaosJudges, a_stall_excuses_only_an_overlap_near_it) {
-    Case c(kThree);
-    c.did("all-cables", 1, {30s, 39s}).ran("web", 2, {35s, 39s});
-    EXPECT_EQ(Case(c).stalled({12s, 13s}).verdict(), "two runs");
-    EXPECT_EQ(Case(c).stalled({31s, 32s}).verdict(), "");
+TEST(ChaosJudges, a_limit_is_counted_by_its_name) {
+    using ::testing::ElementsAre;
+    EXPECT_THAT(limits_met(web_twice(kPair, "all-cables").record), ElementsAre(limit::kNoArbiter));
+    EXPECT_THAT(limits_met(web_twice(kThree, "pause").record), ElementsAre(limit::kFrozenOwner));
+    EXPECT_THAT(limits_met(web_twice(kThree, "all-cables").record), ElementsAre());
+}
+
+TEST(ChaosJudges, a_paused_owner_lets_go_when_it_resumes) {
+    EXPECT_EQ(web_twice(kThree, "pause").verdict(), "");
+    EXPECT_EQ(web_twice(kThree, "freeze").verdict(), "two runs");  // its address answers
+    EXPECT_EQ(Case(kThree).did("pause", 1, {12s, 19s}).ran("web", 2, {17s, 30s}).verdict(),
+              "two runs");
+    EXPECT_EQ(Case(kThree).did("pause", 3, {12s, 19s}).ran("web", 2, {17s, 19s}).verdict(),
+              "two runs");
+}
+
+TEST(ChaosJudges, a_node_that_does_not_answer_is_not_well) {
+    Case c(kPair);
+    for (Look& look : c.said_all_well({12s, 20s}).record.looks)
+        look.answered = false;
+    EXPECT_FALSE(says_all_well(c.record.looks[0]));
+    EXPECT_EQ(c.verdict(), "no answer");
+    c.record.looks[4].is_due = false;
+    EXPECT_EQ(c.verdict(), "");
+}
+
+TEST(ChaosJudges, every_node_names_a_sick_disk) {
+    Case c(kPair);
+    c.did("state-full", 1, {12s, 40s});
+    for (const unsigned node : {1U, 2U}) {
+        EXPECT_THAT(c.verdict(), ::testing::StartsWith("sick disk"));
+        c.record.looks.push_back(
+            {.node = node, .span = {15s, 15s}, .answered = true, .problems = {"disk-full"}});
+    }
+    EXPECT_EQ(c.verdict(), "");
+}
+
+TEST(ChaosJudges, writes_may_wait_for_a_full_volume_but_not_for_one_that_hangs) {
+    const Case c(kWithWitness.with_database());
+    EXPECT_EQ(Case(c).did("volume-hangs", 1, {12s, 40s}).verdict(), "sick disk");
+    EXPECT_THAT(limits_met(Case(c).did("volume-full", 1, {12s, 40s}).record),
+                ::testing::ElementsAre(limit::kFullVolume));
 }
 
 TEST(ChaosJudges, a_stalled_round_never_passes) {
@@ -250,6 +287,67 @@ TEST(ChaosJudges, an_admin_gives_up_only_what_the_discarded_copy_had) {
     EXPECT_EQ(with(39, 3), "lost commit");
 }
 
+TEST(ChaosJudges, a_restore_takes_back_what_came_after_its_backup_and_keeps_it) {
+    const auto with = [](long served, long kept, int exit_code) {
+        Case c = commits_after("reload", served);
+        Round& round = c.asked("data-restore", {38s, 45s}, exit_code).record.rounds[1];
+        round.backed_up = 9500ms;
+        round.audit->kept = numbers_up_to(kept);
+        return c.verdict();
+    };
+    EXPECT_EQ(with(9, 39, 0), "");
+    EXPECT_EQ(with(8, 39, 0), "lost commit");
+    EXPECT_EQ(with(9, 38, 0), "lost commit");
+    EXPECT_EQ(with(9, 39, 3), "lost commit");
+    EXPECT_EQ(with(39, 39, 0), "exit code");
+}
+
+TEST(ChaosJudges, a_lost_or_replaced_host_excuses_no_lost_commit) {
+    for (const char* kind : {"lost", "lost-with-data", "node-replace", "volume-full"})
+        EXPECT_EQ(commits_after(kind, 38).verdict(), "lost commit") << kind;
+}
+
+TEST(ChaosJudges, a_command_that_succeeds_has_done_its_job) {
+    EXPECT_EQ(commits_after("reload", 39).asked("data-restart", {12s, 14s}, 0).verdict(),
+              "exit code");
+    for (const char* kind : {"group-stop", "group-restart"})
+        EXPECT_EQ(Case(kPair).asked(kind, {12s, 14s}, 0).verdict(), "exit code") << kind;
+    EXPECT_EQ(Case(kPair).asked("group-stop", {12s, 14s}, 0).stopped_web({13s, 13s}).verdict(), "");
+
+    Case lost(kPair);
+    EXPECT_EQ(lost.asked("lost", {20s, 22s}, 0).verdict(), "");
+    lost.record.runs[1].span.until = 12s;
+    EXPECT_EQ(lost.verdict(), "exit code");
+
+    Case upgrade(kPair);
+    upgrade.asked("upgrade", {12s, 14s}, 0).record.commands[0].runs_installed = false;
+    EXPECT_EQ(upgrade.verdict(), "exit code");
+
+    Case files(kPair);
+    files.asked("files-broken", {12s, 14s}, 0).record.acts[0].span.until = 20s;
+    EXPECT_EQ(files.verdict(), "exit code");
+}
+
+TEST(ChaosCoverage, a_refused_command_and_a_fault_that_missed_were_not_played) {
+    Case c(kPair);
+    c.did("kill-master", 1, {12s, 12s}).record.acts[0].has_struck = false;
+    c.did("pause", 1, {13s, 14s}).asked("upgrade", {15s, 16s}, 3).asked("reload", {17s, 18s}, 0);
+    EXPECT_THAT(kinds_played(c.record), ::testing::ElementsAre("pause", "reload"));
+}
+
+TEST(ChaosCoverage, every_missing_kind_gets_its_turn) {
+    Coverage coverage({kPair}, {"reload"});
+    coverage.note({"pause"});
+    std::set<std::string> offered;
+    for (std::size_t n = 0; n < coverage.due(); ++n)
+        for (const std::string& name : coverage.take_turn(kPair))
+            offered.insert(name);
+    EXPECT_EQ(offered.size(), coverage.due() - 1);
+    EXPECT_THAT(coverage.missing(), ::testing::ElementsAreArray(offered));
+    for (const char* name : {"reload", "pause", "data-restart"})
+        EXPECT_FALSE(offered.contains(name)) << name;
+}
+
 TEST(ChaosJudges, a_copy_is_complete_and_on_its_volume) {
     Case c = commits_after("volume-missing", 39);
     c.record.rounds[1].audit->in_sync[2] = numbers_up_to(38);
@@ -315,6 +413,7 @@ TEST(ChaosJudges, a_round_ends_with_a_whole_cluster) {
         [](Scene& s) { s.keys_agree = false; },
         [](Scene& s) { s.witness_is_due = true; },
         [](Scene& s) { s.without_last_edit = {2}; },
+        [](Scene& s) { s.with_other_site = {2}; },
         [](Scene& s) { s.unfinished = {"apply"}; }};
     for (std::size_t n = 0; n < flaws.size(); ++n) {
         Case c(kPair);

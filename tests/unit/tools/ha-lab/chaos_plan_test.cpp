@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tools/ha-lab/chaos/plan.hpp"
+#include "tools/ha-lab/chaos/scripts.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
 #include "tools/ha-lab/chaos/story.hpp"
 
@@ -97,6 +98,34 @@ TEST(ChaosPlan, a_round_of_rollbacks_has_exactly_one) {
     for (const Profile& profile : kProfiles)
         for (const auto& round : make_plan(profile.with_database(), 1, 50, Theme::kRollback).rounds)
             EXPECT_EQ(std::ranges::count_if(round, touches_disk), 1);
+}
+
+TEST(ChaosPlan, a_lost_host_is_off_and_returns_after_all_other_repairs) {
+    for (const auto& round : make_plan(kProfiles[1], 1, kRounds, Theme::kRescue).rounds) {
+        const auto order = std::ranges::find(round, find_kind("lost"), &Step::kind);
+        if (order == round.end()) continue;
+        const Step last = std::ranges::max(round, {}, [](const Step& s) { return s.at + s.lasts; });
+        EXPECT_TRUE(last.kind->has(kLosesMemory) && last.node == order->node &&
+                    last.at < order->at);
+    }
+}
+
+TEST(ChaosPlan, any_kind_can_come_first) {
+    const Plan plan = make_plan(kProfiles.back().with_database(), 1, 1);
+    for (const Kind& kind : kinds()) {
+        if (!kind.suits(plan.profile)) continue;
+        const Plan longer = beginning_with(plan, {std::string(kind.name)});
+        ASSERT_EQ(longer.rounds.size(), 2U);
+        EXPECT_EQ(std::ranges::count(longer.rounds[0], &kind, &Step::kind), 1) << kind.name;
+    }
+}
+
+TEST(ChaosScripts, use_kinds_that_suit_their_clusters) {
+    for (const Script& script : scripts())
+        for (const std::vector<Step>& round : script.plan.rounds)
+            for (const Step& step : round)
+                EXPECT_TRUE(step.kind != nullptr && step.kind->suits(script.plan.profile))
+                    << script.name;
 }
 
 TEST(ChaosPlan, a_kind_can_be_left_out) {

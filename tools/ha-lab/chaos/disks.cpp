@@ -50,6 +50,11 @@ Disks::Disks(const lab::Lab& lab, const Profile& profile)
     }
 }
 
+void Disks::keep_full() {
+    for (auto& [where, drive] : drives_)
+        drive.keep_full();
+}
+
 Disks::Path Disks::in_node(const Path& path) const {
     return lab::Vault::mount_point() / path.lexically_relative(vault_);
 }

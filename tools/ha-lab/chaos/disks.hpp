@@ -22,6 +22,7 @@ class Disks {
 
     // For kState, kVolume and kBallots.
     [[nodiscard]] Drive& drive(unsigned node, Parts part) { return drives_.at(place(node, part)); }
+    void keep_full();
     // Mounts the drive of that part in a node that has just booted.
     void mount(lab::Node& node, Parts part, const std::string& target) const;
     // Where the node itself finds a backup.

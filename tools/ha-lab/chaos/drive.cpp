@@ -80,10 +80,15 @@ void Drive::fill(bool full) {
     if (!full) return;
     ballast_ = lab::Fd(
         lab::must(::openat(root_.get(), ".", O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600), "a ballast"));
-    off_t taken = 0;
-    for (off_t piece = kBlockBytes << 14; piece >= kBlockBytes; piece /= 2)
-        while (::fallocate(ballast_.get(), 0, taken, piece) == 0)
-            taken += piece;
+    taken_ = 0;
+    keep_full();
+}
+
+void Drive::keep_full() {
+    if (!ballast_ || hangs_) return;
+    for (const off_t piece : {kBlockBytes << 10, kBlockBytes})
+        while (::fallocate(ballast_.get(), 0, taken_, piece) == 0)
+            taken_ += piece;
     if (errno != ENOSPC) lab::throw_errno("filling a drive");
 }
 

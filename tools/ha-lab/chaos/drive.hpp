@@ -24,6 +24,9 @@ class Drive {
 
     // The drive must not hang during this call.
     void fill(bool full);
+    // A full drive takes back the room that has become free, as a program that goes on writing
+    // does.
+    void keep_full();
     void hang(bool hangs);
     [[nodiscard]] bool hangs() const { return hangs_; }
 
@@ -34,6 +37,7 @@ class Drive {
     lab::Fd root_;
     lab::Fd ballast_;  // a file without a name that takes all the room
     lab::Fd alive_;    // the guard waits until this is closed
+    off_t taken_ = 0;
     pid_t guard_ = -1;
     bool hangs_ = false;
 };

@@ -146,8 +146,15 @@ Violations judge_witness(const Record& record) {
         if (!look.problems.contains("witness-aside")) continue;
         const Circumstances so_far(record, look.span.until);
         const std::vector<const Act*>& acts = so_far.acts();
-        if (so_far.round().witness_counts && !so_far.machine_stalled() &&
-            std::ranges::all_of(acts, is_short_cut) &&
+        // A kernel forgets its neighbours with the carrier, and asks for them once a second.
+        // Unicast links may thus be silent for long enough for a vote, which takes a moment to
+        // clear.
+        const auto may_have_caused_vote = [&](const Act* act) {
+            return act->step.choice == kCarrierLost &&
+                   look.span.meets({act->span.until, act->span.until + 1s + kDeadtime});
+        };
+        if (so_far.round().witness_counts && std::ranges::none_of(acts, may_have_caused_vote) &&
+            !so_far.machine_stalled() && std::ranges::all_of(acts, is_short_cut) &&
             std::ranges::adjacent_find(acts, are_close) == acts.end())
             return {{look.span.from,
                      fmt::format("node{} does without a witness that never failed", look.node)}};

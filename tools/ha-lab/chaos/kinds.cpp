@@ -92,7 +92,7 @@ const std::vector<Kind> kKinds = {
      .effects = kMovesAny | kCutsHeartbeats | kHidesAddress | kIsTakenOver | kIsProblem,
      .length = Length::kAny,
      .occupies = "the cables of {node}",
-     .choices = {"kept", "lost"},
+     .choices = {"kept", kCarrierLost},
      .told = "{node} loses all cables, carrier {choice}",
      .begin =
          [](Hands& h, const Step& s) {
@@ -110,7 +110,7 @@ const std::vector<Kind> kKinds = {
      .effects = kMovesAny | kCutsServiceLink | kHidesAddress | kLosesWitness | kIsProblem,
      .length = Length::kAny,
      .occupies = "the cables of {node}",
-     .choices = {"kept", "lost"},
+     .choices = {"kept", kCarrierLost},
      .told = "{node} loses its service cable, carrier {choice}",
      .begin = [](Hands& h, const Step& s) { h.pull(s.node, Wire::kService, s.choice == "kept"); },
      .told_repair = "{node} has its service cable again",
@@ -119,7 +119,7 @@ const std::vector<Kind> kKinds = {
      .effects = kCutsOtherLink | kIsProblem,
      .length = Length::kAny,
      .occupies = "the cables of {node}",
-     .choices = {"kept", "lost"},
+     .choices = {"kept", kCarrierLost},
      .told = "{node} loses its heartbeat cable, carrier {choice}",
      .begin = [](Hands& h, const Step& s) { h.pull(s.node, Wire::kHeartbeat, s.choice == "kept"); },
      .told_repair = "{node} has its heartbeat cable again",

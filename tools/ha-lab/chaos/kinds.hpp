@@ -60,6 +60,9 @@ inline constexpr Effects kIsRescue = kDeclaresLost | kReplacesHost | kRestoresBa
 inline constexpr std::string_view kFirstBackup = "first";
 inline constexpr std::string_view kLatestBackup = "latest";
 
+// The choice of a step that pulls a cable so that the interface notices.
+inline constexpr std::string_view kCarrierLost = "lost";
+
 // What the exit code 0 of a command says.
 enum class Claim {
     kNothing,

@@ -59,7 +59,9 @@ Stage::Stage(const Plan& plan, const Clock& clock, const Programs& programs)
     }
     if (plan.profile.has_database)
         database_ = std::make_unique<Database>(cluster_, disks_, clock_, address(kGroups.front()));
-    if (!plan.profile.is_routed) return;
+}
+
+void Stage::start_routing() {
     bgp_ = std::make_unique<lab::BgpNetwork>(lab_, lab::BgpOptions{.keeps_segment = true});
     for (unsigned n = 1; n <= lab_.size(); ++n) {
         bgp_->configure(n);
@@ -71,6 +73,7 @@ Stage::Stage(const Plan& plan, const Clock& clock, const Programs& programs)
 void Stage::open(const Plan& plan, const Programs& programs) {
     const bool init_adds_witness = programs.are_at_least(kVersionWithData);
     set_up(cluster_, plan, programs, init_adds_witness ? witness_.get() : nullptr);
+    if (plan.profile.is_routed) start_routing();
     first_groups_ = read(1, kGroupsPath);
     invitations_from_ = lab_.log().mark();
     for (unsigned n = 1; n <= lab_.size(); ++n)
@@ -114,6 +117,7 @@ void Stage::start(unsigned n) {
 }
 
 std::vector<Death> Stage::supervise() {
+    disks_.keep_full();
     std::vector<Death> deaths;
     for (unsigned n = 1; n <= lab_.size(); ++n)
         if (is_awake(n)) supervise(n, deaths);

@@ -121,6 +121,7 @@ class Stage final : public Hands {
 
     void supervise(unsigned node, std::vector<Death>& deaths);
     void start(unsigned node);
+    void start_routing();
     [[nodiscard]] bool is_configured(unsigned node);
 
     const Clock& clock_;

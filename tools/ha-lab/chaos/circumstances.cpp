@@ -55,6 +55,11 @@ bool was_rehearsing(const Record& record, unsigned node, Span span) {
 
 bool was_restarting(const Record& record, unsigned node, Span span) {
     if (!Circumstances(record, span.until).has(kRestartsSuites)) return false;
+    // The new suite waits until it can save its generation.
+    for (const Act& act : record.acts)
+        if (act.step.kind->has(kHangsDisk | kFreezes) && act.step.node == node &&
+            act.span.meets(span))
+            span.until = std::max(span.until, act.span.until);
     std::uint64_t before = 0;
     for (const Sighting& seen : record.sightings) {
         if (seen.node != node) continue;

@@ -11,6 +11,7 @@
 #include "common/base/version.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/replicated_postgresql.hpp"
+#include "tests/lab/waiting_clients.hpp"
 #include "tests/lab/witness_host.hpp"
 #include "tests/paths.hpp"
 
@@ -158,6 +159,7 @@ TEST_F(Upgrade, every_program_tells_its_version) {
 constexpr const char* kReleaseBeforeApply = "f724cc6";
 constexpr const char* kFirstReleaseWithApply = "e360721";
 constexpr const char* kFirstReleaseWithData = "aea21af0";
+constexpr const char* kFirstReleaseWithOrders = "942283ed";
 
 std::vector<std::string> releases() {
     std::ifstream list(source_path("tests/releases.txt"));
@@ -165,6 +167,12 @@ std::vector<std::string> releases() {
     for (std::string line; std::getline(list, line);)
         if (!line.empty() && !line.starts_with('#')) commits.push_back(line);
     return commits;
+}
+
+std::vector<std::string> releases_since(const std::string& first) {
+    std::vector<std::string> all = releases();
+    all.erase(all.begin(), std::ranges::find(all, first));
+    return all;
 }
 
 // hactl() is the tool of this build on every node, as after an upgrade of the package.
@@ -184,8 +192,7 @@ class BesideRelease : public Upgrade {
         start_cluster();
     }
     void install_release(const std::string& release, unsigned n) {
-        in_node(n, fmt::format("mount --bind {} /media/libexec",
-                               file_of(release, "/usr/lib/ha-suite")));
+        in_node(n, fmt::format("mount --bind {} /media/libexec", programs_of(release)));
     }
     // Restarts a node of a release with the daemons of this build.
     void upgrade(unsigned n) {
@@ -197,6 +204,12 @@ class BesideRelease : public Upgrade {
     // Where the nodes see a file of that release's package.
     static std::string file_of(const std::string& release, const std::string& path) {
         return "/media/build/releases/" + release + path;
+    }
+    // From 0.3.0 on, /usr/lib/ha-suite has only links, which lead nowhere from another place.
+    static std::string programs_of(const std::string& release) {
+        const std::string files = "/usr/libexec/ha-suite";
+        const bool has_files = std::filesystem::exists(build_path("releases/" + release + files));
+        return file_of(release, has_files ? files : "/usr/lib/ha-suite");
     }
 };
 
@@ -277,7 +290,7 @@ TEST_F(BesideRelease, maintenance_is_agreed_on_and_carries_a_group_through_the_u
 TEST_F(BesideRelease, one_command_upgrades_all_nodes_and_applies_no_edit) {
     prepare_cluster();
     for (const unsigned n : {1U, 2U})
-        give_package(n, file_of(kFirstReleaseWithData, "/usr/lib/ha-suite"));
+        give_package(n, programs_of(kFirstReleaseWithData));
     start_cluster();
     install_package(2);
     EXPECT_THAT(hactl(2, {"upgrade", "--yes"}, 3), HasSubstr("node1"));
@@ -375,6 +388,53 @@ TEST_F(BesideRelease, what_an_apply_has_stored_is_given_on_after_the_upgrade) {
     unsaid({"the installed configuration instead", "has lost its list of incidents"});
 }
 
+TEST_F(BesideRelease, orders_and_files_of_groups_travel_both_ways_and_outlive_the_upgrade) {
+    prepare_cluster(
+        {.more = {"files web /etc/web"}, .groups = {{.resources = "web = 10.77.0.100/24/eth0"}}});
+    cluster().write_script("/etc/web", "0\n");
+    install_release(kFirstReleaseWithOrders, 2);
+    start_cluster();
+    for (const unsigned n : {1U, 2U}) {
+        hactl(n, {"status", "--check", "--wait"});
+        in_node(n, fmt::format("echo {} >/etc/web", n));
+        hactl(n, {"apply", "--files", "web"});
+        EXPECT_EQ(node(3 - n).read_file("/etc/web"), fmt::format("{}\n", n));
+        hactl(n, {"stop", "web"});
+        hactl(3 - n, {"start", "web"});
+    }
+    hactl(2, {"stop", "web"});
+    for (const unsigned n : {1U, 2U})
+        node(n).power_off();
+    // The boot ends the mount, and only the file of the release can tell node2 of the order.
+    cluster().boot(2);
+    wait_problem(2, "node-dead");
+    EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
+    hactl(2, {"start", "web"});
+    cluster().wait_owner(2);
+}
+
+TEST_F(BesideRelease, either_node_wakes_the_clients_of_the_other) {
+    constexpr std::size_t kClients = 10;
+    run_with_release(kFirstReleaseWithOrders, {1}, {.auto_failback = "off"});
+    for (const unsigned n : {1U, 2U})
+        start_silent_server(node(n));
+    const WaitingClients clients(lab().client(), kVip, kClients, kSilentPort);
+    const auto lose_owner = [&](unsigned n) {
+        const LabTime since = LabClock::now();
+        EXPECT_TRUE(stays([&] { return clients.greeted_since(since).empty(); }));
+        node(n).power_off();
+        cluster().wait("all clients have connected again",
+                       [&] { return clients.greeted_since(since).size() == kClients; });
+    };
+    lose_owner(1);
+    node(1).boot();
+    install_release(kFirstReleaseWithOrders, 1);
+    start_silent_server(node(1));
+    cluster().start(1);
+    cluster().wait_all_active();
+    lose_owner(2);
+}
+
 // The released node lacks the line of the new group, as before an upgrade of its files.
 TEST_F(BesideRelease, other_groups_go_on_beside_replicated_data) {
     if (const auto why = ReplicatedPostgresql::cannot_run(Arbiter::kNone); !why.empty())
@@ -431,8 +491,9 @@ TEST_P(RollingUpgrade, hands_the_address_over_in_order) {
     wait_release(2, 1, kVersion, false);
 }
 
-// No release can restart all nodes and keep an admin's maintenance. The test plays systemd: on the
-// first node it restarts the suite for hactl, and on the second one only after hactl has given up.
+// No release before 0.3.0 can restart all nodes and keep an admin's maintenance. For those, the
+// test plays systemd: on the first node it restarts the suite for hactl, and on the second one only
+// after hactl has given up.
 TEST_P(RollingUpgrade, by_hactl_keeps_the_groups_and_the_maintenance_of_an_admin) {
     const auto& [release, first] = GetParam();
     const unsigned second = 3 - first;
@@ -440,7 +501,7 @@ TEST_P(RollingUpgrade, by_hactl_keeps_the_groups_and_the_maintenance_of_an_admin
     config.groups.push_back({.preferred = 2, .resources = "10.77.0.101/24/eth0"});
     prepare_cluster(config);
     for (const unsigned n : {1U, 2U})
-        give_package(n, file_of(release, "/usr/lib/ha-suite"));
+        give_package(n, programs_of(release));
     start_cluster();
     hactl(1, {"maintenance", "on", "10.77.0.101"});
     for (const unsigned n : {second, first})
@@ -461,8 +522,14 @@ TEST_P(RollingUpgrade, by_hactl_keeps_the_groups_and_the_maintenance_of_an_admin
         if (code == 4) in_node(n, "echo >/run/restarted");
         says(n, fmt::format("upgrade ends with {}", code));
     };
-    upgrade_with_systemctl(first, "read line </run/restarted\n", 4);
-    upgrade_with_systemctl(second, "exit 1\n", 5);
+    if (std::ranges::count(releases_since(kFirstReleaseWithOrders), release) == 0) {
+        upgrade_with_systemctl(first, "read line </run/restarted\n", 4);
+        upgrade_with_systemctl(second, "exit 1\n", 5);
+    } else {
+        cluster().wait("the upgrade is possible", [&] {
+            return cluster().hactl(second, {"upgrade", "--dry-run"}).exit_code == 0;
+        });
+    }
     cluster().wait_settled();
     hactl(second, {"upgrade", "--yes"});
     expect_upgraded({false, true});
@@ -474,12 +541,6 @@ INSTANTIATE_TEST_SUITE_P(From, RollingUpgrade,
                              return fmt::format("{}_node{}_first", std::get<0>(one.param),
                                                 std::get<1>(one.param));
                          });
-
-std::vector<std::string> releases_with_data() {
-    std::vector<std::string> all = releases();
-    all.erase(all.begin(), std::ranges::find(all, kFirstReleaseWithData));
-    return all;
-}
 
 // A pair that a release has set up is upgraded while clients write. The parameters are the release,
 // the arbiter, and the node that is upgraded first. At the beginning, node1 is the primary.
@@ -506,7 +567,7 @@ class DatabaseUpgrade
         db_ = std::make_unique<ReplicatedPostgresql>(cluster(), arbiter);
         db().make_database(1, CommitWriters::kTable, "wal_keep_size = 64MB\n");
         for (const unsigned n : {1U, 2U})
-            give_package(n, file_of(release, "/usr/lib/ha-suite"));
+            give_package(n, programs_of(release));
         db().start();
         for (const unsigned n : {1U, 2U})
             in_node(n, fmt::format("ln {} {}", catalog_file(), kFirstCatalogFile));
@@ -584,9 +645,10 @@ TEST_P(DatabaseUpgrade, loses_no_commit_and_rebuilds_no_copy) {
     db().judge(first);
 }
 INSTANTIATE_TEST_SUITE_P(From, DatabaseUpgrade,
-                         ::testing::Combine(::testing::ValuesIn(releases_with_data()),
-                                            ::testing::Values(Arbiter::kNone, Arbiter::kWitness),
-                                            ::testing::Values(1U, 2U)),
+                         ::testing::Combine(
+                             ::testing::ValuesIn(releases_since(kFirstReleaseWithData)),
+                             ::testing::Values(Arbiter::kNone, Arbiter::kWitness),
+                             ::testing::Values(1U, 2U)),
                          [](const auto& one) {
                              return fmt::format(
                                  "{}_{}_{}_first", std::get<0>(one.param),

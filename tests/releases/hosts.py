@@ -1,5 +1,7 @@
 """The hosts of one ha-lab, with the programs of the build or those of an unpacked release."""
+import base64
 import contextlib
+import json
 import os
 import pathlib
 import shlex
@@ -67,11 +69,21 @@ class Hosts(contextlib.ExitStack):
         self.lab('up', '--no-start', '--config-dir', self.directory)
         self.nodes = nodes
         if self.release:
-            self.everywhere(f'mount --bind {shlex.quote(str(self.release))}/usr/lib/ha-suite /media/libexec')
+            programs = self.release / 'usr/libexec/ha-suite'
+            if not programs.exists():  # before 0.3.0
+                programs = self.release / 'usr/lib/ha-suite'
+            self.everywhere(f'mount --bind {shlex.quote(str(programs))} /media/libexec')
 
     def start(self):
         for node in self.nodes:
             self.lab('start', node)
+        for node in self.nodes:
+            wait(lambda: not self.is_ready(node) and f'{node} is not ready')
+
+    def is_ready(self, node):
+        """The releases before 0.4.0 do not tell, so their answer has to do."""
+        said = self.shell(node, 'hactl status --json', check=False).stdout
+        return bool(said) and json.loads(said).get('ready', True)
 
     def add_witness(self):
         self.everywhere(f'echo {WITNESS} witness.test >>/etc/hosts')
@@ -90,3 +102,6 @@ class Hosts(contextlib.ExitStack):
         out = self.shell(node, f'for f in {" ".join(paths)}; do printf "%s\\0" $f; cat $f || :; printf "\\0"; done')
         parts = out.stdout.split('\0')
         return {path: text for path, text in zip(parts[::2], parts[1::2]) if text}
+
+    def read_bytes(self, node, pattern):
+        return base64.b64decode(self.shell(node, f'base64 {pattern}').stdout)

@@ -85,6 +85,12 @@ class Probes:
     def files(self, node, *paths):
         self.stored(node, lambda: self.hosts.read(node, paths))
 
+    def opaque_files(self, node, *paths):
+        """Their content is no fact. stored_files_test opens them."""
+        for path in paths:
+            self.succeeds(f'test -s {path}', node)
+        self.judge.keep(node, lambda: {path: self.hosts.read_bytes(node, path) for path in paths})
+
     def witness_files(self):
         self.stored('witness', lambda: {
             path.name: path.read_text(encoding='utf-8')

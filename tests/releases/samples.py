@@ -63,7 +63,7 @@ class Recorder:
         self.result(probe, look())
 
     def keep(self, host, read):
-        self.files[host] = read()
+        self.files.setdefault(host, {}).update(read())
 
 
 class Comparer:
@@ -114,7 +114,7 @@ def record(build, release, directory, *stories):
         if sample.exists() or not recorder.since(STORIES[story][0]):
             continue
         for _ in range(RECORDINGS):
-            recorder.settled_scene = None
+            recorder.settled_scene, recorder.files = None, {}
             play(story, recorder, build, pathlib.Path(directory).resolve())
         if empty := [probe for probe, found in recorder.probes.items() if not found]:
             raise Failure(f'these probes have no steady answer: {empty}')
@@ -123,7 +123,7 @@ def record(build, release, directory, *stories):
             folder = sample.parent / f'{story}-{host}'
             folder.mkdir()
             for path, text in files.items():
-                (folder / os.path.basename(path)).write_text(text, encoding='utf-8')
+                (folder / os.path.basename(path)).write_bytes(text if isinstance(text, bytes) else text.encode())
         sample.write_text(facts.to_text(recorder.probes), encoding='utf-8')
         print(f'recorded {sample}')
 

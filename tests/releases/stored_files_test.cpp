@@ -10,13 +10,19 @@
 #include <string>
 #include <vector>
 
+#include "common/base/file_tree.hpp"
+#include "common/base/orders.hpp"
+#include "common/base/outage_record.hpp"
 #include "common/config/cluster_change.hpp"
 #include "common/status/incident.hpp"
+#include "daemons/hb-connections/page.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
 #include "daemons/hb-master/state/data_file.hpp"
 #include "daemons/hb-master/state/generation_store.hpp"
+#include "daemons/hb-master/state/marks_file.hpp"
 #include "daemons/hb-postgresql/config_text.hpp"
 #include "daemons/hb-witness/witness_store.hpp"
+#include "proto/codec.hpp"
 #include "tests/paths.hpp"
 
 namespace hb {
@@ -91,6 +97,50 @@ TEST(ReleasedFiles, DataRecords) {
     }
 }
 
+TEST(ReleasedFiles, DataMarks) {
+    for (const StoredSample& sample : stored_samples("data-marks")) {
+        const auto read = master::parse_marks_text(sample.text);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        expect_nothing_lost(sample, master::marks_text(*read));
+    }
+}
+
+// The decoder skips a field that it does not know, so that field would be missing afterwards.
+template <typename Message>
+void expect_same_bytes(const std::string& name, const std::string& heading = "") {
+    for (const StoredSample& sample : stored_samples(name)) {
+        const auto read = proto::decode<Message>(sample.text.substr(heading.size()));
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        EXPECT_EQ(heading + proto::encode(*read), sample.text) << sample.path;
+    }
+}
+
+TEST(ReleasedFiles, Orders) {
+    expect_same_bytes<Orders>("orders", "ha-suite orders 1\n");
+}
+
+TEST(ReleasedFiles, Outages) {
+    expect_same_bytes<OutageRecord>("outages");
+}
+
+TEST(ReleasedFiles, RecordOfGroupFiles) {
+    expect_same_bytes<TreeRecord>("record");
+}
+
+// A peer also relies on the bucket into which a connection is sorted.
+TEST(ReleasedFiles, PageOfConnections) {
+    for (const StoredSample& sample : stored_samples("connections-page")) {
+        const auto page = connections::decode_page(sample.text).value_or(connections::Page{});
+        std::vector<std::string> clients;
+        for (const auto& [bucket, connection] : page.entries) {
+            EXPECT_EQ(connections::bucket_of(connection), bucket);
+            clients.push_back(connection.client.to_string());
+        }
+        EXPECT_EQ(clients, (std::vector<std::string>{"10.0.0.7", "10.0.0.8", "fd00::7"}));
+        EXPECT_EQ(connections::encode_page(page), sample.text);
+    }
+}
+
 TEST(ReleasedFiles, WitnessKeyAndBallot) {
     for (const StoredSample& sample : stored_samples(".ballot")) {
         SCOPED_TRACE(sample.path);
@@ -105,7 +155,7 @@ TEST(ReleasedFiles, WitnessKeyAndBallot) {
 }
 
 TEST(ReleasedFiles, PostgresqlDriver) {
-    for (const char* name : {"settings.conf", "server"})
+    for (const char* name : {"settings.conf", "server", "ha-suite.stamp"})
         for (const StoredSample& sample : stored_samples(name)) {
             const auto read = postgresql::parse_settings(sample.text);
             const std::string without_comment = sample.text.substr(sample.text.find('\n'));

@@ -300,6 +300,8 @@ def postgresql(hosts, see):
     for node in BOTH:
         see.files(node, f'{STATE}/data', *(f'{directory}.ha-suite/{name}' for name in (
             'settings.conf', 'server', 'pgpass')))
+        if see.since('942283ed'):
+            see.opaque_files(node, f'{STATE}/data-marks', f'{directory}/ha-suite.stamp')
     see.do('hactl data rebuild db --yes', 'hactl data force nothing --yes', 'hactl move db node2')
     two_copies(see, data, 'node2')
     all_well(see)
@@ -369,7 +371,52 @@ def change(hosts, see):
     see.judge.keep('node2', lambda: hosts.read('node2', ['/tmp/change']))
 
 
+def orders(hosts, see):
+    """The files of a group, the orders of an admin, and a host that is lost."""
+    def order(*commands, node='node1'):
+        """The groups in an answer are those of one moment. The status shows them when they have settled."""
+        for command in commands:
+            see.judge.result(f'{see.scene}: {command}', {
+                fact for fact in see.answer(node, command) if not fact[0].startswith('.groups')})
+
+    boot(hosts, f'{NOTIFY}status_page {PAGE}\nfiles web /etc/web\n'
+                'health web on=owner interval=4s timeout=4s rise=1 file /run/service\n', f'web = {VIP} service')
+    hosts.everywhere('mkdir /etc/web; echo first >/etc/web/page')
+    hosts.install('/etc/ha.d/resource.d/service', SERVICE.replace('stop)', 'stop) sleep 1;'))  # for stop-times
+    hosts.start()
+    runs_on(see, 'node1')
+    all_well(see)
+
+    see.scene = 'an edited file'
+    hosts.shell('node1', 'echo second >/etc/web/page')
+    order('hactl apply --files web --json', 'hactl apply --files nothing', 'hactl upgrade --dry-run')
+    see.ask('grep -q second /etc/web/page', node='node2')
+    all_well(see)
+    order('hactl move web node2 --dry-run --json', 'hactl restart web --json', 'hactl lost node2 --yes')
+    all_well(see)
+
+    see.scene = 'stopped'
+    order('hactl stop nothing --json', 'hactl stop web --json', 'hactl standby --persist --json')
+    see.until('.nodes[node1] standby_persists=true', nodes=BOTH)
+    status(see, by_chance=('cause',))
+    see.metrics()
+    see.events('/tmp/notified', 'group-stopped')
+    see.opaque_files('node1', f'{STATE}/orders', f'{STATE}/group-files/*/record')
+    order('hactl start web --json')
+    runs_on(see, 'node2')
+    order('hactl active --node node1 --json', node='node2')
+    all_well(see)
+
+    see.scene = 'lost'
+    hosts.lab('power-off', 'node2')
+    runs_on(see, 'node1', ['node1'])
+    order('hactl lost node9 --yes', 'hactl lost node2 --dry-run', 'hactl lost node2 --yes')
+    status(see, by_chance=('cause',))
+    see.files('node1', f'{STATE}/passed-checks', f'{STATE}/stop-times')
+    see.opaque_files('node1', f'{STATE}/outages')
+
+
 # Each story, with the first release that can play it.
 STORIES = {story.__name__: (release, story) for release, story in (
     ('f724cc6', pair), ('f724cc6', quorum), ('f724cc6', fencing), ('e360721', witness), ('e360721', phrases),
-    ('aea21af0', postgresql), ('aea21af0', driver), ('aea21af0', change))}
+    ('aea21af0', postgresql), ('aea21af0', driver), ('aea21af0', change), ('942283ed', orders))}

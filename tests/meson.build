@@ -9,6 +9,7 @@ subdir('lab')
 if not get_option('tests')
   subdir_done()
 endif
+subdir('check')
 subdir('tidy')
 subdir('unit')
 subdir('golden')

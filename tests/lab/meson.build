@@ -158,7 +158,7 @@ lab_test = executable('lab_test', get_option('unity') == 'on' ? joined_stories :
   dependencies: [lab_dep, gtest_dep, gmock_dep, core_dep],
   cpp_pch: '../pch/gtest.h',
   link_depends: lab_programs)
-# These take long, and mostly vary what shorter cases show. tools/check --full runs them.
+# These take long, and mostly vary what shorter cases show. tools/check slow runs them.
 slow_cases = ':'.join(
   'Database.is_*', 'Database.moves_*', 'Of/DatabaseMidway.*', 'Handovers.*',
   'DatabaseCare.*', 'ReplicaCare.*', 'Postgresql.*_is_named', 'Postgresql.a_restore_*',

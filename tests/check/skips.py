@@ -1,17 +1,9 @@
-#!/usr/bin/env python3
-"""Whether a test may be skipped for the reason that it gives: tests/skips.txt lists those reasons.
-
-    skips.py FILE
-
-FILE has the output of a program that ended with exit code 77. If its reason is not listed, this says so and
-ends with exit code 1.
-"""
+"""Whether a test may be skipped for the reason that it gives: tests/skips.txt lists those reasons."""
 import os
 import pathlib
 import re
-import sys
 
-LIST = pathlib.Path(__file__).resolve().with_name('skips.txt')
+LIST = pathlib.Path(__file__).resolve().parents[1] / 'skips.txt'
 
 
 def listed(is_root: bool) -> list[str]:
@@ -38,14 +30,3 @@ def objection(reason: str, is_root: bool = os.geteuid() == 0) -> str:
         return ''
     return (f'skipped: {reason.strip() or "it gives no reason"}\n'
             'Give the test what it needs or, if some machines cannot, add its reason to tests/skips.txt.')
-
-
-def main() -> int:
-    text = objection(reason_in(pathlib.Path(sys.argv[1]).read_text(encoding='utf-8', errors='replace')))
-    if text:
-        print(text)
-    return 1 if text else 0
-
-
-if __name__ == '__main__':
-    sys.exit(main())

@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+"""The table has every test. The runner, in a repository with a few small jobs, chooses and records them."""
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+import record
+import table
+from builds import BUILD
+from rows import Program, Suites
+from runs import introspect
+
+HERE = pathlib.Path(__file__).resolve().parent
+SMALL_TABLE = '''from rows import Program, Row
+STEPS, QUICK = [], Row('quick', 0, '', [], [])
+JOBS = [Row(name, minutes, '', [], [Program(f'sh job {name} SEED')])
+        for name, minutes in (('a', 0), ('long', 99), ('b', 0), ('c', 0))]
+'''
+JOB = '''echo $1 $2 >>$PLAYED
+[ $1 != "$INTERRUPTS" ] || { kill $(cut -d ' ' -f 4 /proc/$PPID/stat); exec sleep 60; }
+[ $1 != "$FAILS" ]
+'''
+
+
+class Table(unittest.TestCase):
+    TESTS = [test for row in table.STEPS + table.JOBS for test in row.tests]
+
+    def test_every_suite_is_run(self):
+        run = {name for test in self.TESTS if isinstance(test, Suites) and test.build == BUILD
+               for name in test.names.split()}
+        tests = introspect(os.environ['BUILD'], '--tests')
+        self.assertEqual({suite.rpartition(':')[2] for test in tests for suite in test['suite']}, run)
+
+    def test_every_program_with_hosts_is_run(self):
+        lines = ' '.join(test.line for test in self.TESTS if isinstance(test, Program))
+        for pattern in 'vm/*_vm.py', 'packaging/*_test.py', 'systemd/*_test.py':
+            for path in HERE.parent.glob(pattern):
+                self.assertIn(str(path.relative_to(HERE.parent)), lines)
+
+
+class Runner(unittest.TestCase):
+    def setUp(self):
+        self.tree = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(HERE, self.tree / 'tests/check', ignore=shutil.ignore_patterns('__pycache__'))
+        for name, text in {'tests/check/table.py': SMALL_TABLE, 'job': JOB,
+                           '.gitignore': 'build*/\n__pycache__\nplayed\n'}.items():
+            (self.tree / name).write_text(text, encoding='utf-8')
+        self.commit()
+
+    def commit(self):
+        subprocess.run('git init -q && git add . && git -c user.name=a -c user.email=a@example.org commit -qm a',
+                       shell=True, cwd=self.tree, check=True)
+
+    def check(self, *words, code=0, **env):
+        """Returns the jobs that ran, in order, with their seeds."""
+        played = self.tree / 'played'
+        played.write_text('', encoding='utf-8')
+        done = subprocess.run([sys.executable, 'tests/check/main.py', *words], cwd=self.tree, text=True,
+                              env=dict(PATH=os.environ['PATH'], PLAYED=played, **env), capture_output=True, check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        self.said = done.stdout
+        return dict(line.split() for line in played.read_text(encoding='utf-8').splitlines())
+
+    def behind(self):
+        self.check('--behind', code=1)
+        return [line.split()[0] for line in self.said.splitlines()]
+
+    def test_a_failed_job_comes_first_and_keeps_its_seed(self):
+        first = self.check('--for', '50', code=1, FAILS='b')
+        self.assertEqual(list(first), ['a', 'b', 'c'])
+        self.assertIn(first['b'], self.said)
+        self.check('b', '--seed', '5')
+        second = self.check('--for', '50')
+        self.assertEqual(list(second), ['b', 'a', 'c'])
+        self.assertEqual([job for job in first if first[job] == second[job]], ['b'])
+        self.assertEqual(self.behind(), ['long'])
+
+    def test_it_goes_on_after_an_interruption(self):
+        self.assertEqual(list(self.check('--for', '50', code=130, INTERRUPTS='b')), ['a', 'b'])
+        self.assertEqual(list(self.check('--for', '50')), ['b', 'c', 'a'])
+
+    def test_only_a_change_of_the_sources_puts_jobs_behind(self):
+        self.check('--full')
+        self.commit()
+        self.check('--behind')
+        (self.tree / 'new').touch()
+        self.commit()
+        self.assertEqual(self.behind(), ['a', 'long', 'b', 'c'])
+
+    def test_an_edit_is_not_taken_for_the_commit(self):
+        (self.tree / 'job').write_text('true', encoding='utf-8')
+        self.check('a')
+        self.assertIn('a', self.behind())
+        self.check('--for', '50', code=1, FAILS='a')
+
+    def test_a_damaged_record_is_kept(self):
+        path = self.tree / record.PATH
+        path.write_text('<<<<<<< HEAD\n', encoding='utf-8')
+        self.assertFalse(self.check('--for', '50', code=1))
+        self.assertEqual(path.read_text(encoding='utf-8'), '<<<<<<< HEAD\n')
+
+
+if __name__ == '__main__':
+    unittest.main()

@@ -1,0 +1,200 @@
+"""Installs what is missing, builds with warnings as errors, and runs tests.
+
+Without arguments, the steps of the default check run. All other tests are jobs, and tests/jobs.txt
+records when each of them last passed. A name also stands for all names that continue it with a hyphen.
+
+If one step fails, the others still run. The output of each is kept in build-check/check/NAME.log.
+The last line is "N passed, N failed", and the exit code says whether all passed.
+"""
+import argparse
+import fcntl
+import os
+import pathlib
+import random
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+
+import record
+import table
+from builds import BUILD
+from results import Results, end_of
+from rows import Row
+from runs import Failed, Run
+
+JOBS_CLONE = pathlib.Path('build-jobs')
+
+
+class Check:
+    def __init__(self, past: record.Record, seed: int | None) -> None:
+        self.past, self.seed = past, seed
+        self.total = Results()
+        self.failed: list[str] = []
+        self.met: dict[Callable[[Run], None], bool] = {}
+        self.commit = record.clean_commit()  # of what is built, once for all rows
+
+    def meet_needs(self, row: Row, run: Run) -> None:
+        for need in row.needs:
+            if need not in self.met:
+                self.met[need] = False
+                need(run)
+                self.met[need] = True
+            if not self.met[need]:
+                raise Failed(f'It needs "{need.__name__}", which has failed above.')
+
+    def seed_for(self, row: Row) -> int | None:
+        """A job that has failed keeps its seed, because a fresh one could hide the fault."""
+        if not row.takes_seed():
+            return None
+        if self.seed is not None:
+            return self.seed
+        kept = self.past.read()[row.name].failed_seed
+        return random.randrange(10**6, 10**9) if kept == record.NONE else int(kept)
+
+    def play(self, row: Row) -> None:
+        seed = self.seed_for(row)
+        print(f'{row.name:17}', '' if seed is None else f'--seed {seed}: ', end='', flush=True)
+        run = Run(pathlib.Path(os.environ.get('CHECK_LOGS', f'{BUILD}/check'), f'{row.name}.log'), seed or 0)
+        began = built = time.monotonic()
+        try:
+            self.meet_needs(row, run)
+            built = time.monotonic()
+            for test in row.tests:
+                test(run, row.limit())
+            if not row.tests:
+                run.results.passed = 1
+            if run.results == Results():
+                raise Failed('No test has run.')
+        except Failed as failure:
+            run.results.failures.append((row.name, end_of(str(failure), 80)))
+        if row.name in self.past.jobs:
+            self.note(row, run, seed, time.monotonic() - built)
+        self.tell(row, run, time.monotonic() - began)
+
+    def note(self, row: Row, run: Run, seed: int | None, seconds: float) -> None:
+        kept = self.past.read()[row.name].failed_seed
+        if not self.commit or self.commit != record.clean_commit():
+            run.remarks.append('not recorded, because the files are not those of one commit')
+        elif run.results.failures:
+            self.past.failed(row.name, self.commit, seed)
+        elif seed is not None and kept not in (record.NONE, str(seed)):
+            run.remarks.append(f'not recorded, because the job has yet to pass with --seed {kept}')
+        elif run.results.passed:
+            self.past.passed(row.name, self.commit, seconds)
+
+    def tell(self, row: Row, run: Run, seconds: float) -> None:
+        found = run.results
+        self.total.add(found)
+        rest = f'{f", {found.skipped} skipped" if found.skipped else ""} ({seconds:.0f} s)'
+        if found.failures:
+            self.failed.append(row.name)
+            print(f'FAILED: {found.passed} passed, {len(found.failures)} failed{rest}; see {run.log.resolve()}')
+        else:
+            print(f'ok: {found.passed} passed{rest}')
+        for remark in run.remarks:
+            print(f'  {remark}')
+        for name, said in found.failures:
+            print(f'  failed: {name}\n{said}')
+
+    def play_for(self, minutes: float) -> None:
+        """A job that has begun is finished, so that a long build is not thrown away each time."""
+        until = time.monotonic() + 60 * minutes
+        rows = {row.name: row for row in table.JOBS}
+        left = []
+        for name in self.past.by_urgency():
+            took = self.past.read()[name].seconds
+            if time.monotonic() + (60 * rows[name].minutes if took == record.NONE else int(took)) <= until:
+                self.play(rows[name])
+            else:
+                left.append(name)
+        if left:
+            print('no time for:', *left)
+
+    def end(self) -> int:
+        if self.total.skipped:
+            print(f'skipped: {self.total.skipped} test(s); the logs say why')
+        for name, _ in self.total.failures:
+            print('failed:', name)
+        if self.failed:
+            print('failed steps:', *self.failed)
+        print(f'{self.total.passed} passed, {len(self.total.failures)} failed')
+        return 1 if self.failed else 0
+
+
+def go_on_in_clone() -> None:
+    """The jobs test the last commit in a clone of their own, so that work can go on here."""
+    JOBS_CLONE.mkdir(exist_ok=True)
+    lock = os.open(JOBS_CLONE, os.O_RDONLY)
+    os.set_inheritable(lock, True)
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        sys.exit(f'check: another "tools/check --for" is running in {JOBS_CLONE}')
+    for words in ['init'], ['fetch', '--update-shallow', '..', 'HEAD'], ['checkout', '--force', 'FETCH_HEAD']:
+        if subprocess.run(['git', '-C', JOBS_CLONE, *words, '--quiet'], check=False).returncode != 0:
+            sys.exit(f'check: cannot put the last commit into {JOBS_CLONE}')
+    path = os.path.abspath(record.PATH)
+    os.chdir(JOBS_CLONE)
+    print(f'The jobs test commit {record.clean_commit()}, in {JOBS_CLONE}.')
+    os.execv(sys.executable, [sys.executable, 'tests/check/main.py', *sys.argv[1:], '--record', path])
+
+
+def parse_arguments() -> tuple[argparse.Namespace, list[Row]]:
+    groups = {'steps of the default check': table.STEPS, 'only by name': [table.QUICK], 'jobs': table.JOBS}
+    parser = argparse.ArgumentParser(
+        'tools/check', description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, allow_abbrev=False,
+        epilog='\n\n'.join(f'{title}:' + ''.join(f'\n  {row.name:17} {row.about}' for row in rows)
+                           for title, rows in groups.items()))
+    parser.add_argument('names', nargs='*', metavar='NAME', help='run only these steps and jobs')
+    parser.add_argument('--for', dest='minutes', type=float,
+                        help='run the failed and then the oldest jobs that fit this time, on the last commit')
+    parser.add_argument('--full', action='store_true', help='also run all jobs but those named vm')
+    parser.add_argument('--vm', action='store_true', help='also run the jobs named vm')
+    parser.add_argument('--seed', type=int, help='give the jobs this seed instead of a fresh one')
+    parser.add_argument('--behind', action='store_true', help='list the jobs that have not passed on the last commit')
+    parser.add_argument('--record', type=pathlib.Path, help=argparse.SUPPRESS)
+    given = parser.parse_intermixed_args()
+    every = [table.QUICK, *table.STEPS, *table.JOBS]
+    if unknown := [name for name in given.names if not any(row.is_called(name) for row in every)]:
+        parser.error(f'there is no step or job {", ".join(unknown)} (try --help)')
+    if given.minutes is not None and (not given.minutes > 0 or given.names or given.full or given.vm):
+        parser.error('--for takes a positive number of minutes, and chooses the jobs itself')
+    if given.seed is not None and not 0 < given.seed <= 10**9:
+        parser.error(f'--seed takes a number from 1 to {10**9}, not {given.seed}')
+    if given.names:
+        return given, [row for row in every if any(map(row.is_called, given.names))]
+    return given, table.STEPS + [row for row in table.JOBS if (given.vm if row.is_called('vm') else given.full)]
+
+
+def main() -> int:
+    sys.stdout.reconfigure(line_buffering=True)
+    given, rows = parse_arguments()
+    past = record.Record(given.record or pathlib.Path(record.PATH), [row.name for row in table.JOBS])
+    if given.behind:
+        behind = [f'{job:17} {why}' for job, entry in past.read().items() if (why := record.why_behind(entry))]
+        print('\n'.join(behind) or 'Every job has passed on these sources.')
+        return 1 if behind else 0
+    if given.minutes and not given.record:
+        go_on_in_clone()
+    os.environ.update(CCACHE_BASEDIR=os.getcwd(), CCACHE_NOHASHDIR='1', UBSAN_OPTIONS='print_stacktrace=1',
+                      ASAN_OPTIONS='detect_leaks=1:strict_string_checks=1')
+    for number in signal.SIGTERM, signal.SIGHUP:
+        if signal.getsignal(number) != signal.SIG_IGN:  # as under nohup
+            signal.signal(number, signal.default_int_handler)
+    check = Check(past, given.seed)
+    try:
+        if given.minutes:
+            check.play_for(given.minutes)
+        else:
+            for row in rows:
+                check.play(row)
+    except KeyboardInterrupt:
+        print('interrupted')
+        return 130
+    return check.end()
+
+
+if __name__ == '__main__':
+    sys.exit(main())

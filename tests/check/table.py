@@ -1,0 +1,101 @@
+"""All tests: the steps of the default check, and the jobs. A job takes about 20 minutes at most, its builds aside."""
+import builds as b
+from builds import BUILD, SANITIZED
+from rows import Program, Row, Suites
+from runs import PROCESSORS
+
+SIM = f'{BUILD}/tests/sim/ha-sim --jobs {PROCESSORS}'
+# Stories and histories mostly wait, so several of them share a processor.
+STORIES = '--num-processes 8'
+CHAOS = f'{BUILD}/tools/ha-lab/ha-lab chaos --jobs {min(3 * PROCESSORS, 64)} --logs {BUILD}/check/chaos'
+SLOWER = '--timeout-multiplier 5'
+LAB = [b.programs, b.packages]
+HOSTS = [*LAB, b.debs]
+
+
+def on_hosts(test: str, suites: str = '', packages: str = 'debs') -> Program:
+    return Program(f'python3 tests/packaging/{test}.py {BUILD}/roots {BUILD}/{packages} {suites}')
+
+
+def in_vm(name: str, minutes: int, about: str) -> Row:
+    return Row(f'vm-{name}', minutes, about, [*HOSTS, b.kernel],
+               [Program(f'python3 tests/vm/{name}_vm.py {BUILD} {BUILD}/vm/kernel')])
+
+
+def port(name: str, minutes: int, about: str) -> Row:
+    """It compiles in a root of its own, so its minutes include the build."""
+    return Row(name, minutes, about, [b.packages], [Program(f'tests/ports/check {name}')])
+
+
+STEPS = [
+    Row('build', 0, 'the programs and their tests, by g++', [b.programs], []),
+    Row('deps', 0, 'the Debian packages that the tests need', [b.packages], []),
+    Row('lint', 6, 'formatters and linters, on the files added since the first release', LAB,
+        [Program(f'python3 tests/tidy/lint.py {BUILD}')]),
+    Row('unit', 1, "unit and golden tests, and the fuzzers' corpora", [b.programs], [Suites('unit golden fuzz')]),
+    Row('sim', 3, 'the simulator with scenes, scripts and fixed seeds', [b.programs], [Suites('sim')]),
+    Row('lab', 9, 'the real programs on hosts of their own', LAB, [Suites('runtime netns lab', STORIES)]),
+    Row('install', 0, 'what is put on a host, and how large it is', [b.programs],
+        [Program(f'tests/packaging/staged-install {BUILD}')]),
+    Row('systemd', 3, 'two hosts with the installed service', LAB,
+        [Program(f'python3 tests/systemd/service_test.py {BUILD}')]),
+    Row('portable', 2, 'the package on two clean hosts with Debian 13, and every hactl command', HOSTS,
+        [on_hosts('hosts_test', 'trixie trixie')]),
+]
+
+QUICK = Row('quick', 1, 'while you work: unit and golden tests, and some seeds', [b.unit_tests],
+            [Suites('unit golden'), Program(f'{SIM} --seeds 1..200')])
+
+JOBS = [
+    Row('seeds', 15, 'the mixed profile of the simulator', [b.programs], [Program(f'{SIM} --seeds SEEDS:10000')]),
+    Row('matrix', 15, 'each single fault with each kind of arbiter', [b.programs],
+        [Program(f'{SIM} --matrix --seeds SEEDS:20000')]),
+    Row('rules', 10, 'the simulator must notice each rule that is dropped', [b.programs], [Suites('rules')]),
+    Row('chaos', 18, 'random faults and commands against the real programs', LAB,
+        [Program(f'{CHAOS} --seeds SEEDS:10000 --minutes 15')]),
+    Row('known-faults', 5, 'chaos must find the known faults of earlier releases', [*LAB, b.old_releases],
+        [Program(f'{CHAOS} --known-faults {BUILD}/releases')]),
+    Row('upgrade', 12, 'rolling upgrades from each release', [*LAB, b.old_releases], [Suites('upgrade')]),
+    *Row('slow', 12, 'the longest stories of the lab', LAB, [Suites('slow', STORIES, is_sample=False)]).in_parts(2),
+    *Row('repeats', 20, 'the stories of the lab with all their variants and repetitions', LAB,
+         [Suites('lab', STORIES, is_sample=False)]).in_parts(2),
+    Row('year', 15, "a year of a PostgreSQL admin, with the manual's commands", HOSTS, [on_hosts('year_test')]),
+    *(Row(f'mariadb-{suite}', 10, "the manual's recipe for Galera", HOSTS, [on_hosts('mariadb_test', suite)])
+      for suite in ('bookworm', 'trixie')),
+    Row('services', 15, 'the recipes for containers and providers', HOSTS, [on_hosts('services_test')]),
+
+    in_vm('watchdog', 3, "the kernel's software watchdog"),
+    in_vm('serial', 3, 'heartbeats on a serial line'),
+    in_vm('interfaces', 3, 'bonds, VLANs and dummy interfaces'),
+    in_vm('disk', 3, 'a file system that becomes read-only'),
+    in_vm('nfs', 5, 'the recipe for NFS'),
+    in_vm('lvs', 5, 'a pair of LVS directors'),
+    in_vm('postgresql', 10, 'power failures of PostgreSQL'),
+    in_vm('sick', 5, 'sick hosts'),
+    in_vm('drbd', 20, 'DRBD 8.4'),
+    in_vm('mariadb', 15, 'MariaDB on DRBD'),
+
+    Row('asan', 5, 'unit and golden tests under the sanitizers', [b.sanitized_unit_tests],
+        [Suites('unit golden', SLOWER, SANITIZED)]),
+    Row('fuzz', 18, 'libFuzzer on every target', [b.fuzzers],
+        [Suites('fuzz', SLOWER, SANITIZED), Program(f'tests/fuzz/run-all {SANITIZED} 15 SEED')]),
+    Row('sanitized-sim', 15, 'the simulator under the sanitizers', [b.sanitized_programs],
+        [Suites('sim', SLOWER, SANITIZED)]),
+    *Row('sanitized-lab', 20, 'the lab under the sanitizers', [b.sanitized_programs],
+         [Suites('netns lab slow', f'{SLOWER} --num-processes 3', SANITIZED)]).in_parts(4),
+
+    Row('package', 5, 'the package of dpkg-buildpackage, also over each release',
+        [b.packages, b.old_releases, b.debian_package],
+        [Program(f'python3 tests/packaging/package_test.py {BUILD}/package {BUILD}/releases')]),
+    Row('release-hosts', 15, 'the repositories of tools/release on clean hosts', [b.packages, b.release],
+        [Program(f'python3 tests/packaging/release_test.py {BUILD}/release'),
+         *(on_hosts('hosts_test', suites, 'release')
+           for suites in ('bookworm bookworm', 'trixie trixie', 'bookworm trixie'))]),
+    Row('release-arm64', 15, 'its arm64 package in an emulated machine', [b.packages, b.release],
+        [Program(f'python3 tests/vm/arm64_vm.py {BUILD}/release/apt/pool/ha-suite_*_arm64.deb')]),
+    port('debian13-readme', 55, "the README's two commands on a fresh Debian 13"),
+    port('debian13-slow-1', 35, 'the longest stories there'),
+    port('debian13-slow-2', 35, 'the longest stories there'),
+    port('debian13-package', 30, 'dpkg-buildpackage there'),
+    port('arm64', 30, "unit tests and some seeds under qemu's user emulation"),
+]

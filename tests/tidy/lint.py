@@ -7,8 +7,10 @@ clang-format and the checks of clang-tidy for C++, shellcheck for shell scripts,
 mypy for Python outside the tests. Several
 files are read as one, since most of the time goes into headers. clangd makes these checks: unlike
 clang-tidy it leaves out what a file includes, and needs a quarter of the time. The build directory says with which
-flags a file is compiled. The last line is "N passed, N failed": a file and a tool each. Exit code 77, with the
+flags a file is compiled. The last line is "N passed, N failed": files, and findings. Exit code 77, with the
 reason, where git does not know the release.
+
+What has passed on this machine is not read again until it changes (passes.py).
 """
 import concurrent.futures
 import itertools
@@ -19,6 +21,8 @@ import re
 import shlex
 import subprocess
 import sys
+
+from passes import Passes
 
 RELEASE = 'f724cc6'
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -68,6 +72,7 @@ def shebang(name):
 ONLY_IN_CLANG_TIDY = 'bugprone-use-after-move'
 MOVES = re.compile(r'\b(move|forward)\b\s*[(<]')  # without one that check has nothing to find
 CLANGD_SETTINGS = 'Diagnostics:\n  ClangTidy:\n    FastCheckFilter: None\n'
+CLASH = '([Rr]edefinition|ambiguous)'
 OUR_HEADER = re.compile(r'^#include "(.+\.hpp)".*$', re.MULTILINE)
 OTHER_HEADER = re.compile(r'^#include (?:<.+>|".+\.pb\.h").*$', re.MULTILINE)
 
@@ -103,12 +108,13 @@ def header_texts(names):
 class Together:
     """Some sources or headers as one file."""
 
-    def __init__(self, path, texts, only_moves=False):
+    def __init__(self, path, names, only_moves=False):
         self.path = path
+        self.names = names
         self.only_moves = only_moves
         self.begins = []  # (line, name)
         whole = ''
-        for name, text in texts:
+        for name, text in (header_texts if path.suffix == '.hpp' else source_texts)(names):
             self.begins.append((whole.count('\n'), name))
             whole += text + '\n'
         path.write_text(whole, encoding='utf-8')
@@ -136,11 +142,11 @@ def together(names, build, flags):
     folder.mkdir(exist_ok=True)
     sources = sorted(name for name in names if name.endswith('.cpp'))
     moving = [name for name in sources if MOVES.search((ROOT / name).read_text(encoding='utf-8'))]
-    files = [Together(folder / f'{part}{"-moves" if only_moves else ""}.cpp', source_texts(among), only_moves)
+    files = [Together(folder / f'{part}{"-moves" if only_moves else ""}.cpp', list(among), only_moves)
              for only_moves, some in ((False, sources), (True, moving))
              for part, among in itertools.groupby(some, lambda name: name.split('/')[0])]
     if headers := [name for name in names if name.endswith('.hpp')]:
-        files.append(Together(folder / 'headers.hpp', header_texts(headers)))
+        files.append(Together(folder / 'headers.hpp', headers))
     (folder / '.clangd').write_text(CLANGD_SETTINGS, encoding='utf-8')
     compiler = ['clang++-19', '-w', f'-I{ROOT}', *flags]  # the compiler's own warnings are the build's matter
     (folder / 'compile_commands.json').write_text(json.dumps([
@@ -162,20 +168,40 @@ def tools_for(name):
 
 
 def run(command, folder):
-    return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+    return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False,
+                          env=dict(os.environ, GLIBC_TUNABLES='glibc.malloc.hugetlb=1'))  # clang fills gigabytes
 
 
-def one_by_one(names, build):
-    """How many are clean, and the jobs for the others. A tool first gets all its files at once, since
+def simple_findings(names, build):
+    """Yields each file that a tool objects to, with its words. A tool first gets all its files at once, since
     most of its time goes into starting."""
-    clean, todo = 0, []
     for tool in sorted({tool for name in names for tool in tools_for(name)}):
         its = [name for name in names if tool in tools_for(name)]
         if run([*tool, *(ROOT / name for name in its)], build).returncode == 0:
-            clean += len(its)
+            continue
+        for name in its:
+            if (done := run([*tool, ROOT / name], build)).returncode != 0:
+                yield [name], f'--- {tool[0]}: {name}\n{done.stdout}{done.stderr}'
+
+
+def tidy_findings(names, build, flags):
+    """The same for clang-tidy. A finding spoils all files that were read as one.
+
+    Two files may define one name. Whether they are read together depends on what has changed, so that is
+    no finding: the later file is read apart."""
+    files = together(names, build, flags)
+    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        outcomes = list(pool.map(lambda one: run(one.call(flags), build), files))
+    for one, done in zip(files, outcomes):
+        if done.returncode == 0:
+            continue
+        said = one.told(done.stdout + done.stderr)
+        clashes = [name for name in one.names[1:] if re.search(rf'/{re.escape(name)}:\d+:.*{CLASH}', said)]
+        if clashes:
+            yield from tidy_findings([name for name in one.names if name not in clashes], build, flags)
+            yield from tidy_findings(clashes, build, flags)
         else:
-            todo += [(name, [*tool, ROOT / name], str) for name in its]
-    return clean, todo
+            yield one.names, f'--- clang-tidy: {one.path.stem}\n{said}'
 
 
 def main():
@@ -185,16 +211,17 @@ def main():
         print(f'skipped: git does not know {RELEASE}, the release: which files are new?')
         return 77
     flags = compile_flags(build) if any(name.endswith(CODE) for name in names) else []
-    clean, todo = one_by_one(names, build)
-    todo += [(one.path.stem, one.call(flags), one.told) for one in together(names, build, flags)]
-    failed = 0
-    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        for (name, call, told), done in zip(todo, pool.map(lambda job: run(job[1], build), todo)):
-            if done.returncode != 0:
-                failed += 1
-                print(f'--- {call[0]}: {name}\n{told(done.stdout + done.stderr)}')
-    print(f'{clean + len(todo) - failed} passed, {failed} failed')
-    return 1 if failed else 0
+    names = [name for name in names if tools_for(name)]
+    passes = Passes(ROOT)
+    todo = [name for name in names if not passes.has(name)]
+    print(f'{len(todo)} of {len(names)} files are new to this machine.', flush=True)
+    findings = [*simple_findings(todo, build), *tidy_findings(todo, build, flags)]
+    spoilt = {name for among, _ in findings for name in among}
+    passes.add(set(todo) - spoilt)
+    for _, said in findings:
+        print(said)
+    print(f'{len(names) - len(spoilt)} passed, {len(findings)} failed')
+    return 1 if findings else 0
 
 
 if __name__ == '__main__':

@@ -76,12 +76,15 @@ class Troubles : public ClusterTest {
 TEST_F(Troubles, a_node_is_ready_only_while_its_page_and_its_notifier_listen) {
     prepare({"status_page [::]:9694", "notify /bin/cat", "respawn root /etc/ha.d/once"});
     cluster().write_script("/etc/ha.d/once", "#!/bin/sh\nexit 100\n");
+    // hb-master starts its programs by a descriptor, which a shell could not open as its script.
+    cluster().write_script("/run/held",
+                           "#!/bin/sh\nuntil [ -e /run/go ]; do sleep 0.1; done\n"
+                           "program=$1; shift 2; exec $program \"$@\"\n");
     const CommandResult delayed = node(1).run({"sh", "-ec", R"(
         cp -a /media/libexec /run/real; cp -a /media/libexec /run/late; cd /run/late
         for name in hb-web hb-notify; do
             rm $name
-            printf '#!/bin/sh\nuntil [ -e /run/go ]; do sleep 0.1; done\nexec /run/real/%s "$@"\n' \
-                $name >$name
+            echo "#!/run/held /run/real/$name" >$name
             chmod 755 $name
         done
         mount --bind /run/late /media/libexec)"});

@@ -73,13 +73,24 @@ class TreeScan {
         if (watches_ >= 0) ::inotify_add_watch(watches_, path_of_fd(directory).c_str(), kEvents);
     }
 
+    // A missing directory may come at any time, as that of a new replica does. The second attempt
+    // finds one that has come just before the watch.
+    [[nodiscard]] Result<runtime::UniqueFd> open_or_await_parent(const std::string& path) const {
+        Result<runtime::UniqueFd> parent = open_parent(path, path);
+        if (parent || errno != ENOENT || watches_ < 0 || path == "/") return parent;
+        if (const Result<runtime::UniqueFd> above = open_or_await_parent(parent_of(path)))
+            ::inotify_add_watch(watches_, path_of_fd(above->get()).c_str(),
+                                IN_CREATE | IN_MOVED_TO | IN_MASK_ADD);
+        return open_parent(path, path);
+    }
+
     [[nodiscard]] Result<void> list_root(const std::string& root) {
         if (const auto weak = runtime::weak_part_of(parent_of(root)); weak && line_->user.empty())
             return failure(fmt::format(
                 "a user other than root can replace {}. Run '{} {}', or name that user with user= "
                 "in the files line",
                 root, weak->remedy, weak->path));
-        const Result<runtime::UniqueFd> parent = open_parent(root, root);
+        const Result<runtime::UniqueFd> parent = open_or_await_parent(root);
         if (!parent) return errno == ENOENT ? Result<void>() : std::unexpected(parent.error());
         struct stat found{};
         const bool exists =

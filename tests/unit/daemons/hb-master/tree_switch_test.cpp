@@ -129,6 +129,18 @@ class TreeOnDisk : public testing::Test {
     const TreeStore store_{top_ / "state", 7};
 };
 
+TEST_F(TreeOnDisk, a_directory_that_comes_later_is_noticed) {
+    lines_.front().paths = {top_ / "etc/volume/data/settings"};
+    const runtime::UniqueFd watches(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
+    for (const char* step :
+         {"mkdir etc/volume", "mkdir etc/volume/data", "touch etc/volume/data/settings"}) {
+        EXPECT_TRUE(scan_tree(lines_, {}, watches.get()).value().entries.empty());
+        shell(fmt::format("umask 022; {}", step));
+        std::array<char, 4096> events{};
+        EXPECT_GT(::read(watches.get(), events.data(), events.size()), 0) << step;
+    }
+}
+
 TEST_F(TreeOnDisk, a_switch_brings_the_new_set_and_keeps_what_it_replaces) {
     const TreeChange change = change_to(kNewTree);
     play(change);

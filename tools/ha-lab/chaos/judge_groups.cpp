@@ -57,7 +57,9 @@ std::string_view limit_of_overlap(const Record& record, const Run& first, const 
     if (address_answers || !is_unheard) return {};
     if (is_abandoned) return limit::kKilledOwner;
     if (lasted_for_freeze(record, first, second)) return limit::kFrozenOwner;
-    if (so_far.has(kMaintains) && so_far.has(kLosesMemory)) return limit::kForgottenMaintenance;
+    if (so_far.has(kMaintains) && so_far.has(kLosesMemory) &&
+        so_far.has(kForgetsVotes | kReplacesHost))
+        return limit::kForgottenMaintenance;
     if (!is_cut) return {};
     const bool has_majority_rule = (record.profile.nodes > 2 && !so_far.may_be_outside(kGuest)) ||
                                    (so_far.round().witness_counts && !so_far.has(kLosesWitness));

@@ -9,7 +9,7 @@ namespace hb::chaos::limit {
 inline constexpr std::string_view kStrayCopy = "two runs: started by another program";
 inline constexpr std::string_view kKilledOwner = "two runs: all daemons killed";
 inline constexpr std::string_view kFrozenOwner = "two runs: paused or frozen owner";
-inline constexpr std::string_view kForgottenMaintenance = "two runs: reboot in maintenance";
+inline constexpr std::string_view kForgottenMaintenance = "two runs: state lost in maintenance";
 inline constexpr std::string_view kNoArbiter = "two runs: cut without witness or quorum";
 inline constexpr std::string_view kSlowStop = "two runs: stop slower than handover";
 inline constexpr std::string_view kForgottenVote = "two primaries: restored votes";

@@ -136,7 +136,8 @@ void Cluster::wish(NodeId n, ipc::RequestKind kind, ipc::Scope scope, const Grou
 }
 
 void Cluster::ask(NodeId n, ipc::AdminRequest request) {
-    request.id = next_request_++;
+    request.id = requests_.size() + 1;
+    requests_.push_back(request);
     const auto& [kind, stay, group, target] =
         std::tie(request.kind, request.stay, request.group, request.target);
     static constexpr const char* kNames[] = {"?",
@@ -170,6 +171,12 @@ void Cluster::ask(NodeId n, ipc::AdminRequest request) {
     Node& who = node(n);
     who.post(Kind::kMembership, who.life(Kind::kMembership), 100us,
              [request](Process& p) { static_cast<MembershipProcess&>(p).ask(request); });
+}
+
+void Cluster::answered(NodeId n, const ipc::AdminAnswer& answer) {
+    if (!answer.ok) return;
+    granted_.insert(answer.id);
+    tell([&](Checker& c) { c.granted(n, requests_.at(answer.id - 1)); });
 }
 
 void Cluster::violated(std::string property, std::string detail) {

@@ -4,6 +4,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -66,6 +67,12 @@ class Cluster {
               const GroupName& group = {}, bool stay = false,
               std::optional<NodeId> target = std::nullopt);
     void ask(NodeId n, ipc::AdminRequest request);
+    void answered(NodeId n, const ipc::AdminAnswer& answer);
+    // Requests are numbered from 1.
+    [[nodiscard]] std::uint64_t requests() const { return requests_.size(); }
+    [[nodiscard]] bool was_granted(std::uint64_t request) const {
+        return granted_.contains(request);
+    }
 
     // ---- watching
     void add(std::unique_ptr<Checker> checker) { checkers_.push_back(std::move(checker)); }
@@ -78,8 +85,15 @@ class Cluster {
     void violated(std::string property, std::string detail);
     [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }
     // A fault or a wish happened: what is expected of a quiet cluster is off for a while.
-    void disturbed() { last_disturbance_ = last_fault_ = world_.now(); }
-    void disturbed_in_order() { last_disturbance_ = world_.now(); }  // an orderly stop
+    void disturbed() {
+        last_fault_ = world_.now();
+        disturbed_in_order();
+    }
+    void disturbed_in_order() {  // an orderly stop
+        last_disturbance_ = world_.now();
+        disturbances_++;
+    }
+    [[nodiscard]] std::uint64_t disturbances() const { return disturbances_; }
     [[nodiscard]] WorldTime last_disturbance() const { return last_disturbance_; }
     [[nodiscard]] WorldTime last_fault() const { return last_fault_; }
     [[nodiscard]] std::string holders(std::size_t group) const;
@@ -98,7 +112,9 @@ class Cluster {
     std::vector<SimStore*> stores_;
     std::vector<std::unique_ptr<Checker>> checkers_;
     std::optional<Violation> violation_;
-    std::uint64_t next_request_ = 1;
+    std::deque<ipc::AdminRequest> requests_;
+    std::set<std::uint64_t> granted_;
+    std::uint64_t disturbances_ = 0;
     WorldTime last_disturbance_{};
     WorldTime last_fault_{};
 };

@@ -7,6 +7,20 @@
 
 namespace hb::sim {
 
+void use_shipped_defaults(ClusterConfig& c, bool real_times) {
+    constexpr Duration kLeastSickTimeout = 3s;  // that ha.cf accepts
+    const config::Settings shipped;
+    const auto at_most = [&](Duration time, Duration most) {
+        return real_times ? time : std::min(time, most);
+    };
+    c.failback_delay = at_most(shipped.failback_delay, 6 * c.deadtime);
+    c.sick_timeout = at_most(shipped.sick_timeout, std::max(kLeastSickTimeout, 4 * c.deadtime));
+    c.fence_check = at_most(shipped.fencing.check, 30 * c.deadtime);
+    c.agents.restarts = shipped.monitoring.restarts;
+    c.agents.restart_window = at_most(shipped.monitoring.restart_window, 60 * c.deadtime);
+    c.agents.copies_are_watched = true;
+}
+
 config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
     config::Settings s;
     for (std::size_t r = 0; r < c.nodes; r++)
@@ -73,7 +87,7 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
                                          .agent = level == 1 ? "ipmi" : "pdu",
                                          .targets = {{node_id(r), {}}},
                                          .level = level});
-    s.fencing.check = {};
+    s.fencing.check = c.fence_check;
     return s;
 }
 

@@ -125,6 +125,7 @@ struct ClusterConfig {
     std::optional<Duration> sick_timeout;  // none: the hosts are not tested
     bool services_can_be_killed = true;
     Duration failback_delay{};
+    Duration fence_check{};               // between two tests of a fence device; zero: none
     Delay channel{20us, 200us, 3ms, 20};  // one message between two processes of one node
     Delay respawn{2ms, 30ms, 0ns, 0};     // from the death of a daemon until its successor can run
     Delay fence{50ms, 400ms, 0ns, 0};     // one call of an agent
@@ -181,6 +182,10 @@ struct ClusterConfig {
         return 0;
     }
 };
+
+// Switches on what the product has on by default. Times that would last for hundreds of deadtimes
+// are shortened, unless the caller asks for the `real_times`.
+void use_shipped_defaults(ClusterConfig& c, bool real_times = false);
 
 // The settings that hb-master would read from the files of one node.
 [[nodiscard]] config::Settings settings_of(const ClusterConfig& c, const Timings& t);

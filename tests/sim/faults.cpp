@@ -7,43 +7,6 @@
 
 namespace hb::sim {
 
-Weights weights(std::initializer_list<std::pair<FaultKind, unsigned>> chosen) {
-    Weights w{};
-    for (const auto& [kind, weight] : chosen)
-        w[static_cast<std::size_t>(kind)] = weight;
-    return w;
-}
-
-Weights all_weights() {
-    Weights w{};
-    w.fill(4);
-    const auto set = [&](FaultKind kind, unsigned weight) {
-        w[static_cast<std::size_t>(kind)] = weight;
-    };
-    set(FaultKind::kStandby, 8);
-    set(FaultKind::kOrder, 0);
-    set(FaultKind::kStopFails, 1);
-    set(FaultKind::kHangs, 1);
-    set(FaultKind::kStatusFails, 2);
-    set(FaultKind::kStatusHangs, 2);
-    set(FaultKind::kLoseDisk, 1);
-    set(FaultKind::kOldFiles, 1);
-    set(FaultKind::kOldState, 1);
-    set(FaultKind::kOldNode, 1);
-    set(FaultKind::kOldWitness, 0);
-    set(FaultKind::kNoGateway, 1);
-    set(FaultKind::kKillAllForGood, 1);
-    for (const FaultKind kind :
-         {FaultKind::kWitnessOff, FaultKind::kWitnessCut, FaultKind::kWitnessFrozen,
-          FaultKind::kWitnessDisk, FaultKind::kWitnessLine, FaultKind::kIll, FaultKind::kApply,
-          FaultKind::kDataCrash, FaultKind::kDataCut, FaultKind::kDataSlow, FaultKind::kDataFails,
-          FaultKind::kDataLost, FaultKind::kDataRebuild, FaultKind::kStateDisk,
-          FaultKind::kSickHost, FaultKind::kOldData, FaultKind::kByHand, FaultKind::kNoVolume,
-          FaultKind::kDataRestart})
-        set(kind, 0);
-    return w;
-}
-
 NodeId Faults::any_node() {
     return node_id(cluster_.world().prng().index(cluster_.size()));
 }
@@ -83,6 +46,25 @@ void Faults::inject_any(const Weights& weights) {
 
 void Faults::inject(FaultKind kind) {
     back_up();
+    count_played();
+    const std::uint64_t requests = cluster_.requests();
+    const std::uint64_t disturbances = cluster_.disturbances();
+    play(kind);
+    if (!evidence_ && cluster_.requests() > requests)
+        is_played_if([this, requests] { return cluster_.was_granted(requests + 1); });
+    if (!evidence_ && cluster_.disturbances() > disturbances) is_played();
+    if (evidence_) unproven_.emplace_back(kind, std::exchange(evidence_, nullptr));
+}
+
+void Faults::count_played() {
+    std::erase_if(unproven_, [this](const auto& fault) {
+        const bool has_shown = fault.second();
+        if (has_shown) played_.at(static_cast<std::size_t>(fault.first))++;
+        return has_shown;
+    });
+}
+
+void Faults::play(FaultKind kind) {
     switch (kind) {
         case FaultKind::kCutOneWay:
         case FaultKind::kCutPair:
@@ -155,8 +137,25 @@ void Faults::inject(FaultKind kind) {
         case FaultKind::kMaintenanceOff:
         case FaultKind::kUpgrade:
             return maintenance(kind);
-        case FaultKind::kOrder:
-            return order();
+        case FaultKind::kStopGroup:
+        case FaultKind::kRestartGroup:
+        case FaultKind::kOrderForPeer:
+            return order(kind);
+        case FaultKind::kLost:
+            return lose_node();
+        case FaultKind::kChange:
+            return change();
+        case FaultKind::kCopy:
+            return start_copy();
+        case FaultKind::kReplay:
+            return replay();
+        case FaultKind::kBriefCut:
+            is_played();
+            return cut_briefly(plain_weights());
+        case FaultKind::kBlackout:
+            return blackout();
+        case FaultKind::kBootBehindCut:
+            return boot_behind_cut(cluster_.node(any_node()));
         case FaultKind::kReload:
             return reload();
         case FaultKind::kReloadGroups:
@@ -174,15 +173,15 @@ void Faults::inject(FaultKind kind) {
         case FaultKind::kDataLost:
         case FaultKind::kDataRebuild:
         case FaultKind::kDataRestart:
+            return data(kind);
         case FaultKind::kStateDisk:
         case FaultKind::kSickHost:
-            return data(kind);
+        case FaultKind::kNoRoute:
+            return host(kind);
         case FaultKind::kIll:
             return illness();
         case FaultKind::kApply:
-            if (MembershipProcess* asked = cluster_.node(any_node()).membership())
-                asked->apply_files();
-            return;
+            return apply();
     }
 }
 
@@ -199,6 +198,7 @@ void Faults::reload_groups() {
                  group.resources > 1 && prng.chance(600) ? removed_part(group.name) : group.name;
              without.erase(name) == 0)
         without.insert(name);
+    is_played_if([&n, before = n.timings().without] { return n.timings().without != before; });
     n.write_groups(std::move(without));
     n.reload();
 }
@@ -215,6 +215,7 @@ void Faults::reload() {
                                                    static_cast<double>(config.deadtime.count())));
     };
     n.write_times(scaled(config.keepalive), scaled(config.warntime), to);
+    is_played_if([&n, to] { return n.timings().deadtime == to; });
     n.reload();
 }
 
@@ -238,7 +239,11 @@ void Faults::kill(FaultKind kind) {
     if (kind == FaultKind::kKillAll) n.kill_all(restart);
     if (kind == FaultKind::kKillAllForGood) n.kill_all(std::nullopt);
     if (kind == FaultKind::kKillMaster) n.kill_master(restart);
-    if (kind == FaultKind::kKillInAChange) kill_in_a_change(n, cluster_.world().now() + d * 4);
+    if (kind != FaultKind::kKillInAChange) return;
+    is_played_if([&n, before = n.respawns(Kind::kResource)] {
+        return n.respawns(Kind::kResource) > before;
+    });
+    kill_in_a_change(n, cluster_.world().now() + d * 4);
 }
 
 // Looks every now and then; a change is what it waits for, or what a wish brings about.
@@ -262,15 +267,23 @@ void Faults::fencing(FaultKind kind) {
     if (kind == FaultKind::kFenceDevicesDead) {
         world.say("fence device", "no device answers");
         cluster_.fence().set_dead(true);
+        is_played();
         undo(a_while(), [this] { cluster_.fence().set_dead(false); });
         return;
     }
+    if (world.prng().chance(500)) {
+        machine(FaultKind::kPowerOff);
+        wait(cluster_.config().deadtime * 9 / 8);
+    }
+    const std::uint64_t request = cluster_.requests() + 1;
+    is_played_if([this, request] { return cluster_.was_granted(request); });
     // An admin looks, and says at every other node what he saw.
     for (std::size_t r = 0; r < cluster_.size(); r++)
         for (std::size_t by = 0; by < cluster_.size(); by++)
             if (!cluster_.node(r).powered() && cluster_.node(by).membership() != nullptr)
                 cluster_.wish(node_id(by), ipc::RequestKind::kFenceConfirm, ipc::Scope::kAll, {},
                               false, node_id(r));
+    if (cluster_.requests() < request) is_played_if([] { return false; });
 }
 
 // ---- machines
@@ -303,14 +316,59 @@ void Faults::machine(FaultKind kind) {
     }
 }
 
+void Faults::blackout() {
+    for (std::size_t r = 0; r < cluster_.size(); r++) {
+        Node& node = cluster_.node(r);
+        node.power_off();
+        undo(a_while(), [&node] { node.boot(); });
+    }
+}
+
+void Faults::host(FaultKind kind) {
+    World& world = cluster_.world();
+    const ClusterConfig& config = cluster_.config();
+    Node& node = cluster_.node(any_node());
+    const Duration lasts = a_while();
+    cluster_.disturbed();
+    if (kind == FaultKind::kStateDisk) {
+        const bool is_full = world.prng().chance(300);
+        world.say(node.name(), "its disk is {}", is_full ? "FULL" : "SLOW");
+        node.fill_disk(is_full || node.kernel().state_hangs());
+        node.set_disk(world.prng().between(0ms, config.deadtime * 2));
+        return world.after(lasts, [&node] {
+            node.fill_disk(node.kernel().state_hangs());
+            node.set_disk({});
+        });
+    }
+    node.set_illness(kind == FaultKind::kNoRoute ? Illness::kNoRoute
+                                                 : static_cast<Illness>(1 + world.prng().index(3)));
+    // Otherwise most runs would be over before the node steps aside.
+    if (world.prng().chance(400)) wait(config.sick_timeout.value_or(0s));
+    is_played();
+    undo(lasts * 4, [&node] { node.set_illness(Illness::kNone); });
+}
+
 // ---- agents
+
+void Faults::start_copy() {
+    Node& node = cluster_.node(any_node());
+    const std::size_t group = any_group();
+    const GroupSpec& spec = cluster_.config().groups[group];
+    if (!node.all_work() || node.resource()->state(spec.name) != GroupState::kStopped) return;
+    node.kernel().start_copy(group, cluster_.world().prng().index(spec.resources));
+    cluster_.disturbed();
+}
 
 void Faults::agents(FaultKind kind) {
     const std::size_t group = any_group();
     Node& n = cluster_.node(any_node());
     AgentFaults& faults = n.kernel().faults(group);
     cluster_.disturbed();
-    if (kind == FaultKind::kDies || kind == FaultKind::kDiesOften) {
+    const bool dies = kind == FaultKind::kDies || kind == FaultKind::kDiesOften;
+    is_played_if([&kernel = n.kernel(), group, dies, now = cluster_.world().now()] {
+        return (dies ? kernel.last_death(group) : kernel.last_bad_call(group)) >= now;
+    });
+    if (dies) {
         const std::size_t resource =
             cluster_.world().prng().index(cluster_.config().groups[group].resources);
         const int times = kind == FaultKind::kDies ? 1 : 6;
@@ -382,6 +440,8 @@ void Faults::wish(FaultKind kind) {
         cluster_.wish(a, ipc::RequestKind::kActive);
     else {
         cluster_.wish(a, ipc::RequestKind::kStandby, ipc::Scope::kAll, {}, true);
+        // The only good copy may be on that node, so the standby has to end with the run.
+        has_ordered_ = has_ordered_ || !cluster_.stores().empty();
         undo(a_while(), [this, a] { cluster_.wish(a, ipc::RequestKind::kActive); });
     }
 }
@@ -413,35 +473,6 @@ void Faults::maintenance(FaultKind kind) {
     });
 }
 
-void Faults::order() {
-    using enum ipc::RequestKind;
-    has_ordered_ = true;
-    constexpr std::array kOrders{kStop,    kStop,    kStart,  kRestart,
-                                 kRestart, kStandby, kActive, kLost};
-    ipc::AdminRequest request{.kind = kOrders.at(cluster_.world().prng().below(kOrders.size()))};
-    const NodeId other = any_node();
-    if (request.kind == kStandby || request.kind == kActive) {
-        request.node = other;
-        request.stay = request.persist = request.kind == kStandby;
-    } else if (request.kind == kLost) {
-        if (cluster_.node(other).powered()) return;  // this admin tells the truth
-        request.target = other;
-    } else {
-        request.scope = ipc::Scope::kGroup;
-        request.group = cluster_.config().groups[any_group()].name;
-    }
-    const NodeId asked = any_node();
-    cluster_.ask(asked, request);
-    if (asked == other) return;
-    // While no answer arrives, a passed request stays in the report.
-    const auto deafen = [this, asked, other](bool is_cut) {
-        for (std::size_t l = 0; l < cluster_.network().links(); l++)
-            cluster_.network().set_cut(other, asked, link_id(l), is_cut);
-    };
-    deafen(true);
-    undo(cluster_.config().deadtime / 3, [deafen] { deafen(false); });
-}
-
 // An admin ends it, and says of every node that is down and has nothing that it is off.
 void Faults::end_maintenance() {
     for (std::size_t r = 0; r < cluster_.size(); r++) {
@@ -467,6 +498,7 @@ void Faults::end_maintenance() {
 // ---- the end
 
 void Faults::end(bool keep_start_failures) {
+    count_played();
     for (std::size_t r = 0; r < cluster_.size(); r++) {
         cluster_.node(r).want_all_groups();
         cluster_.node(r).set_ill(false);
@@ -486,8 +518,8 @@ void Faults::end(bool keep_start_failures) {
         for (std::size_t g = 0; g < cluster_.config().groups.size(); g++)
             holds = holds || n.kernel().holds(g);
         const bool drawn = prng.chance(200);
-        const bool stays_down =
-            drawn && !holds && cluster_.stores().empty() && (somebody || r + 1 < cluster_.size());
+        const bool stays_down = drawn && !holds && cluster_.stores().empty() && !has_changed_ &&
+                                (somebody || r + 1 < cluster_.size());
         if (!n.powered()) {
             if (!stays_down) n.boot();
         } else if (n.suite_wanted() && !n.master_alive() && !n.anything_runs()) {
@@ -499,6 +531,7 @@ void Faults::end(bool keep_start_failures) {
         somebody = somebody || n.suite_wanted();
     }
     if (!cluster_.stores().empty()) decide_for_data();
+    if (has_changed_) settle_change();
     end_maintenance();
     for (const Duration later : {cluster_.config().deadtime * 3, cluster_.config().deadtime * 12})
         cluster_.world().after(later, [this] { end_maintenance(); });

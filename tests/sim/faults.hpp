@@ -6,94 +6,9 @@
 #include <vector>
 
 #include "tests/sim/cluster.hpp"
+#include "tests/sim/fault_kinds.hpp"
 
 namespace hb::sim {
-
-enum class FaultKind : std::uint8_t {
-    kCutOneWay,      // heartbeats of one direction of one pair
-    kCutPair,        // heartbeats of one pair, both ways
-    kCutNode,        // heartbeats of one node with everybody
-    kCutLink,        // one link of one node
-    kFlap,           // a pair goes and comes
-    kBadLinks,       // loss, delay, duplicates for a while
-    kServiceCable,   // the service cable of one node, some direction
-    kAllCables,      // a node off everything
-    kSplitAndCable,  // heartbeats first, the service cable a moment later
-    kKillComm,
-    kKillMembership,
-    kKillResource,
-    kKillAtAction,  // in the middle of what it is doing
-    kKillTwo,       // hb-membership and hb-resource
-    kKillAll,       // with systemd's clean-up after a while
-    kKillAllForGood,
-    kKillMaster,
-    kStopStart,  // orderly
-    kPowerOff,
-    kLoseDisk,
-    kFreezeProcesses,
-    kFreezeMachine,
-    kFreezeMachineAndClock,
-    kFreezeOne,
-    kStartFails,
-    kStopFails,
-    kHangs,
-    kStatusFails,  // of what runs
-    kStatusHangs,
-    kFailsAFewTimes,  // start or stop of one resource, and then it works
-    kKillInAChange,   // hb-resource, while an agent starts or stops something
-    kNoGateway,
-    kStandby,
-    kStandbyStay,
-    kActive,
-    kTakeover,
-    kLeaveTwo,  // two nodes at once
-    kMove,
-    kMoveBack,
-    kDies,       // a running service, or an address removed behind our back
-    kDiesOften,  // ... until it is worn out
-    kKillFence,
-    kFenceDevicesDead,  // for a while
-    kHumanConfirms,     // what is really off
-    kMaintenance,
-    kMaintenanceOff,
-    kUpgrade,       // in maintenance the suite of one node is stopped and started
-    kPingFlaps,     // a ping node comes and goes, for one node or for all
-    kCarrierFlaps,  // the service cable of one node, carrier and all
-    kServiceBlind,  // the service cables of all nodes, within a moment
-    kKillIpfail,
-    kPingLost,      // a ping node does not answer one node, for long
-    kReload,        // another deadtime on one node
-    kReloadGroups,  // a group comes or goes in haresources of one node
-    kWitnessOff,    // and on again, now and then with a new disk
-    kWitnessCut,    // from a node or both, some direction
-    kWitnessFrozen,
-    kWitnessDisk,  // full for a long while
-    kWitnessLine,  // a reload of one node removes it, or brings it back
-    kIll,          // the services of one node, or of all, fail for a while, and perhaps again
-    kOldFiles,     // a node boots with an earlier ha.cf and haresources,
-    kOldState,     // ... with an earlier state directory,
-    kOldNode,      // ... or with both
-    kOldWitness,   // the witness boots with an earlier ballot
-    kApply,        // an admin gives the files of one node to all
-    kDataCrash,    // the database on one node
-    kDataCut,      // replication, with the heartbeats whole
-    kDataSlow,     // replicas fall behind
-    kDataFails,    // the calls of the driver on one node
-    kDataLost,     // the copy on one node, once in a run
-    kDataRebuild,  // an admin asks for it
-    kOldData,      // a node boots with an earlier copy of the data,
-    kByHand,       // ... with a copy that an admin has promoted,
-    kNoVolume,     // ... or, once, without its volume
-    kStateDisk,    // the disk of one node's records is slow or full
-    kSickHost,     // disks of one node hang
-    kDataRestart,  // an admin asks for it, or apt replaces the programs of a database
-    kOrder,        // an admin stops, starts or restarts a group, or commands another node
-};
-inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kOrder) + 1;
-
-using Weights = std::array<unsigned, kFaultKinds>;
-[[nodiscard]] Weights weights(std::initializer_list<std::pair<FaultKind, unsigned>> chosen);
-[[nodiscard]] Weights all_weights();
 
 // Switches the witness off, and gives it an earlier ballot.
 void restore_witness(Cluster& cluster, const witness::Ballot& ballot);
@@ -111,6 +26,9 @@ class Faults {
     void cut_briefly(const Weights& weights);
     // Repairs what never repairs itself; afterwards nothing bad happens any more.
     void end(bool keep_start_failures = false);
+    // Counts the faults of each kind that have had an effect. A kill of a dead process has none,
+    // and neither has a request that was refused.
+    [[nodiscard]] const Weights& played() const { return played_; }
 
   private:
     struct Backup {  // of all machines, before each fault
@@ -126,12 +44,31 @@ class Faults {
     [[nodiscard]] std::size_t any_group();
     // At a random time from now, unless the faults ended before.
     void undo(Duration when, std::function<void()> what);
+    void play(FaultKind kind);
+    // Replaces the usual evidence for the fault that is being injected, which is a granted request
+    // or, if it makes none, a disturbance of the cluster.
+    void is_played_if(std::function<bool()> evidence) { evidence_ = std::move(evidence); }
+    void is_played() {
+        is_played_if([] { return true; });
+    }
+    void count_played();
+    void wait(Duration time) { cluster_.world().run_until(cluster_.world().now() + time); }
+
     void cut(FaultKind kind);
+    void replay();
+    void boot_behind_cut(Node& node);
+    void blackout();
+    void host(FaultKind kind);
+    void start_copy();
+    void apply();
+    void change();
+    void lose_node();
     void cables(FaultKind kind);
     void connectivity(FaultKind kind);
     void witness(FaultKind kind);
     void data(FaultKind kind);
     void decide_for_data();
+    void rebuild_waiting_copies(const SimData& data);
     void illness();
     void back_up();
     void go_back(FaultKind kind);
@@ -147,11 +84,17 @@ class Faults {
     void reload_groups();
     void kill_in_a_change(Node& n, WorldTime until);
     void end_maintenance();
-    void order();
+    void order(FaultKind kind);
+    void settle_change();
 
     Cluster& cluster_;
     bool has_ordered_ = false;
     bool ended_ = false;
+    bool has_changed_ = false;
+    bool has_run_lost_ = false;
+    std::function<bool()> evidence_;
+    std::vector<std::pair<FaultKind, std::function<bool()>>> unproven_;
+    Weights played_{};
     std::vector<Backup> backups_;
 };
 

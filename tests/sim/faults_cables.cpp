@@ -115,6 +115,36 @@ void Faults::bad_links() {
     });
 }
 
+void Faults::replay() {
+    cluster_.world().say("network", "old frames are REPLAYED");
+    cluster_.disturbed();
+    cluster_.network().replay_old_frames(100);
+    if (cluster_.witness() != nullptr) cluster_.witness()->replay(50);
+    undo(a_while() * 2, [this] { cluster_.network().replay_old_frames(0); });
+}
+
+// The node is reset if it is on. The cut lasts until it has given its peers up.
+void Faults::boot_behind_cut(Node& node) {
+    const NodeId id = node.id();
+    const bool cuts_clients = cluster_.world().prng().chance(300);
+    const auto set_cut = [this, id, cuts_clients](bool is_cut) {
+        cluster_.world().say("network", "heartbeats of {} {}", cluster_.node(id).name(),
+                             is_cut ? "CUT from all" : "healed");
+        cluster_.disturbed();
+        if (cuts_clients) cluster_.set_service_cable(id, !is_cut, !is_cut);
+        SimNetwork& network = cluster_.network();
+        for (std::size_t r = 0; r < cluster_.size(); r++) {
+            if (node_id(r) == id) continue;
+            is_cut ? network.cut(id, node_id(r)) : network.heal(id, node_id(r));
+            is_cut ? network.cut(node_id(r), id) : network.heal(node_id(r), id);
+        }
+    };
+    node.power_off();
+    set_cut(true);
+    node.boot();
+    undo(cluster_.config().initdead + a_while(), [set_cut] { set_cut(false); });
+}
+
 // ---- cables
 
 void Faults::cables(FaultKind kind) {
@@ -125,6 +155,7 @@ void Faults::cables(FaultKind kind) {
         world.say("network", "the gateway is silent");
         ServiceQuality quality = cluster_.service().quality();
         quality.gateway = false;
+        is_played();
         cluster_.service().set_quality(quality);
         undo(a_while(), [this] { cluster_.service().set_quality(cluster_.config().service); });
         return;
@@ -171,6 +202,7 @@ void Faults::witness(FaultKind kind) {
     if (kind == FaultKind::kWitnessLine) {
         Node& n = cluster_.node(any_node());
         n.write_witness_line(!n.timings().witness_line);
+        is_played_if([&n, now = cluster_.world().now()] { return n.witness_line_since() >= now; });
         n.reload();
         return;
     }
@@ -204,6 +236,7 @@ void Faults::witness(FaultKind kind) {
 }
 
 void Faults::illness() {
+    is_played();
     Prng& prng = cluster_.world().prng();
     const bool of_all = prng.chance(200);
     const NodeId a = any_node();
@@ -219,6 +252,7 @@ void Faults::illness() {
 
 // What hb-ipfail compares.
 void Faults::connectivity(FaultKind kind) {
+    is_played();
     Prng& prng = cluster_.world().prng();
     const Duration d = cluster_.config().deadtime;
     const NodeId a = any_node();

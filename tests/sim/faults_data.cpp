@@ -77,18 +77,8 @@ void Faults::data(FaultKind kind) {
         world.say("world", "the programs of {} are REPLACED", data.name());
         for (std::size_t r = 0; r < cluster_.size(); r++)
             if (world.prng().chance(800)) database->replace_programs(node_id(r));
-    } else if (kind == FaultKind::kSickHost) {
-        node.set_illness(static_cast<Illness>(1 + world.prng().index(3)));
-        undo(lasts * 4, [&node] { node.set_illness(Illness::kNone); });
-    } else if (kind == FaultKind::kStateDisk) {
-        const bool is_full = world.prng().chance(300);
-        world.say(node.name(), "its disk is {}", is_full ? "FULL" : "SLOW");
-        node.fill_disk(is_full);
-        node.set_disk(world.prng().between(0ms, cluster_.config().deadtime * 2));
-        world.after(lasts, [&node] {
-            node.fill_disk(false);
-            node.set_disk({});
-        });
+    } else {
+        is_played_if([] { return false; });
     }
 }
 
@@ -109,9 +99,23 @@ void Faults::lose_volume() {
     });
 }
 
+void Faults::rebuild_waiting_copies(const SimData& data) {
+    for (std::size_t r = 0; r < cluster_.size(); r++)
+        if (const DataReport* const said = report_on(cluster_.node(r), data);
+            said != nullptr && said->needs_admin)
+            cluster_.wish(node_id(r), ipc::RequestKind::kDataRebuild, ipc::Scope::kGroup,
+                          cluster_.config().groups[data.group()].name);
+}
+
 // The admin first gives the rules time to do what they can.
 void Faults::decide_for_data() {
     const Duration patience = cluster_.config().deadtime * 20 + 10s;
+    // D12 keeps the copy that `hactl lost` has overruled.
+    if (has_run_lost_)
+        cluster_.world().after(cluster_.config().deadtime * 5, [this] {
+            for (const SimData& data : cluster_.data())
+                rebuild_waiting_copies(data);
+        });
     cluster_.world().after(patience, [this, patience] {
         // A second copy needs the node that was still leaving, or being fenced, at the repair.
         for (std::size_t r = 0; r < cluster_.size(); r++) {
@@ -129,11 +133,7 @@ void Faults::decide_for_data() {
                 continue;
             if (cluster_.world().now() - data.acknowledged_at() >= patience / 2)
                 force_best_copy(cluster_, data);
-            for (std::size_t r = 0; r < cluster_.size(); r++)
-                if (const DataReport* const said = report_on(cluster_.node(r), data);
-                    said != nullptr && said->needs_admin)
-                    cluster_.wish(node_id(r), ipc::RequestKind::kDataRebuild, ipc::Scope::kGroup,
-                                  cluster_.config().groups[data.group()].name);
+            rebuild_waiting_copies(data);
         }
         decide_for_data();
     });

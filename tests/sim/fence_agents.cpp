@@ -14,9 +14,10 @@ FenceAgents::~FenceAgents() {
 
 void FenceAgents::start(const fence::RunAgent& run, Done done) {
     if (!node_.before_action(Kind::kFence)) return;
+    // The regular test of a device names no node.
     // It may end after its hb-fence, which is not there to hear of it then.
     calls_[run.call] = node_.cluster().fence().run(
-        node_.id(), *run.target, run.action,
+        node_.id(), run.target.value_or(node_.id()), run.action,
         [this, &node = node_, life = node_.life(Kind::kFence), call = run.call,
          done = std::move(done)](fence::Outcome outcome, const std::string& text) {
             node.post(Kind::kFence, life, Duration(0),

@@ -192,6 +192,7 @@ bool KernelAgents::can_kill(const GroupName& group, std::size_t resource) {
     const ClusterConfig& config = node_.cluster().config();
     const std::string& word = words_.at(group).at(resource);
     if (data_.contains(word)) return !config.has_mirrors;
+    if (!in_kernel_.contains(word)) return false;  // the address of a provider
     const auto& [name, index] = in_kernel_.at(word);
     return config.services_can_be_killed &&
            index >= config.groups[config.group_index(name)].first_service();
@@ -215,6 +216,8 @@ void KernelAgents::test_host() noexcept {
     const MonoTime now = clock_.now();
     const SimKernel& kernel = node_.kernel();
     tests_.arm(now + plan_.pace.interval / 2);
+    const bool is_well = kernel.illness() == Illness::kNone && plan_.volumes.empty();
+    if (std::exchange(was_well_, is_well) && is_well) return;  // there is no news
     const auto before = std::exchange(hanging_since_, {});
     const auto test = [&](const std::string& directory, bool hangs) -> resource::Finding {
         if (!hangs) return {};

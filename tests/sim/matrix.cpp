@@ -400,7 +400,10 @@ Profile matrix_profile(const Cell& cell) {
     p.nodes_low = p.nodes_high = cell.nodes;
     p.slow_agents = false;
     p.quorum = p.ping_nodes = p.fencing = false;
-    p.adjust = [&cell](ClusterConfig& config) { set_evidence(config, cell.evidence); };
+    p.adjust = [&cell](ClusterConfig& config) {
+        use_shipped_defaults(config);
+        set_evidence(config, cell.evidence);
+    };
     p.script = [&cell](Cluster& cluster, Faults&) { run_cell(cell, cluster); };
     return p;
 }

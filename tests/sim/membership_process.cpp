@@ -35,6 +35,8 @@ class MembershipProcess::Admins final : public membership::Clients {
             say(done->outcome.ok, done->outcome.text);
         else
             say(std::get<ipc::AdminAnswer>(message).ok, std::get<ipc::AdminAnswer>(message).text);
+        if (const auto* answer = std::get_if<ipc::AdminAnswer>(&message))
+            node_.cluster().answered(node_.id(), *answer);
         callbacks_.on_closed(client);
     }
     void drop(membership::ClientId client, const std::string&) override {

@@ -98,6 +98,7 @@ void Node::boot(bool lose_disk) {
         disk_.data = {};
         disk_.data_marks = {};
         disk_.was_lost = true;
+        cluster_.tell([&](Checker& c) { c.lost_state(id_); });
     }
     boot_without_suite();
     start_suite();
@@ -128,6 +129,7 @@ void Node::restore_state(StateDirectory state) {
     state.has_vote = disk_.has_vote && state.witness == disk_.witness;
     state.files_since = world_.now();
     disk_ = std::move(state);
+    cluster_.tell([&](Checker& c) { c.lost_state(id_); });
 }
 
 void Node::freeze(Freeze how) {

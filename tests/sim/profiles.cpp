@@ -192,7 +192,10 @@ Profile maintenance() {
 
 Profile orders() {
     Profile p = base(2, 3,
-                     {{F::kOrder, 20},
+                     {{F::kStopGroup, 6},
+                      {F::kRestartGroup, 6},
+                      {F::kOrderForPeer, 5},
+                      {F::kLost, 1},
                       {F::kPowerOff, 5},
                       {F::kStopStart, 2},
                       {F::kLeaveTwo, 3},
@@ -213,26 +216,6 @@ Profile maintenance_and_islands() {
                         {F::kSplitAndCable, 6},
                         {F::kKillTwo, 1}});
     p.groups_without_address = true;
-    return p;
-}
-
-Profile reloads() {
-    Profile p =
-        base(2, 3, {{F::kReload, 16},        {F::kReloadGroups, 16},  {F::kCutPair, 4},
-                    {F::kCutOneWay, 4},      {F::kCutNode, 2},        {F::kAllCables, 4},
-                    {F::kSplitAndCable, 4},  {F::kServiceCable, 2},   {F::kKillComm, 2},
-                    {F::kKillMembership, 2}, {F::kKillResource, 2},   {F::kFreezeMachine, 1},
-                    {F::kFreezeOne, 1},      {F::kPowerOff, 2},       {F::kKillInAChange, 3},
-                    {F::kKillAll, 1},        {F::kStopStart, 2},      {F::kStopFails, 1},
-                    {F::kHangs, 1},          {F::kFailsAFewTimes, 2}, {F::kDies, 2},
-                    {F::kMove, 2},           {F::kStandby, 3}});
-    p.quorum.reset();
-    p.ping_nodes.reset();
-    p.max_groups = 3;
-    p.faults_high = 20;
-    p.adjust = [](ClusterConfig& c) {
-        if (!c.watchdog) c.shortest_deadtime = c.deadtime / 2;
-    };
     return p;
 }
 

@@ -70,7 +70,6 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile orders();
 [[nodiscard]] Profile maintenance_and_islands();
 [[nodiscard]] Profile upgrades();
-[[nodiscard]] Profile reloads();
 Profile regroupings();
 [[nodiscard]] Profile many_groups();
 // Scripted: one history, then rest.

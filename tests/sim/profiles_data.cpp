@@ -54,12 +54,6 @@ Profile data_of_a_pair() {
 Profile data_with_witness() {
     return random_faults(Arbiter::kVote);
 }
-Profile data_with_fencing() {
-    return random_faults(Arbiter::kFencing);
-}
-Profile data_of_three() {
-    return random_faults(Arbiter::kThird);
-}
 
 Profile data_replica_dies() {
     return scripted_data(Arbiter::kNone, lose_replica);
@@ -282,15 +276,6 @@ Profile data_is_forced_behind_a_cut() {
 }
 
 // ---- DRBD
-
-Profile drbd() {
-    Profile p = random_faults(Arbiter::kNone);
-    p.adjust = [](ClusterConfig& c) {
-        give_data(c, static_cast<Arbiter>(c.service.loss_per_mille % 3));
-        vary_data(c);
-    };
-    return with_mirrors(std::move(p));
-}
 
 Profile drbd_primary_dies() {
     const DataScript script = [](Cluster& cluster) {

@@ -1,4 +1,4 @@
-// The profiles for replicated data: random faults for each way to decide a failover, and scripted
+// The profiles for replicated data: random faults for the rules that they show, and scripted
 // histories for the rules that random faults seldom need.
 #pragma once
 
@@ -6,11 +6,9 @@
 
 namespace hb::sim::profiles {
 
-[[nodiscard]] Profile data();  // the seed chooses one of the next four
+[[nodiscard]] Profile data();  // the seed chooses the arbiter
 [[nodiscard]] Profile data_of_a_pair();
 [[nodiscard]] Profile data_with_witness();
-[[nodiscard]] Profile data_with_fencing();
-[[nodiscard]] Profile data_of_three();
 
 [[nodiscard]] Profile data_replica_dies();
 [[nodiscard]] Profile data_primary_leaves();
@@ -30,8 +28,6 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile data_only_member_is_lost();
 [[nodiscard]] Profile data_is_forced_behind_a_cut();
 
-// DRBD: random faults with a witness, with fencing or with neither; then scripts.
-[[nodiscard]] Profile drbd();
 [[nodiscard]] Profile drbd_primary_dies();
 [[nodiscard]] Profile drbd_primary_dies_after_a_cut();
 [[nodiscard]] Profile drbd_add_is_written_late();

@@ -3,6 +3,7 @@
 #include "tests/sim/checkers/data_checker.hpp"
 #include "tests/sim/data_scripts.hpp"
 #include "tests/sim/profiles_data.hpp"
+#include "tests/sim/resource_process.hpp"
 
 namespace hb::sim::profiles {
 namespace {
@@ -81,33 +82,7 @@ void fail_over(Cluster& cluster) {
     wait_for_two_copies(cluster);
 }
 
-Profile data_with(std::initializer_list<std::pair<FaultKind, unsigned>> more) {
-    Profile p = data();
-    for (const auto& [kind, weight] : more)
-        p.faults.at(static_cast<std::size_t>(kind)) = weight;
-    p.adjust = [before = p.adjust](ClusterConfig& c) {
-        before(c);
-        c.driver_tells_history = true;
-    };
-    return p;
-}
-
 }  // namespace
-
-Profile data_rollbacks() {
-    using F = FaultKind;
-    return data_with({{F::kOldData, 8},
-                      {F::kOldState, 6},
-                      {F::kOldNode, 8},
-                      {F::kOldFiles, 1},
-                      {F::kOldWitness, 4},
-                      {F::kByHand, 3},
-                      {F::kNoVolume, 4}});
-}
-
-Profile data_volumes() {
-    return data_with({{FaultKind::kNoVolume, 20}});
-}
 
 // The new copy has only just joined, so the saved position says nothing against the old one.
 Profile data_volume_returns() {
@@ -241,6 +216,100 @@ Profile data_witness_votes_twice() {
         c.driver_tells_history = false;
     };
     return p;
+}
+
+// One backup is started twice, and gets only the test write each time. The nodes then have saved
+// positions that differ in nothing but the token, and must agree on which one counts.
+Profile data_branches_end_at_one_position() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        SimData& data = cluster.data().front();
+        const auto saved = [&](NodeId node) { return data.copy(node).acknowledged; };
+        const auto grow_branch = [&] {
+            const auto before = saved(kReplicaNode);
+            boot_both(cluster);
+            wait_until(cluster, [&] {
+                return saved(kReplicaNode)->token != before->token &&
+                       saved(kReplicaNode) == saved(kPrimaryNode);
+            });
+            power_both_off(cluster);
+        };
+        data.pause_clients(true);
+        pass(cluster, 4);
+        power_both_off(cluster);
+        const Snapshot first(cluster, kPrimaryNode);
+        const Snapshot second(cluster, kReplicaNode);
+        grow_branch();
+        const Snapshot branch(cluster, kReplicaNode);
+        first.restore_node();
+        second.restore_node();
+        grow_branch();
+        branch.restore_node();
+        data.pause_clients(false);
+        boot_both(cluster);
+        const WorldTime booted = cluster.world().now();
+        if (!wait_until(cluster, [&] { return data.acknowledged_at() > booted; }))
+            cluster.violated("D writes go on", "neither branch gives way");
+    });
+}
+
+// The replica has promised in advance to stay one. That promise has lost its reason after the
+// boot, so the record is renewed while the nodes already know of the fork.
+Profile data_fork_meets_a_renewal() {
+    return scripted_data(Arbiter::kNone, [](Cluster& cluster) {
+        power_both_off(cluster);
+        for (const NodeId node : {kPrimaryNode, kReplicaNode}) {
+            cluster.data().front().promote_by_hand(node);
+            cluster.node(node).set_disk(cluster.config().deadtime / 4);
+        }
+        boot_both(cluster);
+        const WorldTime until = cluster.world().now() + cluster.config().deadtime * 15;
+        bool knew_of_fork = false;
+        wait_until(cluster, [&] {
+            const ResourceProcess* const process = cluster.node(kPrimaryNode).resource();
+            if (process == nullptr || !process->published() || process->published()->data.empty())
+                return false;
+            const bool knows = process->published()->data.front().state == CopyState::kSplit;
+            if (std::exchange(knew_of_fork, knows) && !knows)
+                cluster.violated("D23 a fork lasts", "a has lost sight of it");
+            return cluster.world().now() >= until;
+        });
+        if (!knew_of_fork) cluster.violated("D23 a fork lasts", "a has not found it");
+        for (const NodeId node : {kPrimaryNode, kReplicaNode})
+            cluster.node(node).set_disk({});
+    });
+}
+
+// The two timelines look alike, and the shorter one must not pass for a part of the longer one.
+Profile data_both_are_promoted_by_hand() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        SimData& data = cluster.data().front();
+        data.pause_clients(true);
+        wait_until(cluster,
+                   [&] { return data.copy(kPrimaryNode).log == data.copy(kReplicaNode).log; });
+        power_both_off(cluster);
+        data.promote_by_hand(kPrimaryNode, /*writes=*/3);
+        data.promote_by_hand(kReplicaNode);
+        data.pause_clients(false);
+        boot_both(cluster);
+        expect_no_primary_without(cluster, data.acknowledged().back());
+    });
+}
+
+// The record names the replacement, so the checker must not demand its writes of the old volume.
+Profile data_volume_outlives_its_replacement() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        SimData& data = cluster.data().front();
+        Node& replica = cluster.node(kReplicaNode);
+        replica.power_off();
+        data.unmount(kReplicaNode, /*is_mount=*/false);
+        replica.boot();
+        wait_for_two_copies(cluster);
+        replica.power_off();
+        data.lose(kReplicaNode);
+        data.mount(kReplicaNode);
+        replica.boot();
+        wait_for_two_copies(cluster);
+    });
 }
 
 }  // namespace hb::sim::profiles

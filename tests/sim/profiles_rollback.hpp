@@ -6,9 +6,6 @@
 
 namespace hb::sim::profiles {
 
-[[nodiscard]] Profile data_rollbacks();  // among the random faults of `data`
-[[nodiscard]] Profile data_volumes();    // the same, but volumes only go missing and return
-
 [[nodiscard]] Profile data_volume_returns();
 [[nodiscard]] Profile data_volume_is_missing();
 [[nodiscard]] Profile data_restored_replica_boots_alone();
@@ -18,5 +15,11 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile data_replica_is_promoted_by_hand();
 [[nodiscard]] Profile data_is_recovered_by_hand();
 [[nodiscard]] Profile data_witness_votes_twice();
+
+// Histories that once went wrong (regressions.hpp).
+[[nodiscard]] Profile data_branches_end_at_one_position();
+[[nodiscard]] Profile data_fork_meets_a_renewal();
+[[nodiscard]] Profile data_both_are_promoted_by_hand();
+[[nodiscard]] Profile data_volume_outlives_its_replacement();
 
 }  // namespace hb::sim::profiles

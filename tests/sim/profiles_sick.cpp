@@ -86,12 +86,6 @@ void choose_arbiter(ClusterConfig& c) {
 
 }  // namespace
 
-Profile sick() {
-    Profile p = with_self_tests(random_faults(std::nullopt));
-    p.faults.at(static_cast<std::size_t>(FaultKind::kSickHost)) = 40;
-    return p;
-}
-
 Profile sick_primary() {
     return with_self_tests(scripted_data(Arbiter::kVote, replica_goes_on<Illness::kAllDisks>),
                            choose_arbiter);

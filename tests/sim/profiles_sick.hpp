@@ -5,7 +5,6 @@
 
 namespace hb::sim::profiles {
 
-[[nodiscard]] Profile sick();  // among all other faults of replicated data
 [[nodiscard]] Profile sick_primary();
 [[nodiscard]] Profile sick_primary_with_witness();
 [[nodiscard]] Profile sick_replica();

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "tests/sim/checkers/lost_checker.hpp"
 #include "tests/sim/checkers/route_checker.hpp"
+#include "tests/sim/mixed.hpp"
 #include "tests/sim/profiles.hpp"
 #include "tests/sim/profiles_changes.hpp"
 #include "tests/sim/profiles_data.hpp"
@@ -328,6 +330,10 @@ const std::vector<Rule>& witness_rules() {
         {"q13", "B is restored to a time without the witness, boots behind a cut, and starts",
          "S1 one owner", [](C& c) { c.drop_membership.q13_behind = true; },
          p::restored_node_boots_behind_a_cut},
+        {"q14", "B is declared lost, boots behind a cut, and promotes its old copy", kSecondPrimary,
+         [](C& c) { c.drop_membership.q14_claim = true; }, p::mixed, 646},
+        {"q14-pending", "as `q14`, while the disk of the witness is full", "S1 one owner",
+         [](C& c) { c.drop_witness.q14_pending = true; }, p::mixed_with_losses, 173},
         {"g12", "cut A-B: B sees A answer for one group, and starts the other one", "S1 one owner",
          [](C& c) { c.drop_resource.g12_alive = true; }, p::one_group_of_two_has_an_address},
         {"q10", "A dies while recordings flood the witness: B gets no vote", "Q10 vote in a flood",

@@ -9,7 +9,7 @@
 #include <iostream>
 
 #include "tests/sim/profiles.hpp"
-#include "tests/sim/profiles_rollback.hpp"
+#include "tests/sim/regressions.hpp"
 
 namespace hb::sim {
 namespace {
@@ -71,15 +71,14 @@ TEST(FortyGroups, SeedsReachTheDelayedReportOfStarts) {
     EXPECT_TRUE(is_reached);
 }
 
-// Long runs found these: two promotions by hand at one position, and a volume that returns after
-// its replacement was lost.
-TEST(RareSeeds, AreQuiet) {
-    for (const auto& [profile, seed] : {std::pair(profiles::data_rollbacks(), 28066U),
-                                        std::pair(profiles::data_volumes(), 20715U)}) {
-        RunOptions options;
-        options.profile = profile;
-        options.seed = seed;
-        EXPECT_FALSE(run_seed(options).violation) << "seed " << seed;
+// The seeds only vary the times.
+TEST(Regressions, AreQuiet) {
+    for (const auto& [name, profile] : regressions()) {
+        for (RunOptions options{.profile = profile()}; options.seed <= 12; options.seed++) {
+            const auto violation = run_seed(options).violation;
+            EXPECT_FALSE(violation) << "ha-sim --profile " << name << " --seed " << options.seed
+                                    << ": " << violation->property << ": " << violation->detail;
+        }
     }
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "common/status/verdict.hpp"
 #include "tests/sim/checkers/data_checker.hpp"
 #include "tests/sim/checkers/failure_checker.hpp"
 #include "tests/sim/checkers/files_checker.hpp"
@@ -19,6 +20,9 @@
 #include "tests/sim/checkers/truth_checker.hpp"
 #include "tests/sim/checkers/verdict_trial.hpp"
 #include "tests/sim/checkers/view_checker.hpp"
+#include "tests/sim/limits.hpp"
+#include "tests/sim/membership_process.hpp"
+#include "tests/sim/mixed.hpp"
 
 namespace hb::sim {
 
@@ -31,7 +35,7 @@ bool choose(Prng& prng, const std::optional<bool>& fixed, unsigned per_mille) {
 
 void choose_times(ClusterConfig& config, Prng& prng, const Profile& profile) {
     static constexpr Duration kDeadtimes[] = {200ms, 1s, 1s, 10s};
-    const Duration d = kDeadtimes[prng.index(4)];
+    const Duration d = profile.deadtime.value_or(kDeadtimes[prng.index(4)]);
     config.deadtime = d;
     config.keepalive = d / (prng.chance(700) ? 4 : 8);
     if (config.quorum || config.ping_nodes) config.keepalive = d / 6;  // L1: at least 5
@@ -140,6 +144,7 @@ class Run {
           cluster_(world_, configure(options, world_)),
           faults_(cluster_) {
         if (options.trace) world_.trace_to(options.trace);
+        if (options.profile.is_mixed) limits_ = &watch_for_limits(cluster_);
         reach_ = &add_checkers(cluster_);
         auto views = std::make_unique<ViewChecker>(cluster_);
         views_ = views.get();
@@ -153,12 +158,21 @@ class Run {
         come_to_rest();
         stay_at_rest();
         try_the_verdict();
-        return {.violation = cluster_.violation(), .steps = world_.steps(), .length = world_.now()};
+        if (cluster_.violation() && world_.tracing()) say_findings();
+        RunResult result{.violation = cluster_.violation(),
+                         .steps = world_.steps(),
+                         .length = world_.now(),
+                         .played = faults_.played()};
+        if (result.violation && limits_ != nullptr)
+            result.limit = limits_->explain(*result.violation);
+        if (result.limit) result.violation.reset();
+        return result;
     }
 
   private:
     static ClusterConfig configure(const RunOptions& options, World& world) {
-        ClusterConfig config = random_config(world.prng(), options.profile, options.nodes);
+        const auto choose_config = options.profile.is_mixed ? mixed_config : random_config;
+        ClusterConfig config = choose_config(world.prng(), options.profile, options.nodes);
         config.codecs = options.seed % 16 == 0;  // not drawn: the run is the same either way
         config.mute_pings = config.mute_pings || (config.ping_nodes && options.seed % 8 == 5);
         // Every second question gets through there: the window has room for short ways only.
@@ -193,6 +207,16 @@ class Run {
             c.handover > Duration::zero() ? fmt::format(", handover {} ms", to_ms(c.handover))
                                           : std::string(),
             groups);
+        world_.say("world", "features:{}", features_of(c));
+    }
+
+    void say_findings() {
+        for (std::size_t r = 0; r < cluster_.size(); r++) {
+            Node& node = cluster_.node(r);
+            if (!node.all_work()) continue;
+            for (const Problem& finding : all_findings(node.membership()->status()))
+                world_.say(node.name() + " status", "[{}] {}", finding.id, finding.text);
+        }
     }
 
     void begin() {
@@ -216,11 +240,13 @@ class Run {
         const Duration d = cluster_.config().deadtime;
         if (options_.profile.script) options_.profile.script(cluster_, faults_);
         const Profile& p = options_.profile;
+        const Weights chosen = p.is_mixed ? mixed_faults(prng, p, cluster_.config()) : p.faults;
         const auto count =
             static_cast<unsigned>(p.faults_low + prng.below(p.faults_high - p.faults_low + 1));
         for (unsigned n = 0; n < count && !world_.stopped(); n++) {
-            if (has_brief_cuts(options_) && prng.chance(500)) faults_.cut_briefly(p.faults);
-            faults_.inject_any(p.faults);
+            if (has_brief_cuts(options_) && prng.chance(500)) faults_.cut_briefly(chosen);
+            faults_.inject_any(chosen);
+            if (p.is_mixed) call_broken_agents(cluster_);
             // Often one upon the other, within one round of messages; sometimes a long peace.
             const std::uint64_t how = p.peaceful ? 9 : prng.below(10);
             const Duration gap = how < 4   ? prng.between(0ms, d / 20)
@@ -241,7 +267,7 @@ class Run {
         // that moved for it.
         std::optional<std::string> problem;
         const auto longest = [&] {
-            return c.initdead + c.deadtime * 20 + 150s +
+            return c.initdead + c.deadtime * 20 + 150s + c.failback_delay +
                    (problem->ends_with("will be tried again") ? 15min : Duration()) +
                    (c.ping_nodes || c.groups[0].is_routed ? reach_->longest_wait() : Duration());
         };
@@ -250,6 +276,8 @@ class Run {
             problem = not_at_rest(cluster_);
             if (!problem || world_.now() - std::max(begin, cluster_.last_disturbance()) > longest())
                 break;
+            // Nodes that reset each other for ever would otherwise keep the run going.
+            if (world_.now() - begin > 3 * longest()) break;
             world_.run_until(world_.now() + c.deadtime / 4);
         }
         if (!world_.stopped() && problem) cluster_.violated("rest", *problem);
@@ -275,6 +303,8 @@ class Run {
             cluster_.violated("W1 rows come to rest", "rows go on at rest");
     }
     void try_the_verdict() {
+        // The trial takes as long as the faults, and depends little on them.
+        if (options_.profile.is_mixed && !world_.prng().chance(300)) return;
         if (!world_.stopped() && !options_.profile.keep_start_failures && !not_at_rest(cluster_))
             VerdictTrial(cluster_).run();
     }
@@ -288,6 +318,7 @@ class Run {
     Faults faults_;
     ViewChecker* views_ = nullptr;
     ReachChecker* reach_ = nullptr;
+    const Limits* limits_ = nullptr;
 };
 
 }  // namespace

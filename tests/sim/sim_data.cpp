@@ -130,7 +130,8 @@ void SimData::stream() {
 void SimData::tick() {
     stream();
     for (std::size_t r = 0; r < copies_.size(); r++)
-        if (copies_[r].role == DataRole::kPrimary && is_awake(node_id(r))) write_on(copies_[r]);
+        if (copies_[r].role == DataRole::kPrimary && is_awake(node_id(r)) && !are_clients_paused_)
+            write_on(copies_[r]);
     changed();
     const Duration pause = std::min<Duration>(cluster_.config().deadtime, 1s);
     cluster_.world().after(cluster_.world().prng().between(pause / 20, pause / 2),
@@ -186,14 +187,16 @@ void SimData::restore(NodeId node, const SimCopy& backup) {
     copies_.at(rank(node)).stop();
 }
 
-void SimData::promote_by_hand(NodeId node) {
+void SimData::promote_by_hand(NodeId node, unsigned writes) {
     SimCopy& own = copies_.at(rank(node));
     if (own.data != CopyState::kGood) return;
     note_rollback();
     cluster_.world().say(cluster_.node(node).name(), "its copy of {} is PROMOTED BY HAND", name_);
     begin_timeline(own, "");
-    own.safe_up_to = write_on(own);
-    acknowledged_.push_back(own.safe_up_to);
+    for (; writes > 0; writes--) {
+        own.safe_up_to = write_on(own);
+        acknowledged_.push_back(own.safe_up_to);
+    }
 }
 
 void SimData::unmount(NodeId node, bool is_mount) {
@@ -289,6 +292,11 @@ DriverDone::End SimData::verdict_on_rewind(NodeId node, NodeId primary) const {
     if (own.lineage != copy(primary).lineage) return DriverDone::End::kDiverged;
     const RewindLoss loss =
         loss_by_rewind(history_of(own), own.acknowledged, history_of(copy(primary)));
+    const bool is_before_suite = std::ranges::all_of(
+        history_of(own).timelines, [](const DataTimeline& each) { return each.token.empty(); });
+    // D22: the driver tells a clone from a replica that lags by the bytes of the WAL.
+    if (loss == RewindLoss::kNothing && is_before_suite && !is_prefix(own.log, copy(primary).log))
+        return DriverDone::End::kNeedsAdmin;
     if (loss == RewindLoss::kAcknowledged && !dropped.d22_saved) return DriverDone::End::kAhead;
     return loss == RewindLoss::kUnexplained && !dropped.d22_foreign ? DriverDone::End::kNeedsAdmin
                                                                     : DriverDone::End::kDiverged;

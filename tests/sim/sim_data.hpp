@@ -69,13 +69,14 @@ class SimData final : public SimStore {
     [[nodiscard]] bool has_lost_a_copy() const { return has_lost_; }
     // The next four are for a node that is off.
     void restore(NodeId node, const SimCopy& backup);
-    void promote_by_hand(NodeId node);
+    void promote_by_hand(NodeId node, unsigned writes = 1);
     // `is_mount`: the driver can see that the volume is missing.
     void unmount(NodeId node, bool is_mount);
     void mount(NodeId node);
     [[nodiscard]] bool is_unmounted(NodeId node) const { return unmounted_.contains(node); }
     // All later writes fall into the window, because the driver reports no more positions.
     void hide_positions() { hides_positions_ = true; }
+    void pause_clients(bool are_paused) { are_clients_paused_ = are_paused; }
     // Data, records or votes have gone back to an earlier state.
     void note_rollback() { has_gone_back_ = true; }
     [[nodiscard]] bool has_gone_back() const { return has_gone_back_; }
@@ -116,6 +117,7 @@ class SimData final : public SimStore {
     std::map<NodeId, SimCopy> unmounted_;
     NodeSet bare_;
     bool hides_positions_ = false;
+    bool are_clients_paused_ = false;
     bool has_gone_back_ = false;
     unsigned lineages_ = 0;
     std::uint64_t servers_ = 0;

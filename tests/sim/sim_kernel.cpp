@@ -83,6 +83,10 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
         plan(call.number, 100us, 200us);
         return calls_.push_back(std::move(call));
     }
+    // A new hb-resource takes a stray copy for its predecessor's, and holds it from then on.
+    if (operation.operation == Operation::kStatus && !operation.of_copy &&
+        copies_.erase({group, operation.resource}) > 0)
+        set(group, operation.resource, true);
     const AgentFaults faults = take_faults(call);
     const Delay& length = operation.operation == Operation::kStart  ? times.start
                           : operation.operation == Operation::kStop ? times.stop

@@ -37,6 +37,13 @@ class SimWitness {
     void repair();
 
     [[nodiscard]] bool works() const { return core_.has_value() && !frozen_; }
+    // Frames of that node are answered without delay.
+    [[nodiscard]] bool serves(NodeId node) const {
+        const Way& way = ways_.at(rank(node));
+        return works() && way.to_witness && way.to_node && extra_delay_ == Duration::zero();
+    }
+    [[nodiscard]] std::uint64_t boots() const { return generation_; }
+    [[nodiscard]] bool is_disk_full() const { return disk_is_full_; }
     [[nodiscard]] const witness::Ballot& ballot() const { return disk_; }
     // A machine has forgotten its word or vote, which matters until both nodes have reached
     // `round`.

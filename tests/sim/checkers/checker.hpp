@@ -40,6 +40,10 @@ class Checker {
     // ... and by a device or a human that it is off.
     virtual void told_off(NodeId, NodeId /*peer*/) {}
     virtual void asked(const ipc::AdminRequest&) {}
+    // That node has answered the request with a yes.
+    virtual void granted(NodeId, const ipc::AdminRequest&) {}
+    // Its state directory was lost, or has gone back to an earlier state.
+    virtual void lost_state(NodeId) {}
     // An admin looked at the group there: hb-resource forgets what failed.
     virtual void forgiven(NodeId, const GroupName&) {}
     // An admin asked that it need not stay where it was moved to; empty: none need.

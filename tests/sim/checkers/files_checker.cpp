@@ -10,6 +10,7 @@ void FilesChecker::starts(NodeId id, const GroupName& group) {
     MembershipProcess* const membership = n.membership();
     if (membership == nullptr || !membership->accepted() || n.respawns(Kind::kMembership) > 1)
         return;
+    if (is_open(n.disk().change.phase)) return;  // N7: it takes no other files then
     for (const Member& member : membership->accepted()->members) {
         Node& other = cluster_.node(member.node);
         const bool had_them_before =

@@ -20,6 +20,7 @@ std::optional<std::string> views(Cluster& cluster, Standing& standing) {
             continue;
         }
         if (!n.all_work()) return n.name() + " is not all there";
+        if (is_open(n.disk().change.phase)) return "N5: a change is left over on " + n.name();
         standing.up.push_back(&n);
     }
     if (standing.up.empty()) return std::nullopt;

@@ -18,6 +18,8 @@ class StopChecker final : public Checker {
         if (request.kind == ipc::RequestKind::kRestart) groups_[request.group].restarts_left++;
     }
 
+    void lost_state(NodeId) override { has_lost_state_ = true; }
+
     void reported(NodeId node, const Report& report) override {
         for (const auto& [name, said] : report.groups) {
             if (said.order.counter == 0 && !groups_.contains(name)) continue;
@@ -28,7 +30,10 @@ class StopChecker final : public Checker {
             }
             if (said.order == book.newest && !report.has_unsaved_orders) book.saved.insert(node);
             const bool stops = said.is_restarting && said.state == GroupState::kStopping;
-            if (!std::exchange(book.is_stopping[node], stops) && stops && --book.restarts_left < 0)
+            // A restart lasts until the group runs again, also if its start is aborted.
+            if (!said.is_restarting || said.state == GroupState::kRunning)
+                book.has_stopped[node] = false;
+            if (stops && !std::exchange(book.has_stopped[node], true) && --book.restarts_left < 0)
                 cluster_.violated("O4 at most once", name + " is restarted once too often");
         }
     }
@@ -36,7 +41,7 @@ class StopChecker final : public Checker {
     void starts(NodeId node, const GroupName& group) override {
         const auto book = groups_.find(group);
         if (book != groups_.end() && book->second.newest.is_stopped &&
-            book->second.saved.size() == cluster_.size() && !cluster_.node(node).disk().was_lost)
+            book->second.saved.size() == cluster_.size() && !has_lost_state_)
             cluster_.violated("O1 stays stopped",
                               cluster_.config().node_name(node) + " starts " + group);
     }
@@ -46,11 +51,12 @@ class StopChecker final : public Checker {
         RunOrder newest;
         NodeSet saved;
         int restarts_left = 0;
-        std::map<NodeId, bool> is_stopping;
+        std::map<NodeId, bool> has_stopped;
     };
 
     Cluster& cluster_;
     std::map<GroupName, Book> groups_;
+    bool has_lost_state_ = false;
 };
 
 }  // namespace hb::sim

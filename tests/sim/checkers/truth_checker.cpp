@@ -96,7 +96,8 @@ bool lacks_data(const GroupName& group, const DataName& name, NodeId node, const
                 const std::vector<const Report*>& all) {
     const GroupReport& said = own.groups.at(group);
     const DataReport* const copy = find_report(own.data, name);
-    const bool has_looked = copy == nullptr || copy->state != CopyState::kUnknown;
+    const bool has_looked = copy == nullptr || copy->state != CopyState::kUnknown ||
+                            (copy->mirror && copy->mirror->disk == DiskState::kDown);
     if (!said.no_data.empty() && (has_looked || said.state == GroupState::kStopped)) return true;
     DataRecord newest;
     for (const Report* const report : all) {

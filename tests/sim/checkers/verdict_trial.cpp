@@ -125,6 +125,7 @@ void VerdictTrial::start_stubborn_copy(Node& node) {
     node.kernel().faults(group).stop_fails = true;
     node.kernel().start_copy(group, c.groups[group].resources - 1);
     cluster_.disturbed();
+    wait(c.agents.monitor * 6);  // docs/reference/resources.md: a script is asked that seldom
 }
 
 void VerdictTrial::remove_stubborn_group(Node& node) {

@@ -1,0 +1,151 @@
+#include "tests/sim/limits.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "tests/sim/checkers/lost_checker.hpp"
+#include "tests/sim/checkers/route_checker.hpp"
+#include "tests/sim/cluster.hpp"
+#include "tests/sim/resource_process.hpp"
+
+namespace hb::sim {
+namespace {
+
+bool is_one_of(const Violation& violation, std::initializer_list<std::string_view> properties) {
+    return std::ranges::count(properties, violation.property) > 0;
+}
+
+bool is_second_owner(const Violation& violation) {
+    return is_one_of(violation,
+                     {"S1 one owner", "S3 one owner, though a stop failed", "L11 one address"});
+}
+
+bool is_parted_data(const Violation& violation) {
+    return is_one_of(violation, {"D no acknowledged write is lost", "D one primary acknowledges",
+                                 "D members have every acknowledged write", "D no split brain"});
+}
+
+class LimitWatch final : public Limits {
+  public:
+    LimitWatch(Cluster& cluster, const LostChecker& losses)
+        : cluster_(cluster), config_(cluster.config()), losses_(losses) {}
+
+    [[nodiscard]] std::optional<std::size_t> explain(const Violation& violation) const override;
+
+    void starts(NodeId node, const GroupName& group) override {
+        if (cluster_.violation()) return;
+
+        started_ = config_.group_index(group);
+        if (losses_.is_unwarned(node)) started_while_lost_.insert(started_);
+        for (const NodeId forcer : forcers_)
+            if (record_on(node).id.era < record_on(forcer).id.era)
+                started_while_overruled_.insert(started_);
+        Node& host = cluster_.node(node);
+        const std::optional<View>& view = host.resource()->seen().view;
+        if (view && 2 * view->members.size() <= config_.nodes && !host.has_vote())
+            started_without_arbiter_.insert(started_);
+        if (!config_.has_mirrors || config_.witness || config_.fencing) return;
+        const auto& options = config_.groups[started_].data;
+        if (options && options->empty() && view && view->members.size() == 1)
+            risked_.insert(started_);
+    }
+    void granted(NodeId node, const ipc::AdminRequest& request) override {
+        if (request.kind != ipc::RequestKind::kDataForce) return;
+        forced_.insert(config_.group_index(request.group));
+        forcers_.insert(request.node.value_or(node));
+    }
+    void lost_state(NodeId node) override { without_state_.insert(node); }
+
+    // limits.md, "Two owners": it "may start the groups with its old data".
+    [[nodiscard]] bool lost_host_boots_alone(const Violation& violation) const {
+        if (violation.property == kNoTugOfWar) return !started_while_lost_.empty();
+        if (is_second_owner(violation)) return started_while_lost_.contains(started_);
+        return is_parted_data(violation) && concerns(violation, started_while_lost_);
+    }
+
+    // limits.md, "DRBD": "These promises do not apply after you accept a loss of data".
+    [[nodiscard]] bool accepted_data_loss(const Violation& violation) const {
+        return config_.has_mirrors && is_parted_data(violation) && concerns(violation, forced_);
+    }
+
+    // limits.md, "Replicated data": it does so "even if the other node has served clients since".
+    [[nodiscard]] bool forced_copy_prevails(const Violation& violation) const {
+        return is_parted_data(violation) && concerns(violation, started_while_overruled_);
+    }
+
+    // promises.md, "DRBD": without a witness or fencing, "a split brain occurs".
+    [[nodiscard]] bool risky_failover(const Violation& violation) const {
+        return is_parted_data(violation) && concerns(violation, risked_);
+    }
+
+    // routed-addresses.md: "A node does not always know the previous owner's metric".
+    [[nodiscard]] bool metric_unknown(const Violation& violation) const {
+        return violation.property == kBestRoute &&
+               (!started_without_arbiter_.empty() || !without_state_.empty());
+    }
+
+  private:
+    [[nodiscard]] DataRecord record_on(NodeId node) const {
+        const DataEntry* const entry =
+            find_entry(cluster_.node(node).disk().data, config_.data_name(started_));
+        return entry == nullptr ? DataRecord{} : entry->record;
+    }
+
+    [[nodiscard]] bool concerns(const Violation& violation,
+                                const std::set<std::size_t>& groups) const {
+        return std::ranges::any_of(groups, [&](std::size_t group) {
+            return violation.detail.contains(config_.data_name(group));
+        });
+    }
+
+    Cluster& cluster_;
+    const ClusterConfig& config_;
+    const LostChecker& losses_;
+    std::size_t started_ = 0;                   // the group of the newest start
+    std::set<std::size_t> started_while_lost_;  // groups
+    std::set<std::size_t> forced_;
+    std::set<std::size_t> risked_;
+    std::set<std::size_t> started_without_arbiter_;
+    std::set<std::size_t> started_while_overruled_;
+    NodeSet forcers_;
+    NodeSet without_state_;
+};
+
+struct Limit {
+    std::string_view name;
+    bool (LimitWatch::*explains)(const Violation&) const;
+};
+
+constexpr std::array kLimits{
+    Limit{"lost-host-boots-alone", &LimitWatch::lost_host_boots_alone},
+    Limit{"accepted-data-loss", &LimitWatch::accepted_data_loss},
+    Limit{"forced-copy-prevails", &LimitWatch::forced_copy_prevails},
+    Limit{"risky-failover", &LimitWatch::risky_failover},
+    Limit{"metric-unknown", &LimitWatch::metric_unknown},
+};
+
+std::optional<std::size_t> LimitWatch::explain(const Violation& violation) const {
+    for (std::size_t index = 0; index < kLimits.size(); index++)
+        if ((this->*kLimits.at(index).explains)(violation)) return index;
+    return std::nullopt;
+}
+
+}  // namespace
+
+const Limits& watch_for_limits(Cluster& cluster) {
+    auto losses = std::make_unique<LostChecker>(cluster);
+    auto watch = std::make_unique<LimitWatch>(cluster, *losses);
+    const Limits& result = *watch;
+    cluster.add(std::move(losses));
+    cluster.add(std::move(watch));
+    return result;
+}
+
+std::vector<std::string_view> limit_names() {
+    std::vector<std::string_view> names;
+    for (const Limit& limit : kLimits)
+        names.push_back(limit.name);
+    return names;
+}
+
+}  // namespace hb::sim

@@ -1,0 +1,82 @@
+#include "tests/sim/regressions.hpp"
+
+#include "tests/sim/data_scripts.hpp"
+#include "tests/sim/membership_process.hpp"
+#include "tests/sim/profiles.hpp"
+#include "tests/sim/profiles_data.hpp"
+#include "tests/sim/profiles_rollback.hpp"
+#include "tests/sim/resource_process.hpp"
+
+namespace hb::sim {
+namespace profiles {
+namespace {
+
+void await_owner(Cluster& cluster, NodeId node) {
+    if (!wait_until(cluster, [&] { return cluster.node(node).kernel().all_up(0); }))
+        cluster.violated("rest", cluster.node(node).name() + " does not get the group");
+}
+
+// The group moves between b and c while a and d are apart from them. Then b and d are alone in
+// views of one number, and a hears d first. As the next coordinator, it must still count the moves.
+void move_while_apart(Cluster& cluster, Faults& /*faults*/) {
+    const auto [a, b, c, d] = std::array{node_id(0), node_id(1), node_id(2), node_id(3)};
+    SimNetwork& network = cluster.network();
+    pass(cluster, 10);
+    cluster.wish(b, ipc::RequestKind::kTakeover);
+    await_owner(cluster, b);
+    for (const NodeId node : {a, d})
+        cluster.wish(node, ipc::RequestKind::kStandby, ipc::Scope::kAll, {}, /*stay=*/true);
+    pass(cluster, 1);
+    for (const NodeId node : {a, d})
+        for (const NodeId other : {b, c})
+            network.cut_both(node, other);
+    pass(cluster, 3);
+    for (const NodeId owner : {b, c, b, c}) {
+        cluster.set_service_cable(owner, false, false, true);
+        await_owner(cluster, owner == b ? c : b);
+        cluster.set_service_cable(owner, true, true, true);
+    }
+    const auto view_of = [&](NodeId node) {
+        return cluster.node(node).membership()->accepted()->id.number;
+    };
+    for (int tries = 0; tries < 3 && view_of(a) != view_of(b); tries++) {
+        cluster.node(view_of(a) < view_of(b) ? d : c).kill(Kind::kMembership);
+        pass(cluster, 1);
+    }
+    for (const NodeId node : {a, d})
+        cluster.wish(node, ipc::RequestKind::kActive);
+    cluster.node(c).power_off();
+    network.cut_both(a, d);
+    pass(cluster, 2);
+    network.heal(d, a);
+    network.heal(a, d);
+    pass(cluster, 1);
+    network.heal_all();
+    pass(cluster, 2);
+    cluster.set_service_cable(b, false, false, true);
+    pass(cluster, 3);
+}
+
+Profile moves_while_apart() {
+    Profile p = scripted(move_while_apart);
+    p.nodes_low = p.nodes_high = 4;
+    p.adjust = [](ClusterConfig& c) { c.link_on_service = false; };
+    return p;
+}
+
+constexpr NamedProfile kRegressions[] = {
+    {"equal-branches", data_branches_end_at_one_position},
+    {"fork-and-renewal", data_fork_meets_a_renewal},
+    {"both-promoted-by-hand", data_both_are_promoted_by_hand},
+    {"volume-outlives-replacement", data_volume_outlives_its_replacement},
+    {"move-while-apart", moves_while_apart},
+};
+
+}  // namespace
+}  // namespace profiles
+
+std::span<const NamedProfile> regressions() {
+    return profiles::kRegressions;
+}
+
+}  // namespace hb::sim

@@ -22,7 +22,7 @@
 namespace hb::sim {
 namespace {
 
-// So many mixed seeds play even the rarest kind of fault about twenty times.
+// So many mixed seeds play even the rarest kind of fault about forty times.
 constexpr std::uint64_t kLongRun = 2000;
 constexpr std::size_t kMostLimits = 32;
 

@@ -30,10 +30,13 @@ class StopChecker final : public Checker {
             }
             if (said.order == book.newest && !report.has_unsaved_orders) book.saved.insert(node);
             const bool stops = said.is_restarting && said.state == GroupState::kStopping;
-            // A restart lasts until the group runs again, also if its start is aborted.
-            if (!said.is_restarting || said.state == GroupState::kRunning)
-                book.has_stopped[node] = false;
-            if (stops && !std::exchange(book.has_stopped[node], true) && --book.restarts_left < 0)
+            if (!said.is_restarting) book.has_stopped[node] = false;
+            if (std::exchange(book.is_stopping[node], stops) || !stops) continue;
+            // The start of a restart may be aborted, and that stop is no second restart.
+            const bool is_up =
+                cluster_.node(node).kernel().all_up(cluster_.config().group_index(name));
+            if (std::exchange(book.has_stopped[node], true) && !is_up) continue;
+            if (--book.restarts_left < 0)
                 cluster_.violated("O4 at most once", name + " is restarted once too often");
         }
     }
@@ -51,7 +54,8 @@ class StopChecker final : public Checker {
         RunOrder newest;
         NodeSet saved;
         int restarts_left = 0;
-        std::map<NodeId, bool> has_stopped;
+        std::map<NodeId, bool> is_stopping;
+        std::map<NodeId, bool> has_stopped;  // in the restart that is under way
     };
 
     Cluster& cluster_;

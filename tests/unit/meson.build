@@ -79,7 +79,7 @@ pure_tests = files(
   'common/net/crowd_test.cpp', 'tools/hactl/join_talk_test.cpp', 'tools/hactl/journal_entry_test.cpp',
   'tools/control/wish_test.cpp', 'tools/hactl/json_test.cpp', 'tools/hactl/net_test.cpp',
   'tools/hactl/nagios_test.cpp', 'tools/hactl/show_test.cpp', 'tools/hactl/timeline_test.cpp',
-  'tools/hactl/upgrade_plan_test.cpp', 'tools/hactl/usage_test.cpp', 'tools/hactl/why_test.cpp', 'tools/hb-manual/catalog_test.cpp',
+  'tools/hactl/restore_rival_test.cpp', 'tools/hactl/upgrade_plan_test.cpp', 'tools/hactl/usage_test.cpp', 'tools/hactl/why_test.cpp', 'tools/hb-manual/catalog_test.cpp',
   'tools/keepalived/check_command_test.cpp', 'tools/keepalived/import_test.cpp', 'tools/heartbeat/cl_status_test.cpp', 'tools/heartbeat/send_arp_test.cpp',
   'tools/heartbeat/standby_words_test.cpp', 'daemons/hb-resource/address_claims_test.cpp',
   'daemons/hb-resource/admin_wishes_test.cpp', 'daemons/hb-resource/contact_test.cpp',

@@ -11,6 +11,7 @@
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/consent.hpp"
 #include "tools/hactl/data.hpp"
+#include "tools/hactl/restore_rival.hpp"
 #include "tools/hactl/show.hpp"
 #include "tools/hactl/uninterrupted.hpp"
 
@@ -66,6 +67,11 @@ control::Outcome<void> serve_restored(const DataOptions& options, const OwnDatab
     const auto now = control::present_status(options.run_dir);
     auto placed =
         now ? expect_place_for_restore(*now, database.spec.name) : refusal("ha-suite has stopped");
+    if (const auto rival = placed ? rival_of_restore(*now, database.spec.group) : std::nullopt)
+        placed =
+            refusal(fmt::format("{} is starting on {}, so the database is unchanged. Run the "
+                                "command again when that start has ended",
+                                options.group, name_of(*now, *rival)));
     if (placed && !run_driver({"use-restored"}, database.spec))
         placed = refusal("the restored data has not been put in place");
     if (placed)

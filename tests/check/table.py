@@ -47,11 +47,15 @@ QUICK = Row('quick', 1, 'while you work: unit and golden tests, and some seeds',
             [Suites('unit golden'), Program(f'{SIM} --seeds 1..200')])
 
 JOBS = [
-    Row('seeds', 15, 'the mixed profile of the simulator', [b.programs], [Program(f'{SIM} --seeds SEEDS:10000')]),
+    Row('seeds', 15, 'the mixed profile of the simulator', [b.programs], [Program(f'{SIM} --seeds SEEDS:20000')]),
     Row('matrix', 15, 'each single fault with each kind of arbiter', [b.programs],
         [Program(f'{SIM} --matrix --seeds SEEDS:20000')]),
+    Row('profiles', 15, 'the simulator with five nodes, lost hosts, changes and many groups', [b.programs],
+        [Program(f'{SIM} {options} --seeds SEEDS:{count}') for options, count in (
+            ('--nodes 5', 1000), ('--profile losses', 3000), ('--profile changes', 2000),
+            ('--profile many-groups', 300))]),
     Row('rules', 10, 'the simulator must notice each rule that is dropped', [b.programs], [Suites('rules')]),
-    Row('chaos', 18, 'random faults and commands against the real programs', LAB,
+    Row('chaos', 20, 'random faults and commands against the real programs', LAB,
         [Program(f'{CHAOS} --seeds SEEDS:10000 --minutes 15')]),
     Row('known-faults', 5, 'chaos must find the known faults of earlier releases', [*LAB, b.old_releases],
         [Program(f'{CHAOS} --known-faults {BUILD}/releases')]),

@@ -260,6 +260,7 @@ void MasterDaemon::act(const KillProgram& action) {
 void MasterDaemon::act(const TellStop& action) {
     suite_.service.stopping(fmt::format("stopping: waiting for {}", to_string(action.program)));
     send(action.program, ipc::Stop{});
+    troubles_.update();
 }
 
 void MasterDaemon::act(const StartClient& action) {

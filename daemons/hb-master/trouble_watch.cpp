@@ -131,17 +131,22 @@ std::string TroubleWatch::name_of(Watched who) const {
     return suite_.prepared.clients.at(std::get<std::size_t>(who)).name;
 }
 
-// Of a program that has no channel to us, we only know whether it runs.
+// Of a program that has no channel to us, we only know whether it runs and whether it keeps ending.
 HostReadiness TroubleWatch::readiness() const {
-    std::vector<std::string> awaited;
+    if (suite_.core.is_stopping()) return {.awaited = {name_of(Program::kMaster)}};
     const std::set<Program> ready = suite_.core.ready_programs();
+    const auto failing = suite_.core.failing_clients(runtime::now());
+    const auto silent = silence_.silent();
+    const auto answers = [&](Watched who) { return std::ranges::count(silent, who) == 0; };
+    std::vector<std::string> awaited;
     for (const Program program : kStartOrder)
-        if (suite_.core.wants(program) && !ready.contains(program))
+        if (suite_.core.wants(program) && !(ready.contains(program) && answers(program)))
             awaited.push_back(name_of(program));
     for (std::size_t place = 0; place < suite_.prepared.clients.size(); ++place) {
         const auto client = clients_.find(place);
-        const bool is_deaf = client != clients_.end() && !client->second.is_listening;
-        if (suite_.core.misses(place) || (is_deaf && suite_.core.wants(place)))
+        const bool works = client == clients_.end() ? !failing.contains(place)
+                                                    : client->second.is_listening && answers(place);
+        if (suite_.core.misses(place) || (suite_.core.wants(place) && !works))
             awaited.push_back(name_of(place));
     }
     if (awaited.size() > HostReadiness::kMost) awaited.resize(HostReadiness::kMost);

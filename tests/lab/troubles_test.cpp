@@ -115,6 +115,7 @@ TEST_F(Troubles, silent_daemons_are_named_and_replaced) {
     for (const std::string& daemon : daemons)
         cluster().wait(daemon + " is named",
                        [&] { return said(2, "daemon-silent").contains(daemon); });
+    EXPECT_EQ(cluster().status(1).value().at("ready"), false);
     says(1, "hb-web does not answer: killing it");
     over("daemon-silent");
     cluster().wait("the new page answers", [&] { return healthz() == "200"; });

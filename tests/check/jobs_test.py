@@ -17,11 +17,12 @@ from runs import introspect
 HERE = pathlib.Path(__file__).resolve().parent
 SMALL_TABLE = '''from rows import Program, Row
 STEPS, QUICK = [], Row('quick', 0, '', [], [])
-JOBS = [Row(name, minutes, '', [], [Program(f'sh job {name} SEED')])
+JOBS = [Row(name, minutes, '', [], [Program('true'), Program(f'sh job {name} SEED')])
         for name, minutes in (('a', 0), ('long', 99), ('b', 0), ('c', 0))]
 '''
 JOB = '''echo $1 $2 >>$PLAYED
 [ $1 != "$INTERRUPTS" ] || { kill $(cut -d ' ' -f 4 /proc/$PPID/stat); exec sleep 60; }
+[ $1 != "$SKIPS" ] || { echo skipped: no mounts of our own here; exit 77; }
 [ $1 != "$FAILS" ]
 '''
 
@@ -46,6 +47,7 @@ class Runner(unittest.TestCase):
     def setUp(self):
         self.tree = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree(HERE, self.tree / 'tests/check', ignore=shutil.ignore_patterns('__pycache__'))
+        shutil.copy(HERE.parent / 'skips.txt', self.tree / 'tests')
         for name, text in {'tests/check/table.py': SMALL_TABLE, 'job': JOB,
                            '.gitignore': 'build*/\n__pycache__\nplayed\n'}.items():
             (self.tree / name).write_text(text, encoding='utf-8')
@@ -73,6 +75,7 @@ class Runner(unittest.TestCase):
         first = self.check('--for', '50', code=1, FAILS='b')
         self.assertEqual(list(first), ['a', 'b', 'c'])
         self.assertIn(first['b'], self.said)
+        self.check('b', '--seed', '5', code=1, FAILS='b')
         self.check('b', '--seed', '5')
         second = self.check('--for', '50')
         self.assertEqual(list(second), ['b', 'a', 'c'])
@@ -96,6 +99,14 @@ class Runner(unittest.TestCase):
         self.check('a')
         self.assertIn('a', self.behind())
         self.check('--for', '50', code=1, FAILS='a')
+
+    def test_a_job_that_was_partly_skipped_stays_behind(self):
+        self.check('--full', SKIPS='b')
+        self.assertEqual(self.behind(), ['b'])
+
+    def test_a_failed_job_for_which_there_is_no_time_still_fails(self):
+        self.check('long', code=1, FAILS='long')
+        self.assertNotIn('long', self.check('--for', '50', code=1))
 
     def test_a_damaged_record_is_kept(self):
         path = self.tree / record.PATH

@@ -15,6 +15,7 @@ import signal
 import subprocess
 import sys
 import time
+import traceback
 from collections.abc import Callable
 
 import record
@@ -68,7 +69,9 @@ class Check:
             if run.results == Results():
                 raise Failed('No test has run.')
         except Failed as failure:
-            run.results.failures.append((row.name, end_of(str(failure), 80)))
+            run.results.failures.append((row.name, end_of(str(failure), int(os.environ.get('CHECK_TAIL', 80)))))
+        except Exception:  # the other rows still run
+            run.results.failures.append((row.name, end_of(traceback.format_exc())))
         if row.name in self.past.jobs:
             self.note(row, run, seed, time.monotonic() - built)
         self.tell(row, run, time.monotonic() - began)
@@ -77,11 +80,13 @@ class Check:
         kept = self.past.read()[row.name].failed_seed
         if not self.commit or self.commit != record.clean_commit():
             run.remarks.append('not recorded, because the files are not those of one commit')
-        elif run.results.failures:
-            self.past.failed(row.name, self.commit, seed)
         elif seed is not None and kept not in (record.NONE, str(seed)):
             run.remarks.append(f'not recorded, because the job has yet to pass with --seed {kept}')
-        elif run.results.passed:
+        elif run.results.failures:
+            self.past.failed(row.name, self.commit, seed)
+        elif run.results.is_partial or not run.results.passed:
+            run.remarks.append('not recorded, because this machine cannot run all of it')
+        else:
             self.past.passed(row.name, self.commit, seconds)
 
     def tell(self, row: Row, run: Run, seconds: float) -> None:
@@ -92,7 +97,7 @@ class Check:
             self.failed.append(row.name)
             print(f'FAILED: {found.passed} passed, {len(found.failures)} failed{rest}; see {run.log.resolve()}')
         else:
-            print(f'ok: {found.passed} passed{rest}')
+            print(f'{"ok" if found.passed else "skipped"}: {found.passed} passed{rest}')
         for remark in run.remarks:
             print(f'  {remark}')
         for name, said in found.failures:
@@ -105,12 +110,18 @@ class Check:
         left = []
         for name in self.past.by_urgency():
             took = self.past.read()[name].seconds
-            if time.monotonic() + (60 * rows[name].minutes if took == record.NONE else int(took)) <= until:
+            if (60 * rows[name].minutes if took == record.NONE else int(took)) <= round(until - time.monotonic()):
                 self.play(rows[name])
             else:
                 left.append(name)
         if left:
             print('no time for:', *left)
+        if len(left) == len(rows):
+            sys.exit(f'check: no job fits into {minutes:g} minutes')
+        for name in left:
+            if self.past.read()[name].has_failed():
+                self.failed.append(name)
+                self.total.failures.append((f'{name}, in an earlier run', ''))
 
     def end(self) -> int:
         if self.total.skipped:
@@ -123,16 +134,22 @@ class Check:
         return 1 if self.failed else 0
 
 
+def lock(folder: pathlib.Path) -> None:
+    """Until this process ends. Two checks in one folder would spoil each other's builds and results."""
+    folder.mkdir(exist_ok=True)
+    descriptor = os.open(folder, os.O_RDONLY)
+    os.set_inheritable(descriptor, True)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        sys.exit(f'check: another tools/check is using {folder}. Wait for it, or use another clone.')
+
+
 def go_on_in_clone() -> None:
     """The jobs test the last commit in a clone of their own, so that work can go on here."""
-    JOBS_CLONE.mkdir(exist_ok=True)
-    lock = os.open(JOBS_CLONE, os.O_RDONLY)
-    os.set_inheritable(lock, True)
-    try:
-        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        sys.exit(f'check: another "tools/check --for" is running in {JOBS_CLONE}')
-    for words in ['init'], ['fetch', '--update-shallow', '..', 'HEAD'], ['checkout', '--force', 'FETCH_HEAD']:
+    lock(JOBS_CLONE)
+    for words in (['init'], ['fetch', '--update-shallow', '..', 'HEAD'], ['checkout', '--force', 'FETCH_HEAD'],
+                  ['clean', '--force', '-d']):
         if subprocess.run(['git', '-C', JOBS_CLONE, *words, '--quiet'], check=False).returncode != 0:
             sys.exit(f'check: cannot put the last commit into {JOBS_CLONE}')
     path = os.path.abspath(record.PATH)
@@ -150,7 +167,7 @@ def parse_arguments() -> tuple[argparse.Namespace, list[Row]]:
     parser.add_argument('names', nargs='*', metavar='NAME', help='run only these steps and jobs')
     parser.add_argument('--for', dest='minutes', type=float,
                         help='run the failed and then the oldest jobs that fit this time, on the last commit')
-    parser.add_argument('--full', action='store_true', help='also run all jobs but those named vm')
+    parser.add_argument('--full', action='store_true', help='also run all jobs but vm; with names, their long versions')
     parser.add_argument('--vm', action='store_true', help='also run the jobs named vm')
     parser.add_argument('--seed', type=int, help='give the jobs this seed instead of a fresh one')
     parser.add_argument('--behind', action='store_true', help='list the jobs that have not passed on the last commit')
@@ -164,7 +181,8 @@ def parse_arguments() -> tuple[argparse.Namespace, list[Row]]:
     if given.seed is not None and not 0 < given.seed <= 10**9:
         parser.error(f'--seed takes a number from 1 to {10**9}, not {given.seed}')
     if given.names:
-        return given, [row for row in every if any(map(row.is_called, given.names))]
+        names = given.names + [longer for name in given.names if given.full for longer in table.LONGER.get(name, ())]
+        return given, [row for row in every if any(map(row.is_called, names + ['vm'] * given.vm))]
     return given, table.STEPS + [row for row in table.JOBS if (given.vm if row.is_called('vm') else given.full)]
 
 
@@ -178,6 +196,9 @@ def main() -> int:
         return 1 if behind else 0
     if given.minutes and not given.record:
         go_on_in_clone()
+    lock(pathlib.Path(BUILD))
+    for name in [name for name in os.environ if name.startswith(('GTEST_', 'HA_LAB_'))]:
+        del os.environ[name]  # they choose among the tests
     os.environ.update(CCACHE_BASEDIR=os.getcwd(), CCACHE_NOHASHDIR='1', UBSAN_OPTIONS='print_stacktrace=1',
                       ASAN_OPTIONS='detect_leaks=1:strict_string_checks=1')
     for number in signal.SIGTERM, signal.SIGHUP:

@@ -33,7 +33,9 @@ def git(*words: object) -> subprocess.CompletedProcess[str]:
 def clean_commit() -> str | None:
     """The commit that the files here are equal to, if any. A result says nothing about another one."""
     changes = git('status', '--porcelain', '--', f':!{PATH}')
-    return None if changes.returncode or changes.stdout else git('rev-parse', '--short=12', 'HEAD').stdout.strip()
+    if not os.path.exists('.git') or changes.returncode or changes.stdout:
+        return None
+    return git('rev-parse', '--short=12', 'HEAD').stdout.strip()
 
 
 def why_behind(entry: Entry) -> str:

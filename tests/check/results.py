@@ -20,11 +20,13 @@ REPORT = '--gtest_output=xml:'
 class Results:
     passed: int = 0
     skipped: int = 0
+    is_partial: bool = False  # another machine, or root, would have skipped less
     failures: list[tuple[str, str]] = dataclasses.field(default_factory=list)  # each name, and what it said
 
     def add(self, other: 'Results') -> None:
         self.passed += other.passed
         self.skipped += other.skipped
+        self.is_partial |= other.is_partial
         self.failures += other.failures
 
 
@@ -49,19 +51,20 @@ def end_of(text: str, lines: int = LINES) -> str:
 
 
 def of_skip(name: str, reason: str) -> Results:
-    objection = skips.objection(reason)
-    return Results(failures=[(name, end_of(objection))]) if objection else Results(skipped=1)
+    if objection := skips.objection(reason):
+        return Results(failures=[(name, end_of(objection))])
+    return Results(skipped=1, is_partial=not skips.is_listed(reason))
 
 
-def cases_of(ended: Ended) -> dict[str, tree.Element]:
-    """Empty if the program is not GoogleTest's, or did not get as far as its report."""
+def cases_of(ended: Ended) -> dict[str, tree.Element] | None:
+    """None if the program is not GoogleTest's, or did not get as far as its report."""
     path = ended.report_path()
     if not path or ended.code not in (0, 1):
-        return {}
+        return None
     try:
         return {f'{case.get("classname")}.{case.get("name")}': case for case in tree.parse(path).iter('testcase')}
     except (OSError, tree.ParseError):
-        return {}
+        return None
 
 
 def of_case(name: str, case: tree.Element) -> Results:
@@ -78,11 +81,13 @@ def of_program(ended: Ended) -> Results:
         return of_skip(ended.name, skips.reason_in(ended.output))
     results, has_failed = Results(), ended.code != 0
     if ended.report_path():
-        for name, case in cases_of(ended).items():
+        cases = cases_of(ended)
+        has_failed |= cases is None
+        for name, case in (cases or {}).items():
             results.add(of_case(name, case))
     elif counted := re.search(r'^(\d+) passed, (\d+) failed.*\s*\Z', ended.output, re.MULTILINE):
         results.passed = int(counted[1])
-        has_failed |= int(counted[2]) > 0
+        has_failed |= int(counted[2]) > 0 or results.passed == 0
     else:
         results.passed = int(not has_failed)
     if has_failed and not results.failures:
@@ -92,12 +97,12 @@ def of_program(ended: Ended) -> Results:
     return results
 
 
-def of_meson(log: pathlib.Path, build: str) -> list[Ended]:
+def of_meson(log: pathlib.Path, build: str, google_tests: set[str]) -> list[Ended]:
     """Reads the JSON log of `meson test`. A program that Meson has stopped may still have exited with 0."""
     programs = []
     for run in map(json.loads, filter(None, log.read_text(encoding='utf-8', errors='replace').split('\n'))):
         name, command = run['name'].split(' / ')[-1], run['command']
-        if pathlib.Path(build, f'{name}.xml').exists():  # Meson adds this option, and does not log it
+        if name in google_tests:  # Meson adds this option, and does not log it
             command.append(f'{REPORT}{name}.xml')
         code = 124 if run['result'] in ('TIMEOUT', 'INTERRUPT') else run['returncode']
         output = (run.get('stdout') or '') + (run.get('stderr') or '')

@@ -48,6 +48,10 @@ class Counts(unittest.TestCase):
         for script in 'echo 7 passed, 1 failed', 'echo 7 passed, 0 failed; exit 1', report('', code=1), 'kill -9 $$':
             self.assertEqual(judged(script)[1], 1, script)
 
+    def test_a_program_that_reports_no_case_fails(self):
+        for script in 'echo 0 passed, 0 failed', ': report.xml', 'echo "<" >report.xml':
+            self.assertEqual(judged(script), (0, 1, 0, 1), script)
+
 
 class Skips(unittest.TestCase):
     def test_a_listed_reason_passes(self):

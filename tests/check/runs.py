@@ -10,6 +10,8 @@ import stalls
 
 PROCESSORS = len(os.sched_getaffinity(0))
 HOUR = 3600
+# `timeout` passes a signal on to all that it has started, also after a kill of the runner.
+ENDS_WITH_US = ('setpriv', '--pdeathsig', 'TERM', 'timeout', '--verbose', '--kill-after=20')
 
 
 class Failed(Exception):
@@ -35,11 +37,11 @@ class Run:
 
     def execute(self, command: list[str], seconds: int, env: dict[str, str] | None = None,
                 directory: str = '.') -> results.Ended:
-        """A program that hangs has failed. `timeout` passes a signal on to all that it has started."""
+        """A program that hangs has failed."""
         with self.log.open('a+', encoding='utf-8', errors='replace') as log:
             print('$', shlex.join(command)[:1000], file=log, flush=True)
             begin = log.tell()
-            process = subprocess.Popen(['timeout', '--verbose', '--kill-after=20', str(seconds), *command],
+            process = subprocess.Popen([*ENDS_WITH_US, str(seconds), *command],
                                        stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=directory,
                                        env=os.environ | (env or {}))
             try:
@@ -69,7 +71,8 @@ class Run:
         with stalls.StallWatch() as stalled:
             meson = self.execute(['meson', 'test', '-C', build, '--no-rebuild', '--print-errorlogs',
                                   '--logbase', log.stem, *arguments], seconds, env)
-        programs = results.of_meson(log, build) if log.exists() else []
+        google_tests = {test['name'] for test in introspect(build, '--tests') if test['protocol'] == 'gtest'}
+        programs = results.of_meson(log, build, google_tests) if log.exists() else []
         for ended in programs:
             self.judge(ended, stalled, seconds)
         is_explained = meson.code < 124 and any(ended.code not in (0, results.SKIPPED) for ended in programs)

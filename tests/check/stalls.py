@@ -44,7 +44,7 @@ class StallWatch:
 
 def excused(ended: results.Ended, stalls: list[Span]) -> dict[str, float]:
     """The failures that may be played once more, each with the length of its stall."""
-    cases = results.cases_of(ended)
+    cases = results.cases_of(ended) or {}
     found = {}
     for since, until, case in re.findall(r'^time-out: ([\d.]+) ([\d.]+) ?(.*)$', ended.output, re.MULTILINE):
         # A story may judge more after its fixture has spoken.

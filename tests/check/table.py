@@ -59,7 +59,7 @@ JOBS = [
         [Program(f'{CHAOS} --seeds SEEDS:10000 --minutes 15')]),
     Row('known-faults', 5, 'chaos must find the known faults of earlier releases', [*LAB, b.old_releases],
         [Program(f'{CHAOS} --known-faults {BUILD}/releases')]),
-    Row('upgrade', 12, 'rolling upgrades from each release', [*LAB, b.old_releases], [Suites('upgrade')]),
+    Row('upgrade', 12, 'upgrades from each release; needs Debian 12', [*LAB, b.old_releases], [Suites('upgrade')]),
     *Row('slow', 12, 'the longest stories of the lab', LAB, [Suites('slow', STORIES, is_sample=False)]).in_parts(2),
     *Row('repeats', 20, 'the stories of the lab with all their variants and repetitions', LAB,
          [Suites('lab', STORIES, is_sample=False)]).in_parts(2),
@@ -86,9 +86,9 @@ JOBS = [
     Row('sanitized-sim', 15, 'the simulator under the sanitizers', [b.sanitized_programs],
         [Suites('sim', SLOWER, SANITIZED)]),
     *Row('sanitized-lab', 20, 'the lab under the sanitizers', [b.sanitized_programs],
-         [Suites('netns lab slow', f'{SLOWER} --num-processes 3', SANITIZED)]).in_parts(4),
+         [Suites('netns lab slow', f'{SLOWER} --num-processes 3', SANITIZED, is_sample=False)]).in_parts(6),
 
-    Row('package', 5, 'the package of dpkg-buildpackage, also over each release',
+    Row('package', 5, 'the package of dpkg-buildpackage, also over each release; needs Debian 12',
         [b.packages, b.old_releases, b.debian_package],
         [Program(f'python3 tests/packaging/package_test.py {BUILD}/package {BUILD}/releases')]),
     Row('release-hosts', 15, 'the repositories of tools/release on clean hosts', [b.packages, b.release],
@@ -103,3 +103,6 @@ JOBS = [
     port('debian13-package', 30, 'dpkg-buildpackage there'),
     port('arm64', 30, "unit tests and some seeds under qemu's user emulation"),
 ]
+
+# The jobs that --full adds to a name.
+LONGER = {'sim': ['seeds', 'matrix', 'profiles'], 'lab': ['repeats'], 'asan': ['sanitized']}

@@ -51,14 +51,13 @@ void TroubleWatch::daemon_answered(Program program, const std::optional<HostTrou
 void TroubleWatch::client_starts(std::size_t client, runtime::ChildSpec& start) {
     update_soon_.schedule();
     if (!suite_.prepared.clients.at(client).is_watched) return;
-    auto link = skeleton::ChildLink::open(suite_.loop, start,
-                                          [this, client](const ipc::StillHere& answer) noexcept {
-                                              silence_.answered(client);
-                                              clients_.at(client).trouble = answer.trouble;
-                                              clients_.at(client).is_listening =
-                                                  answer.is_listening;
-                                              update();
-                                          });
+    auto link = skeleton::ChildLink::open(
+        suite_.loop, start, [this, client](const ipc::StillHere& answer) noexcept {
+            silence_.answered(client);
+            clients_.at(client).trouble = answer.trouble;
+            clients_.at(client).is_listening = answer.is_listening;
+            update();
+        });
     if (!link) return suite_.log.log(Level::kError, "no-channel", link.error().text);
     clients_[client] = {.link = std::move(*link)};
     silence_.started(client);

@@ -644,17 +644,16 @@ TEST_P(DatabaseUpgrade, loses_no_commit_and_rebuilds_no_copy) {
     EXPECT_EQ(db().wait_writes(), first);
     db().judge(first);
 }
-INSTANTIATE_TEST_SUITE_P(From, DatabaseUpgrade,
-                         ::testing::Combine(
-                             ::testing::ValuesIn(releases_since(kFirstReleaseWithData)),
-                             ::testing::Values(Arbiter::kNone, Arbiter::kWitness),
-                             ::testing::Values(1U, 2U)),
-                         [](const auto& one) {
-                             return fmt::format(
-                                 "{}_{}_{}_first", std::get<0>(one.param),
-                                 std::get<1>(one.param) == Arbiter::kNone ? "alone" : "witness",
-                                 std::get<2>(one.param) == 1 ? "primary" : "replica");
-                         });
+INSTANTIATE_TEST_SUITE_P(
+    From, DatabaseUpgrade,
+    ::testing::Combine(::testing::ValuesIn(releases_since(kFirstReleaseWithData)),
+                       ::testing::Values(Arbiter::kNone, Arbiter::kWitness),
+                       ::testing::Values(1U, 2U)),
+    [](const auto& one) {
+        return fmt::format("{}_{}_{}_first", std::get<0>(one.param),
+                           std::get<1>(one.param) == Arbiter::kNone ? "alone" : "witness",
+                           std::get<2>(one.param) == 1 ? "primary" : "replica");
+    });
 
 }  // namespace
 }  // namespace hb::lab

@@ -5,12 +5,23 @@
 
 namespace hb::sim {
 
+void FilesChecker::reported(NodeId node, const Report& report) {
+    MembershipProcess* const membership = cluster_.node(node).membership();
+    if (membership != nullptr && membership->accepted()) return;
+    for (const auto& [name, group] : report.groups)
+        if (group.state != GroupState::kStopped && group.state != GroupState::kUnknown)
+            held_before_view_[node] = cluster_.world().now();
+}
+
 void FilesChecker::starts(NodeId id, const GroupName& group) {
     Node& n = cluster_.node(id);
     MembershipProcess* const membership = n.membership();
     if (membership == nullptr || !membership->accepted() || n.respawns(Kind::kMembership) > 1)
         return;
     if (is_open(n.disk().change.phase)) return;  // N7: it takes no other files then
+    if (const auto held = held_before_view_.find(id);
+        held != held_before_view_.end() && held->second >= n.born_at(Kind::kMembership))
+        return;
     for (const Member& member : membership->accepted()->members) {
         Node& other = cluster_.node(member.node);
         const bool had_them_before =

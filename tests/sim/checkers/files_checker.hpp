@@ -1,11 +1,14 @@
 // F5: a node that was away takes the files that its peers have had for a deadtime before it starts
 // a group. (rest_checker.hpp sees that all nodes that are up have the same files in the end.)
 //
-// NOT promised: when hb-membership of that node dies before it has joined the peers, or when no
-// peer gives it the files within 20 s.
+// NOT promised: when hb-membership of that node dies before it has joined the peers, when no
+// peer gives it the files within 20 s, or when it finds a group running at its start.
 #pragma once
 
+#include <map>
+
 #include "tests/sim/checkers/checker.hpp"
+#include "tests/sim/world.hpp"
 
 namespace hb::sim {
 
@@ -14,10 +17,12 @@ class Cluster;
 class FilesChecker final : public Checker {
   public:
     explicit FilesChecker(Cluster& cluster) : cluster_(cluster) {}
+    void reported(NodeId node, const Report& report) override;
     void starts(NodeId node, const GroupName& group) override;
 
   private:
     Cluster& cluster_;
+    std::map<NodeId, WorldTime> held_before_view_;
 };
 
 }  // namespace hb::sim

@@ -49,6 +49,10 @@ bool witness_counts(Cluster& cluster, const Node& starter, const Node& holder) {
     if (knows_of_none(starter) || knows_of_none(holder)) return false;
     const WitnessWord word = starter.witness_word();
     if (std::min(word, holder.witness_word()) < cluster.witness()->promised_from()) return false;
+    // A holder whose admin has removed the witness never follows into the round of a claim (Q14).
+    if (word.step() == WitnessWord::Step::kWithout && !holder.timings().witness_line &&
+        holder.witness_word().step() == WitnessWord::Step::kWithout)
+        return false;
     return word.step() != WitnessWord::Step::kWithout || holder.witness_word() < word ||
            starter.has_vote();
 }

@@ -44,7 +44,8 @@ class LimitWatch final : public Limits {
         const std::optional<View>& view = host.resource()->seen().view;
         if (view && 2 * view->members.size() <= config_.nodes && !host.has_vote())
             started_without_arbiter_.insert(started_);
-        if (!config_.has_mirrors || config_.witness || config_.fencing) return;
+        const bool has_witness = config_.witness && host.timings().witness_line;
+        if (!config_.has_mirrors || has_witness || config_.fencing) return;
         const auto& options = config_.groups[started_].data;
         if (options && options->empty() && view && view->members.size() == 1)
             risked_.insert(started_);

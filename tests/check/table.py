@@ -59,7 +59,7 @@ JOBS = [
         [Program(f'{CHAOS} --seeds SEEDS:10000 --minutes 15')]),
     Row('known-faults', 5, 'chaos must find the known faults of earlier releases', [*LAB, b.old_releases],
         [Program(f'{CHAOS} --known-faults {BUILD}/releases')]),
-    Row('upgrade', 12, 'upgrades from each release; needs Debian 12', [*LAB, b.old_releases], [Suites('upgrade')]),
+    Row('upgrade', 8, 'upgrades from each release; needs Debian 12', [*LAB, b.old_releases], [Suites('upgrade')]),
     *Row('slow', 12, 'the longest stories of the lab', LAB, [Suites('slow', STORIES, is_sample=False)]).in_parts(2),
     *Row('repeats', 20, 'the stories of the lab with all their variants and repetitions', LAB,
          [Suites('lab', STORIES, is_sample=False)]).in_parts(2),

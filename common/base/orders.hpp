@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/base/cluster_state.hpp"
+#include "common/base/node_set.hpp"
 
 namespace hb {
 
@@ -14,8 +15,9 @@ struct GroupOrders {
     std::uint64_t label = 0;  // 0: the group has none
     RunOrder run;
     Maintenance maintenance;
+    NodeSet keepers = {};  // M4: the other nodes that hold the group
     HB_FIELDS(GroupOrders, HB_F(name), HB_F(label), HB_F(run, OrNone{}),
-              HB_F(maintenance, OrNone{}))
+              HB_F(maintenance, OrNone{}), HB_F(keepers))
 };
 
 struct Orders {

@@ -64,12 +64,42 @@ Profile moves_while_apart() {
     return p;
 }
 
+// The owner keeps the group without the witness, because the standby has confirmed that it knows.
+Profile standby_reboots_in_maintenance() {
+    Profile p = scripted([](Cluster& cluster, Faults& /*faults*/) {
+        const auto [owner, standby] = std::array{node_id(0), node_id(1)};
+        pass(cluster, 15);
+        cluster.wish(owner, ipc::RequestKind::kTakeover);
+        await_owner(cluster, owner);
+        pass(cluster, 1);
+        cluster.wish(owner, ipc::RequestKind::kMaintenanceOn);
+        pass(cluster, 2);
+        cluster.node(standby).power_off();
+        cluster.network().cut_both(owner, standby);
+        cluster.witness()->cut(owner, true, true);
+        cluster.node(standby).boot();
+        pass(cluster, 6);
+        cluster.wish(standby, ipc::RequestKind::kMaintenanceOff);
+        pass(cluster, 4);
+        if (cluster.holders(0).size() != 1)
+            cluster.violated("O2 the holder is remembered", "a is not the only owner");
+    });
+    p.adjust = [](ClusterConfig& c) {
+        c.witness = true;
+        c.keepalive = c.deadtime / 6;
+        for (GroupSpec& group : c.groups)
+            group.has_address = false;
+    };
+    return p;
+}
+
 constexpr NamedProfile kRegressions[] = {
     {"equal-branches", data_branches_end_at_one_position},
     {"fork-and-renewal", data_fork_meets_a_renewal},
     {"both-promoted-by-hand", data_both_are_promoted_by_hand},
     {"volume-outlives-replacement", data_volume_outlives_its_replacement},
     {"move-while-apart", moves_while_apart},
+    {"standby-reboots-in-maintenance", standby_reboots_in_maintenance},
 };
 
 }  // namespace

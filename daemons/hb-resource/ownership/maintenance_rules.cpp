@@ -21,8 +21,12 @@ Remembered MaintenanceRules::recall(const Group& g) {
     return old;
 }
 
-void MaintenanceRules::recall_from_disk(const Group& g, const Maintenance& stored) {
-    if (stored > g.maintenance && !known_.s.dropped.m5_remember) keeping_[g].maintenance = stored;
+void MaintenanceRules::recall_from_disk(const Group& g, const GroupOrders& stored) {
+    if (known_.s.dropped.m5_remember) return;
+    keeping_[g].maintenance = std::max(g.maintenance, stored.maintenance);
+    // With the lowest generation, anything that the holder itself has said counts more.
+    for (const NodeId node : stored.keepers)
+        keeping_[g].keepers.try_emplace(node, Keeper{.generation = 1});
 }
 
 // N2. The low counter lets every word that an admin has given since then count more.

@@ -27,7 +27,7 @@ class MaintenanceRules {
     // ---- groups come and go by a reload
     // Returns the record that was remembered, for the pin in it.
     [[nodiscard]] Remembered recall(const Group& g);
-    void recall_from_disk(const Group& g, const Maintenance& stored);  // O2
+    void recall_from_disk(const Group& g, const GroupOrders& stored);  // O2
     void remember(const Group& g);
     // Does a group run here in maintenance that no line of haresources has any more? (M2)
     [[nodiscard]] bool keeps_removed_groups() const;

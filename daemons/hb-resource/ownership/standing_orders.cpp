@@ -19,6 +19,13 @@ bool are_of_one_group(const GroupOrders& a, const GroupOrders& b) {
     return a.name == b.name || (a.label != 0 && a.label == b.label);
 }
 
+NodeSet other_keepers(const Group& g, NodeId self) {
+    NodeSet nodes;
+    for (const auto& [node, keeper] : g.keeping.keepers)
+        if (node != self && !keeper.released) nodes.insert(node);
+    return nodes;
+}
+
 }  // namespace
 
 StandingOrders::StandingOrders(const Situation& known, Outbox& outbox, AdminWishes& wishes)
@@ -28,7 +35,7 @@ StandingOrders::StandingOrders(const Situation& known, Outbox& outbox, AdminWish
       stored_(known.s.orders),
       has_news_(known.s.has_unsaved_orders) {}
 
-Maintenance StandingOrders::recall(const Group& g) {
+GroupOrders StandingOrders::recall(const Group& g) {
     GroupOrders own{.name = fingerprint64(g.settings.name), .label = label_mark(g)};
     const auto is_own = [&](const GroupOrders& old) { return are_of_one_group(old, own); };
     auto old = std::ranges::find(stored_.groups, own.name, &GroupOrders::name);
@@ -37,10 +44,13 @@ Maintenance StandingOrders::recall(const Group& g) {
         own.run = old->run;
         own.maintenance = old->maintenance;
         if (rank(own.maintenance.by) >= known_.s.config.nodes.size()) own.maintenance.by = {};
+        for (const NodeId node : old->keepers)
+            if (node != known_.s.self && rank(node) < known_.s.config.nodes.size())
+                own.keepers.insert(node);
         has_news_ = std::exchange(*old, own) != own || has_news_;
     }
     entries_[g] = {.order = own.run, .stored = own, .label = g.settings.label};
-    return own.maintenance;
+    return own;
 }
 
 void StandingOrders::set(const Group& g, const RunOrder& to) {
@@ -120,6 +130,8 @@ void StandingOrders::save_news() {
         // N2 restores the maintenance of a change, for as long as that is needed.
         if (g.maintenance.by_admin || (now.maintenance.on && !g.maintenance.on))
             now.maintenance = g.maintenance;
+        if (g.maintenance.by_admin || !now.keepers.empty())
+            now.keepers = other_keepers(g, known_.s.self);
         if (entry.label != g.settings.label) {
             entry.label = g.settings.label;
             now.label = label_mark(g);

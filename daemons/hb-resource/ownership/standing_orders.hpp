@@ -10,8 +10,8 @@ class StandingOrders {
   public:
     StandingOrders(const Situation& known, Outbox& outbox, AdminWishes& wishes);
 
-    // For a group that is new to this process. Returns its stored maintenance setting.
-    [[nodiscard]] Maintenance recall(const Group& g);
+    // For a group that is new to this process. Returns what is stored for it.
+    [[nodiscard]] GroupOrders recall(const Group& g);
     // The report is a peer's, or that of an earlier life of this process.
     void learn(const Report& report);
     void request(const ipc::AdminRequest& r);  // kStop or kStart

@@ -86,7 +86,11 @@ bool WitnessCore::runs_nothing(const Node& other, const Node& n) const {
 }
 
 void WitnessCore::decide(MonoTime now, Out& out) {
-    if (!wanted_) wanted_ = claimed_ballot(now);
+    // A claim replaces a ballot that waits for the disk, of which no node has heard. When that one
+    // is written, the lost node may be back, and it would be too late for the claim.
+    if (const auto claim = claimed_ballot(now);
+        claim && (!wanted_ || claim->round > wanted_->round))
+        wanted_ = claim;
     if (!wanted_) {
         const Node& a = nodes_[0];
         const Node& b = nodes_[1];

@@ -93,6 +93,29 @@ Profile standby_reboots_in_maintenance() {
     return p;
 }
 
+Profile force_waits_for_a_volume() {
+    return scripted_data(Arbiter::kNone, [](Cluster& cluster) {
+        Node& primary = cluster.node(kPrimaryNode);
+        Node& replica = cluster.node(kReplicaNode);
+        cluster.data().front().cut(true);
+        wait_until(cluster, [&] { return replica.disk().data.front().record.set.size() == 1; });
+        const std::uint64_t era = replica.disk().data.front().record.id.era;
+        primary.power_off();
+        pass(cluster, 3);
+        replica.set_illness(Illness::kVolume);
+        cluster.ask(kReplicaNode,
+                    {.kind = ipc::RequestKind::kDataForce, .group = "g1", .force = true});
+        pass(cluster, 1);
+        if (!cluster.was_granted(cluster.requests())) cluster.violated("script", "no force");
+        primary.boot();
+        expect_writes(cluster, kPrimaryNode);
+        replica.set_illness(Illness::kNone);
+        pass(cluster, 5);
+        if (replica.disk().data.front().record.id.era != era)
+            cluster.violated("D12 a late force is cancelled", "b has deposed a");
+    });
+}
+
 constexpr NamedProfile kRegressions[] = {
     {"equal-branches", data_branches_end_at_one_position},
     {"fork-and-renewal", data_fork_meets_a_renewal},
@@ -100,6 +123,7 @@ constexpr NamedProfile kRegressions[] = {
     {"volume-outlives-replacement", data_volume_outlives_its_replacement},
     {"move-while-apart", moves_while_apart},
     {"standby-reboots-in-maintenance", standby_reboots_in_maintenance},
+    {"force-waits-for-a-volume", force_waits_for_a_volume},
 };
 
 }  // namespace

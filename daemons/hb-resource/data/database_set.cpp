@@ -40,6 +40,9 @@ void DatabaseSet::take(const DataOperationCancelled& cancelled, DataOutput& out)
 // on the disk now, or the copy that the admin has chosen would count as outdated.
 void DatabaseSet::force(const DataFacts& facts) {
     forced_on_ = facts.record().id;
+    forced_without_ = {};
+    for (const DataPeer& peer : facts.peers)
+        if (peer.is_absent) forced_without_.insert(peer.node);
     force_awaits_status_ = true;
     copy_.look_again();
     check_.agree();
@@ -225,6 +228,9 @@ std::optional<ipc::DataWish> DatabaseSet::wish(const DataFacts& facts) {
     replica_.judge(facts, copy_);
     if (serves()) primary_->judge(facts);
     if (forced_on_ != facts.record().id || copy_.status().lineage.empty()) forced_on_.reset();
+    // A hanging volume can delay the force until a node with the newer data is back.
+    for (const DataPeer& peer : facts.peers)
+        if (peer.report != nullptr && forced_without_.contains(peer.node)) forced_on_.reset();
     if (!forced_on_) return next_wish(facts, standing(facts));
     if (force_awaits_status_) return std::nullopt;
     return ipc::DataWish{.name = facts.spec.name,

@@ -97,6 +97,7 @@ class DatabaseSet final : public DataSet {
     bool has_discarded_ = false;  // since the copy became a member
     bool force_awaits_status_ = false;
     std::optional<RecordId> forced_on_;
+    NodeSet forced_without_;                // the nodes that were absent when the admin decided
     std::optional<MonoTime> leaves_until_;  // it waits so long for its yield to take effect
 };
 

@@ -54,9 +54,13 @@ void take_new_copy_number(DataEntry& own, const StepContext& context) {
 void note_split(DataEntry& own, const StepContext& context) {
     if (own.is_member(context.self)) own.is_split = own.is_preserved = true;
     const DataEntry* const theirs = context.of_named;
-    if (theirs != nullptr && theirs->record.contradicts(own.record) &&
-        !theirs->record.names(context.self))
-        own.record = theirs->record;
+    if (theirs == nullptr || !theirs->record.contradicts(own.record)) return;
+    if (theirs->record.names(context.self)) {
+        if (own.record.names(context.self)) return;
+        // The data may have gone back with the record, so it must not pass for the listed copy.
+        own.copy = std::max(own.copy + 1, first_copy_number(theirs->record, context));
+    }
+    own.record = theirs->record;
 }
 
 }  // namespace

@@ -116,6 +116,19 @@ Profile force_waits_for_a_volume() {
     });
 }
 
+// After two restores, the replica has a record with the primary's id that does not list it.
+Profile record_of_another_past() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        Node& replica = cluster.node(kReplicaNode);
+        StateDirectory state = replica.disk();
+        state.data.front().record.set.pop_back();
+        replica.power_off();
+        restore_state(replica, state);
+        replica.boot();
+        expect_writes(cluster, kPrimaryNode);
+    });
+}
+
 constexpr NamedProfile kRegressions[] = {
     {"equal-branches", data_branches_end_at_one_position},
     {"fork-and-renewal", data_fork_meets_a_renewal},
@@ -124,6 +137,7 @@ constexpr NamedProfile kRegressions[] = {
     {"move-while-apart", moves_while_apart},
     {"standby-reboots-in-maintenance", standby_reboots_in_maintenance},
     {"force-waits-for-a-volume", force_waits_for_a_volume},
+    {"record-of-another-past", record_of_another_past},
 };
 
 }  // namespace

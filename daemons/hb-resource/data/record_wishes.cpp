@@ -87,11 +87,16 @@ std::optional<ipc::DataWish> wish_of_pair(const DataFacts& facts, const OwnStand
 std::optional<ipc::DataWish> wish_after_split(const DataFacts& facts, const OwnStanding& own) {
     if (own.is_owner && own.is_primary) return std::nullopt;
     ipc::DataWish wish = wish_for(facts, DataStep::kSplit);
-    for (const DataPeer& peer : facts.peers)
-        if (facts.is_contradicted_by(peer) && peer.report->role == DataRole::kPrimary &&
-            !peer.report->token.empty() && !peer.report->is_blocked &&
-            !peer.report->entry.record.names(facts.self))
+    for (const DataPeer& peer : facts.peers) {
+        if (!facts.is_contradicted_by(peer) || peer.report->role != DataRole::kPrimary ||
+            peer.report->token.empty())
+            continue;
+        // A primary whose record lists this node may be blocked for that very reason.
+        const bool is_only_member =
+            facts.record().set.size() == 1 && facts.record().names(peer.node);
+        if (peer.report->entry.record.names(facts.self) ? is_only_member : !peer.report->is_blocked)
             wish.node = peer.node;
+    }
     const bool is_news = facts.is_contested() && !facts.entry.is_split;
     return wish.node || is_news ? std::optional(wish) : std::nullopt;
 }

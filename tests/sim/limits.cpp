@@ -4,6 +4,7 @@
 #include <array>
 
 #include "tests/sim/checkers/lost_checker.hpp"
+#include "tests/sim/checkers/rest_checker.hpp"
 #include "tests/sim/checkers/route_checker.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/resource_process.hpp"
@@ -41,6 +42,8 @@ class LimitWatch final : public Limits {
             if (record_on(node).id.era < record_on(forcer).id.era)
                 started_while_overruled_.insert(started_);
         Node& host = cluster_.node(node);
+        for (std::size_t g = 0; g < config_.groups.size(); g++)
+            if (g != started_ && host.kernel().has_copy(g)) started_beside_copy_.emplace(node, g);
         const std::optional<View>& view = host.resource()->seen().view;
         if (view && 2 * view->members.size() <= config_.nodes && !host.has_vote())
             started_without_arbiter_.insert(started_);
@@ -55,7 +58,18 @@ class LimitWatch final : public Limits {
         forced_.insert(config_.group_index(request.group));
         forcers_.insert(request.node.value_or(node));
     }
-    void lost_state(NodeId node) override { without_state_.insert(node); }
+    void recorded(NodeId node, const DataEntries& entries) override {
+        for (const DataEntry& entry : entries)
+            knowers_[entry.name][entry.record.id.era].insert(node);
+    }
+    void lost_state(NodeId node) override {
+        without_state_.insert(node);
+        if (!forcers_.contains(node)) return;
+        for (const std::size_t group : forced_) {
+            const auto& eras = knowers_[config_.data_name(group)];
+            if (!eras.empty() && eras.rbegin()->second == NodeSet{node}) forgotten_.insert(group);
+        }
+    }
 
     // limits.md, "Two owners": it "may start the groups with its old data".
     [[nodiscard]] bool lost_host_boots_alone(const Violation& violation) const {
@@ -72,6 +86,21 @@ class LimitWatch final : public Limits {
     // limits.md, "Replicated data": it does so "even if the other node has served clients since".
     [[nodiscard]] bool forced_copy_prevails(const Violation& violation) const {
         return is_parted_data(violation) && concerns(violation, started_while_overruled_);
+    }
+
+    // limits.md, "Replicated data": the other node "serves its older data".
+    [[nodiscard]] bool force_forgotten(const Violation& violation) const {
+        return is_parted_data(violation) && concerns(violation, forgotten_);
+    }
+
+    // resources.md, "Copies on other nodes": it may have come with the start of another group.
+    [[nodiscard]] bool copy_may_be_needed(const Violation& violation) const {
+        return std::ranges::any_of(started_beside_copy_, [&](const auto& copy) {
+            const Node& host = cluster_.node(copy.first);
+            return host.holds_anything() &&
+                   violation.detail ==
+                       copy_left_over(config_.groups[copy.second].name, host.name());
+        });
     }
 
     // promises.md, "DRBD": without a witness or fencing, "a split brain occurs".
@@ -108,6 +137,9 @@ class LimitWatch final : public Limits {
     std::set<std::size_t> risked_;
     std::set<std::size_t> started_without_arbiter_;
     std::set<std::size_t> started_while_overruled_;
+    std::set<std::size_t> forgotten_;
+    std::set<std::pair<NodeId, std::size_t>> started_beside_copy_;
+    std::map<DataName, std::map<std::uint64_t, NodeSet>> knowers_;  // of each era
     NodeSet forcers_;
     NodeSet without_state_;
 };
@@ -121,6 +153,8 @@ constexpr std::array kLimits{
     Limit{"lost-host-boots-alone", &LimitWatch::lost_host_boots_alone},
     Limit{"accepted-data-loss", &LimitWatch::accepted_data_loss},
     Limit{"forced-copy-prevails", &LimitWatch::forced_copy_prevails},
+    Limit{"force-forgotten", &LimitWatch::force_forgotten},
+    Limit{"copy-may-be-needed", &LimitWatch::copy_may_be_needed},
     Limit{"risky-failover", &LimitWatch::risky_failover},
     Limit{"metric-unknown", &LimitWatch::metric_unknown},
 };

@@ -49,7 +49,10 @@ Result<void> MasterFiles::write(Write how, const config::FileSet& set, Written w
     const Duration takes = world.prng().between(500us, node_.cluster().config().deadtime / 4);
     process_.after_disk(takes, [this, &world, how, set, written = std::move(written)] {
         StateDirectory& disk = node_.disk();
-        if (disk.full) return written(failure("No space left on device"));
+        if (disk.full) {
+            disk.files_refused = world.now();
+            return written(failure("No space left on device"));
+        }
         if (how == Write::kKeep && set.in_force != disk.files.in_force) {
             disk.files_since = world.now();
             world.say(node_.name(), "runs with files {}", set.in_force.count);

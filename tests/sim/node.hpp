@@ -63,6 +63,7 @@ struct StateDirectory {
     bool was_lost = false;  // at some time in this run
     config::FileSet files;
     WorldTime files_since{};
+    WorldTime files_refused{};  // for lack of space
     config::ClusterChange change;
 };
 

@@ -79,8 +79,10 @@ class SimKernel {
         return address_call_ends_.at(group);
     }
 
-    // Returns the metric of a routed group. It is valid while the first resource is up.
-    [[nodiscard]] std::uint32_t route_metric(std::size_t group) const { return metrics_.at(group); }
+    // Returns the metric of a routed group. A route that the suite has not added has the metric 0.
+    [[nodiscard]] std::uint32_t route_metric(std::size_t group) const {
+        return metrics_.contains(group) ? metrics_.at(group) : 0;
+    }
     void set_route_metric(std::size_t group, std::uint32_t metric) { metrics_[group] = metric; }
 
     // ---- agents

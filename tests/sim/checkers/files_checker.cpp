@@ -19,6 +19,7 @@ void FilesChecker::starts(NodeId id, const GroupName& group) {
     if (membership == nullptr || !membership->accepted() || n.respawns(Kind::kMembership) > 1)
         return;
     if (is_open(n.disk().change.phase)) return;  // N7: it takes no other files then
+    if (n.disk().files_refused > n.born_at(Kind::kMembership)) return;
     if (const auto held = held_before_view_.find(id);
         held != held_before_view_.end() && held->second >= n.born_at(Kind::kMembership))
         return;

@@ -2,7 +2,8 @@
 // a group. (rest_checker.hpp sees that all nodes that are up have the same files in the end.)
 //
 // NOT promised: when hb-membership of that node dies before it has joined the peers, when no
-// peer gives it the files within 20 s, or when it finds a group running at its start.
+// peer gives it the files within 20 s, when it cannot save them (F4), or when it finds a group
+// running at its start.
 #pragma once
 
 #include <map>

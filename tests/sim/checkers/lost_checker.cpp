@@ -1,11 +1,21 @@
 #include "tests/sim/checkers/lost_checker.hpp"
 
+#include <algorithm>
+
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/membership_process.hpp"
+#include "tests/sim/resource_process.hpp"
 
 namespace hb::sim {
 namespace {
 constexpr const char* kLostNodeWaits = "Q14 a lost node waits";
+
+bool lacks_all_data(Node& node) {
+    const auto& report = node.resource()->published();
+    return report && std::ranges::all_of(report->groups, [](const auto& group) {
+               return group.second.state == GroupState::kStopped && !group.second.no_data.empty();
+           });
+}
 }  // namespace
 
 // The admin's later word counts. A node acts on it before the answer has arrived.
@@ -41,7 +51,7 @@ void LostChecker::follow(NodeId node, Loss& loss) {
         return n.timings().witness_line && witness.serves(n.id());
     };
     if (lost.powered() || !survivor.all_work() || !asks(survivor) ||
-        !survivor.on_host().lost.contains(node))
+        !survivor.on_host().lost.contains(node) || lacks_all_data(survivor))
         loss.told_since = now;
     if (now - loss.told_since > 2 * deadtime && loss.known_in_boot != witness.boots()) {
         // Q4: while a vote for the lost node waits for the disk, the survivor gets no answer.
@@ -59,6 +69,7 @@ bool LostChecker::is_unwarned(NodeId node) const {
     const auto loss = losses_.find(node);
     return loss != losses_.end() &&
            (cluster_.witness() == nullptr || loss->second.has_missed_witness ||
+            !cluster_.node(node).written().witness_line ||
             loss->second.known_in_boot != cluster_.witness()->boots());
 }
 

@@ -2,7 +2,8 @@
 // not ask the witness what it knows, but whether the survivor has had the chance to tell it.
 //
 // NOT promised: anything of a node that has not reached such a witness ever since its boot. A
-// witness forgets a claim that it could not save when it restarts, and when both nodes do.
+// witness forgets a claim that it could not save when it restarts, and when both nodes do. A
+// survivor that can run no group claims nothing (D16), because only the lost node could serve.
 #pragma once
 
 #include <map>

@@ -57,8 +57,7 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
         const auto& report = n->resource()->published();
         if (!report || !report->groups.contains(spec.name)) return n->name() + " says nothing";
         const GroupReport& g = report->groups.at(spec.name);
-        if (n->kernel().has_copy(index))
-            return fmt::format("C1: a copy of {} runs on {}", spec.name, n->name());
+        if (n->kernel().has_copy(index)) return copy_left_over(spec.name, n->name());
         if (g.move_away) return "L5: move-away left over on " + n->name();
         if (g.maintenance.on) return "M1: maintenance left over on " + n->name();
         if (g.move_to) return "L5: a move left over on " + n->name();
@@ -95,6 +94,10 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
 }
 
 }  // namespace
+
+std::string copy_left_over(const std::string& group, const std::string& node) {
+    return fmt::format("C1: a copy of {} runs on {}", group, node);
+}
 
 std::optional<std::string> not_at_rest(Cluster& cluster) {
     Standing standing;

@@ -15,5 +15,7 @@ namespace hb::sim {
 
 // Nothing: the cluster is at rest. Else the first thing that is not as it must be in the end.
 [[nodiscard]] std::optional<std::string> not_at_rest(Cluster& cluster);
+// What not_at_rest() says of a stray copy.
+[[nodiscard]] std::string copy_left_over(const std::string& group, const std::string& node);
 
 }  // namespace hb::sim

@@ -76,7 +76,7 @@ Profile standby_reboots_in_maintenance() {
         pass(cluster, 2);
         cluster.node(standby).power_off();
         cluster.network().cut_both(owner, standby);
-        cluster.witness()->cut(owner, true, true);
+        cluster.witness()->cut(owner, /*to_witness=*/false, /*to_node=*/false);
         cluster.node(standby).boot();
         pass(cluster, 6);
         cluster.wish(standby, ipc::RequestKind::kMaintenanceOff);

@@ -238,6 +238,19 @@ TEST(WitnessCore, TellsOfAClaimThatWaitsBehindAnotherBallotUntilTheNodesMeet) {
     EXPECT_FALSE(w.ends[1].heard.declared_lost);
 }
 
+TEST(WitnessCore, SavesAClaimIfTheDiskGetsRoomAfterTheLostNodeHasBooted) {
+    Witnessed w;
+    w.disk_works = false;
+    w.talk(2s, {0, 1}, kWith1);
+    w.claims[0] = 3;
+    w.talk(2s, {0}, kWithout1, /*alone=*/true);
+    w.talk(2s, {0, 1}, kWithout1, /*alone=*/true);
+    w.disk_works = true;
+    w.talk(2s, {0, 1}, kWithout1, /*alone=*/true);
+    EXPECT_EQ(w.ends[1].heard.word, WitnessWord::with(3));
+    EXPECT_EQ(w.ends[1].heard.vote, node_id(0));
+}
+
 TEST(WitnessCore, DoesNotOfferItselfWhileItCannotBeginARound) {
     Witnessed w;
     w.disk_works = false;

@@ -184,7 +184,8 @@ health_dep = declare_dependency(link_with: health_lib, dependencies: [core_dep, 
 group_files_lib = static_library('hb_group_files',
   'hb-master/group_files/group_files.cpp', 'hb-master/group_files/post.cpp',
   'hb-master/group_files/tree_keeper.cpp', 'hb-master/group_files/tree_keeper_copy.cpp',
-  'hb-master/group_files/tree_rules.cpp', dependencies: [core_dep, fuzzed_dep])
+  'hb-master/group_files/tree_rules.cpp', 'hb-master/group_files/tree_history.cpp',
+  'hb-master/group_files/tree_merge.cpp', dependencies: [core_dep, fuzzed_dep])
 group_files_dep = declare_dependency(link_with: group_files_lib, dependencies: core_dep)
 
 # The list of connections. It reads what peers send, and is fuzzed.

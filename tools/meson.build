@@ -33,6 +33,7 @@ tool_sources += files(
 )
 tool_sources += files('hactl/node_reset.cpp', 'hactl/report_json.cpp')
 tool_sources += files('hactl/own_restart.cpp', 'hactl/upgrade.cpp', 'hactl/upgrade_plan.cpp')
+tool_sources += files('hactl/own_files.cpp', 'hactl/terminal.cpp')
 tool_lib = static_library('hb_tool', tool_sources, cpp_pch: pch, include_directories: root_inc,
   dependencies: [daemon_dep, cli11_dep])
 tool_dep = declare_dependency(link_with: tool_lib, dependencies: [daemon_dep, cli11_dep])

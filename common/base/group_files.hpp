@@ -25,12 +25,18 @@ struct TreeDifference {
     NodeId node{};
     std::uint64_t digest = 0;  // of the peer's files, when they were compared
     std::uint32_t count = 0;   // 0: they could not be compared
-    std::string text;          // the first path that differs, or why there was no comparison
+    std::string text;          // the path that matters most, or why there was no comparison
+    // How many of those paths both nodes have changed, and how many only this node. The peer has
+    // changed the rest. Both numbers mean nothing unless the files are judged one by one.
+    std::uint32_t conflicts = 0;
+    std::uint32_t own_changes = 0;
     HB_FIELDS(TreeDifference, HB_F(node), HB_F(digest), HB_F(count),
-              HB_F(text, Sentence{limits::kTreeTextBytes}))
+              HB_F(text, Sentence{limits::kTreeTextBytes}), HB_F(conflicts), HB_F(own_changes))
 };
 
 struct GroupFilesState {
+    static constexpr std::size_t kMostMissing = 4;
+
     GroupName group;
     std::uint64_t digest = 0;  // of the files on disk; 0: not known
     TreeVersion agreed = {};
@@ -41,12 +47,16 @@ struct GroupFilesState {
     std::string test_failure = {};
     std::string not_copied = {};  // why the last copy that the suite began by itself has failed
     std::vector<TreeDifference> differences = {};
+    bool can_go_by_file = false;  // 0.3.0 cannot
+    bool is_by_file = false;      // S7: otherwise the digest and the rules are those of 0.3.0
+    std::vector<std::string> missing = {};  // paths of the lines that do not exist on this node
     HB_FIELDS(GroupFilesState, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(digest),
               HB_F(agreed, OrNone{}), HB_F(is_new), HB_F(is_busy), HB_F(is_on_trial),
               HB_F(unusable, Sentence{limits::kTreeTextBytes}),
               HB_F(test_failure, Sentence{limits::kTreeTextBytes}),
               HB_F(not_copied, Sentence{limits::kTreeTextBytes}),
-              HB_F(differences, Most{limits::kNodes}))
+              HB_F(differences, Most{limits::kNodes}), HB_F(can_go_by_file), HB_F(is_by_file),
+              HB_F(missing, Most{kMostMissing}, Sentence{limits::kTreeTextBytes}))
 };
 
 // It is empty on a node without a `files` line, and on one of a release before 0.3.0.

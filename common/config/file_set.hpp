@@ -56,6 +56,7 @@ struct GroupOffer {
         kAmongAll,
         kAsked,  // for this one group
         kForced,
+        kResolving,  // as kAsked, but the sender wins each conflict; 0.3.0 does not know it
     };
     std::uint64_t key = 0;  // files_key() of the group
     Urge urge = Urge::kAmongAll;

@@ -116,6 +116,20 @@ bool is_excepted(const FilesLine& line, const std::string& path) {
            });
 }
 
+FilesLine without_leftovers(FilesLine line) {
+    // Ansible's backups end with a tilde too. certbot saves a key and a request at each attempt,
+    // and never reads them again.
+    for (const char* pattern :
+         {"*~", "#*#", ".#*", "*.save", "*.save.[0-9]", ".ansible_tmp*", "*.rpmnew", "*.rpmsave",
+          ".git", "[0-9]*_key-certbot.pem", "[0-9]*_csr-certbot.pem"})
+        line.exceptions.emplace_back(pattern);
+    return line;
+}
+
+bool is_password_list(std::string_view path) {
+    return path.ends_with("htpasswd") || path.ends_with("htdigest");
+}
+
 void check_files_lines(const Settings& settings, Diagnostics& diagnostics) {
     std::vector<std::pair<std::string_view, const FilesLine*>> earlier;
     std::set<std::string_view> groups;

@@ -29,6 +29,10 @@ struct DataSpec;
 [[nodiscard]] bool is_excepted(const FilesLine& line, const std::string& path);
 // For a file whose directory is not known.
 [[nodiscard]] bool is_excepted_name(const FilesLine& line, const std::string& name);
+// Adds exceptions for backups and the like, which 0.3.0 compares and copies.
+[[nodiscard]] FilesLine without_leftovers(FilesLine line);
+// A web server only looks names up in such a file, so a test does not obey it.
+[[nodiscard]] bool is_password_list(std::string_view path);
 
 // Needs the groups. Refuses paths that overlap, or that lie on a group's own file system.
 void check_files_lines(const Settings& settings, Diagnostics& diagnostics);

@@ -141,4 +141,27 @@ void add_files_problems(const ClusterStatus& status, const GroupSummary& group, 
     FilesSearch(status, group, out).run();
 }
 
+std::vector<std::string> paths_that_no_node_has(const ClusterStatus& status) {
+    std::vector<std::string> sentences;
+    for (const GroupSummary& group : status.groups) {
+        const GroupFilesState* const own =
+            status.nodes.at(rank(status.self)).record.group_files.find(group.name);
+        if (own == nullptr) continue;
+        for (const std::string& path : own->missing) {
+            const auto lacks = [&](const NodeSummary& node) {
+                const GroupFilesState* const there = node.record.group_files.find(group.name);
+                return there == nullptr || there->digest == own->digest ||
+                       std::ranges::count(there->missing, path) > 0;
+            };
+            if (std::ranges::all_of(status.nodes, lacks))
+                sentences.push_back(fmt::format(
+                    "the files line of {} names '{}', which exists on no node that is up. Check "
+                    "its spelling in ha.cf{}",
+                    group.shown(), path,
+                    path.contains(',') ? ", and separate paths with spaces" : ""));
+        }
+    }
+    return sentences;
+}
+
 }  // namespace hb

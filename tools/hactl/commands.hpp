@@ -78,6 +78,7 @@ struct ApplyOptions {
     bool is_sure = false;
     config::FileSet texts = {};  // of `hactl edit`: they are applied instead of the files on disk
     std::string group = {};      // only the files of this group are applied
+    bool resolve = false;        // they win where another node has changed the same file
 };
 // The files of this node, on all nodes or on none.
 [[nodiscard]] ExitCode run_apply(const ApplyOptions& options);

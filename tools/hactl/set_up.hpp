@@ -41,6 +41,9 @@ struct JoinOptions {
     bool keeps_data = false;  // a database of this host with data of users is no reason to refuse
     std::string state_dir = {};
     bool dry_run = false;
+    // These answer the question about the files that an admin has made on this host.
+    bool keeps_files = false;
+    bool replaces_files = false;
 };
 [[nodiscard]] ExitCode run_join(const JoinOptions& options);
 

@@ -1,0 +1,1 @@
+#include "daemons/hb-master/group_files/tree_merge.hpp"

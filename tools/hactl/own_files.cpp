@@ -1,0 +1,1 @@
+#include "tools/hactl/own_files.hpp"

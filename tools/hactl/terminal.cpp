@@ -1,0 +1,1 @@
+#include "tools/hactl/terminal.hpp"

@@ -20,6 +20,11 @@ namespace {
 
 constexpr std::uint64_t kNearlyFull = std::uint64_t{32} << 20U;
 
+// The names of these events differ in case and detail between the major versions.
+constexpr const char* kIsCommitting =
+    "EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep' OR "
+    "wait_event_type IN ('IO', 'LWLock') AND wait_event ILIKE 'wal%')";
+
 // The answers of a server that takes connections.
 struct ServerView {
     std::string standby_names;
@@ -28,6 +33,7 @@ struct ServerView {
     std::string weak_setting;  // of a database, or of all roles
     std::string idle_slot;     // on a replica
     bool has_tls = false;
+    bool is_committing = false;
     Rows replicas;
     std::optional<Lsn> confirmed;  // on a primary: no commit before this waits any longer
     std::optional<Replay> replay;
@@ -99,11 +105,13 @@ Result<ServerView> ask_server(const Server& server, const std::string& token, bo
                 "pg_is_in_recovery() AND slot_name !~ '^{}' AND {}), current_setting('ssl'), "
                 "pg_last_wal_replay_lsn(), greatest(pg_last_wal_receive_lsn() - "
                 "pg_last_wal_replay_lsn(), 0), CASE WHEN pg_is_in_recovery() THEN "
-                "pg_is_wal_replay_paused() END",
+                "pg_is_wal_replay_paused() END, {}",
                 token.empty() ? kIsReceiving : "false", may_be_empty ? objects : "true", kPeerRole,
-                session.major_version() >= 17 ? "NOT failover" : "true"),
-            9);
+                session.major_version() >= 17 ? "NOT failover" : "true",
+                token.empty() ? "false" : kIsCommitting),
+            10);
         ServerView view{row[0], row[1] == "t", row[2] == "t", row[3], row[4], row[5] == "on"};
+        view.is_committing = row[9] == "t";
         if (!row[8].empty())
             view.replay = {row[6], whole_number<std::uint64_t>(row[7]).value_or(0), row[8] == "t"};
         // After a lost connection the primary may still have the old sender beside the new one.
@@ -197,6 +205,7 @@ std::string role_lines(const Instance& instance, const Server& server,
     if (note && !note->token.empty() && !view->standby_names.empty() &&
         value_of(read_record(instance.settings_file()), "synchronous_standby_names", "?").empty())
         text += "blocked=yes\n";
+    if (view->is_committing) text += "committing=yes\n";
     for (const auto& replica : view->replicas)
         if (is_name(replica[0])) text += fmt::format("replica={}\n", fmt::join(replica, " "));
     return text;

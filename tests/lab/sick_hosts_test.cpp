@@ -285,6 +285,25 @@ TEST_F(SickHosts, the_database_goes_on_when_the_disks_of_either_node_hang) {
     }
 }
 
+TEST_F(SickHosts, the_hanging_volume_of_an_idle_database_is_found_on_either_node) {
+    run_database(Arbiter::kWitness);
+    db_->writers().stop();
+    std::vector<std::string> last;
+    db_->wait("nothing is committed for a while", [&] {
+        db_->pass(7s);
+        const auto next = db_->sql(1, "SELECT pg_snapshot_xmax(pg_current_snapshot())");
+        return std::exchange(last, next) == next;
+    });
+    freeze(2, kSickVolume);
+    wait_problem(1, "host-sick");
+    thaw();
+    db_->wait_whole();
+    wait_all_well();
+    freeze(1, kSickVolume);
+    db_->wait("node2 has taken over", [&] { return node(2).holds(kVip); });
+    db_->judge(2);
+}
+
 TEST_F(SickHosts, without_a_witness_a_primary_steps_aside_only_if_it_can_store_its_promise) {
     run_database(Arbiter::kNone);
     freeze(1, kSickVolume);

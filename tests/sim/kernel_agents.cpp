@@ -216,7 +216,7 @@ void KernelAgents::test_host() noexcept {
     const MonoTime now = clock_.now();
     const SimKernel& kernel = node_.kernel();
     tests_.arm(now + plan_.pace.interval / 2);
-    const bool is_well = kernel.illness() == Illness::kNone && plan_.volumes.empty();
+    const bool is_well = kernel.illness() == Illness::kNone && plan_.doubted.empty();
     if (std::exchange(was_well_, is_well) && is_well) return;  // there is no news
     const auto before = std::exchange(hanging_since_, {});
     const auto test = [&](const std::string& directory, bool hangs) -> resource::Finding {

@@ -55,9 +55,11 @@ class DataSet {
     [[nodiscard]] virtual bool goes_by_record(const DataFacts& /*facts*/) const { return true; }
     // H2: a test write is due, and has not passed.
     [[nodiscard]] virtual bool commits_wait() const { return false; }
-    // H1: the mount points of the copy. They are worth a test while it `is_struggling`.
+    // H1: the mount points of the copy. They are worth a test while it `is_struggling`, and while
+    // its server runs but `writes_nothing` that would show a fault.
     [[nodiscard]] virtual std::set<std::string> volumes() const { return {}; }
     [[nodiscard]] virtual bool is_struggling() const { return false; }
+    [[nodiscard]] virtual bool writes_nothing() const { return false; }
     [[nodiscard]] virtual bool knows_copy() const = 0;
     [[nodiscard]] virtual bool is_owner() const = 0;
     // This node is leaving, and has done what it can for the data before it goes.

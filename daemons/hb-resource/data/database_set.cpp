@@ -105,6 +105,9 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
         volumes_ = {status.volume, status.log_volume};
         std::erase_if(volumes_, [](const std::string& path) { return !path.starts_with('/'); });
     }
+    const std::uint64_t end = status.history ? status.history->end : 0;
+    writes_nothing_ =
+        std::exchange(end_of_writes_, end) == end && status.role != DataRole::kStopped;
     replica_.see(status, facts.spec.patience, facts.now);
     if (serves()) {
         if (primary_->was_overridden(status))
@@ -116,6 +119,7 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
                 out);
         primary_->see(status, facts.now);
         commits_.see(status.acknowledged, facts.pace, facts.now);
+        if (!shows_trouble(facts)) commits_.see_calm(facts.pace, facts.now);
         return operations_.answer(Operation::kStatus, kRunning, "", out);
     }
     if (!is_owner_) return;
@@ -135,6 +139,13 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
 bool DatabaseSet::serves() const {
     return primary_ && copy_.status().role == DataRole::kPrimary &&
            copy_.status().token == primary_->token();
+}
+
+// H2: of a primary that serves. A server that does not answer leaves its replicas unknown.
+bool DatabaseSet::shows_trouble(const DataFacts& facts) const {
+    const DriverStatus& status = copy_.status();
+    return facts.host_is_doubted || status.is_committing || !status.knows_replicas ||
+           status.is_blocked || (primary_ && primary_->is_blocked(facts));
 }
 
 // A test write that has failed is repeated, because its failure stays in the status until then.

@@ -47,6 +47,7 @@ class DatabaseSet final : public DataSet {
     [[nodiscard]] bool commits_wait() const override { return commits_.waits_since().has_value(); }
     [[nodiscard]] std::set<std::string> volumes() const override { return volumes_; }
     [[nodiscard]] bool is_struggling() const override;
+    [[nodiscard]] bool writes_nothing() const override { return writes_nothing_; }
     [[nodiscard]] bool knows_copy() const override {
         return copy_.status().data != CopyState::kUnknown;
     }
@@ -64,6 +65,7 @@ class DatabaseSet final : public DataSet {
   private:
     [[nodiscard]] OwnStanding standing(const DataFacts& facts) const;
     [[nodiscard]] bool serves() const;
+    [[nodiscard]] bool shows_trouble(const DataFacts& facts) const;
     [[nodiscard]] bool wants_probe(const DataFacts& facts) const;
     [[nodiscard]] bool is_ours(const DataFacts& facts) const;
     [[nodiscard]] bool must_demote(const DataFacts& facts) const;
@@ -91,6 +93,8 @@ class DatabaseSet final : public DataSet {
     enum class Turn : std::uint8_t { kNotYet, kChecking, kChecked } turn_ = Turn::kNotYet;
     Chores chores_;
     std::set<std::string> volumes_;  // as last known: a failing disk may hide them
+    std::uint64_t end_of_writes_ = 0;
+    bool writes_nothing_ = false;  // between the last two statuses
     DataOperations operations_;
     bool is_owner_ = false;
     bool has_looked_ = false;     // a primary that an earlier life has left was taken over

@@ -90,6 +90,7 @@ void read_server_line(std::string_view key, std::string_view value, DriverStatus
         server.restarts_unasked = value == "auto";
     }
     if (key == "blocked") status.is_blocked = value == "yes";
+    if (key == "committing") status.is_committing = value == "yes";
     if (key == "chores") status.has_chores = value == "yes";
     if (key != "trait" || server.traits.size() == limits::kDataTraits) return;
     // A short mark tells values apart, and is of little use for guessing a secret.

@@ -126,6 +126,7 @@ struct DriverStatus {
     std::string caution;
     DataServer server;
     bool is_blocked = false;  // commits wait, although the last `wait` has said that they need not
+    bool is_committing = false;  // a write is waiting for the log or for the replica
     bool has_chores = false;
     std::string weakness;
     // Only a mirror has these.

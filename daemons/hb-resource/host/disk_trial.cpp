@@ -58,6 +58,11 @@ void DiskTrial::on_time() noexcept {
 }
 
 void DiskTrial::begin() {
+    if (is_volume_ && !plan_.doubted.contains(directory_) &&
+        tests_ % unsigned{TestPace::kIdleIntervals} != 0) {
+        ++tests_;
+        return end(finding_);
+    }
     if (const Result<void> started = process_ ? Result<void>() : start_process(); !started)
         return end({Ailment::kNoProcesses,
                     fmt::format("it cannot start a process ({})", started.error().text)});

@@ -21,6 +21,8 @@ struct TestPace {
     explicit TestPace(Duration sick_timeout = 30s)
         : interval(std::min<Duration>(sick_timeout, 30s) / 10), lasting(interval * 10 / 3) {}
 
+    static constexpr int kIdleIntervals = 5;  // between two tests of an idle database
+
     Duration interval;
     Duration lasting;  // a fault, or its end, counts after this time
     bool operator==(const TestPace&) const = default;
@@ -60,6 +62,7 @@ struct TestPlan {
     TestPace pace{};
     bool must_write = false;        // a peer is waiting for this node's disk
     std::set<std::string> volumes;  // besides the state directory
+    std::set<std::string> doubted;  // of these; the others are tested less often
     std::set<GroupName> suspects;   // whose processes may be stuck
     std::map<GroupName, ServicePlan> services;
     bool operator==(const TestPlan&) const = default;

@@ -92,7 +92,8 @@ struct GroupCopies {
     // ---- for Sickness
     bool commits_wait = false;  // H2: a test write is due, and has not passed
     bool waits_for_replica = false;
-    std::set<std::string> doubted_volumes = {};
+    std::set<std::string> tested_volumes = {};
+    std::set<std::string> doubted_volumes = {};  // of these
     std::optional<NodeSet> successors = {};  // the nodes whose copies could all serve
     bool has_mirror = false;
     bool owes_promise = false;  // the other copy is waiting for it

@@ -321,9 +321,11 @@ void Replicas::judge_succession(const DataSet& data, const DataFacts& facts, con
     copies.owes_promise = copies.owes_promise || is_asked;
     copies.has_mirror = copies.has_mirror || facts.spec.is_mirror();
     // The replica tests its volume too, because both may be on the same storage.
-    if (data.is_struggling() || g.sickness.is_doubted() || g.sickness.has_ailed() ||
-        (said != nullptr && said->is_stalled))
-        copies.doubted_volumes.merge(data.volumes());
+    const bool is_doubted = data.is_struggling() || g.sickness.is_doubted() ||
+                            g.sickness.has_ailed() || (said != nullptr && said->is_stalled);
+    if (is_doubted) copies.doubted_volumes.merge(data.volumes());
+    if (is_doubted || (data.writes_nothing() && !facts.in_maintenance))
+        copies.tested_volumes.merge(data.volumes());
     const bool is_blocked = data.commits_wait() && data.report(facts).is_blocked;
     if (data.commits_wait()) copies.commits_wait = true;
     copies.waits_for_replica = copies.waits_for_replica || is_blocked;

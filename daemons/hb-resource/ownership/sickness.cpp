@@ -54,7 +54,7 @@ std::vector<const Group*> Sickness::examine(MonoTime now) {
         Case& c = cases_[g];
         c.finding = tested_.state;
         for (const auto& [path, finding] : tested_.volumes)
-            if (finding.ailment > c.finding.ailment && g.copies.doubted_volumes.contains(path))
+            if (finding.ailment > c.finding.ailment && g.copies.tested_volumes.contains(path))
                 c.finding = finding;
         if (!c.is_doubted()) c.full_disk = c.finding.text;
         c.given_up.note(g.state() == GroupState::kFailed || !g.starts.last_failure.empty(), now);
@@ -234,7 +234,8 @@ void Sickness::fall_silent(MonoTime now) {
 
 void Sickness::add_to(TestPlan& plan) const {
     for (const auto& [name, g] : known_.groups) {
-        plan.volumes.insert(g.copies.doubted_volumes.begin(), g.copies.doubted_volumes.end());
+        plan.volumes.insert(g.copies.tested_volumes.begin(), g.copies.tested_volumes.end());
+        plan.doubted.insert(g.copies.doubted_volumes.begin(), g.copies.doubted_volumes.end());
         plan.must_write = plan.must_write || g.copies.owes_promise || !g.sickness.stall.empty();
         const Ailment ailment = g.sickness.finding.ailment;
         if (g.is_active() && (ailment == Ailment::kLate || ailment == Ailment::kHangs))

@@ -49,6 +49,21 @@ TEST(CommitWatch, TheCommitsOfClientsMakeTestWritesNeedless) {
     EXPECT_EQ(watch.test_due(), now + 2s);
 }
 
+TEST(CommitWatch, AnIdleDatabaseIsTestedOnlyWhenItIsNoLongerCalm) {
+    CommitWatch watch;
+    MonoTime now{};
+    for (; now < MonoTime{} + 1h; now += 1s) {
+        ASSERT_GT(watch.test_due(), now);
+        watch.see(DataPosition{1, "t", 8}, TestPace(), now);
+        watch.see_calm(TestPace(), now);
+    }
+    now += 4s;
+    EXPECT_EQ(watch.test_due(), now);
+    watch.test_begins(now);
+    watch.see_calm(TestPace(), now + 1s);
+    EXPECT_EQ(watch.test_due(), now) << "only a commit ends the wait";
+}
+
 TEST(CommitWatch, ItsOwnWriteIsNotTakenForThatOfAClient) {
     CommitWatch watch;
     const MonoTime now{};

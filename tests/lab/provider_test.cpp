@@ -34,6 +34,7 @@ class ProviderTest : public ClusterTest {
     void run_with(const std::string& resource, std::vector<std::string> more = {}) {
         ClusterConfig config{.keepalive = "200ms", .more = std::move(more)};
         config.more.emplace_back("monitor 1s");
+        config.more.push_back("monitor 1s " + resource);
         if (resource == "cloudip") config.more.emplace_back("provider_address cloudip");
         config.groups = {{.resources = "web = clocked " + resource}};
         prepare_cluster(config);

@@ -267,7 +267,7 @@ def play_with_provider(cluster, title):
 
     nginx = second.show('nginx', 'MainPID')
     down.touch()
-    wait(cluster, 'the status names the API', lambda: 'provider-fails' in problems(first))
+    wait(cluster, 'the status names the API', lambda: 'provider-fails' in problems(first), 60 + c.PATIENCE)
     routed.write_text('')
     down.unlink()
     wait(cluster, 'the owner takes the address back', lambda: routed.read_text() == 'node2')

@@ -50,7 +50,7 @@ pure_tests = files(
   'common/status/host_problems_test.cpp', 'common/status/group_down_test.cpp',
   'daemons/hb-role/role_scripts_test.cpp', 'daemons/hb-notify/notify_line_test.cpp', 'daemons/hb-resource/address_agent_test.cpp',
   'daemons/hb-resource/address_batches_test.cpp',
-  'daemons/hb-resource/host_findings_test.cpp',
+  'daemons/hb-resource/host_findings_test.cpp', 'daemons/hb-resource/provider_watch_test.cpp',
   'daemons/hb-resource/address_questions_test.cpp', 'daemons/hb-resource/address_v6_test.cpp',
   'daemons/hb-resource/announce_test.cpp', 'daemons/hb-resource/call_pacer_test.cpp',
   'daemons/hb-resource/filesystem_core_test.cpp', 'daemons/hb-resource/findif_test.cpp',

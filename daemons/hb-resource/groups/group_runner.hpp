@@ -131,6 +131,7 @@ struct RunnerResource {
     bool is_shared = false;   // guarded, and in another group too: it says nothing of this one
     bool is_address = false;
     Provider provider{};
+    Duration longest_pause{};  // between two questions to a provider, if the interval is shorter
 };
 
 struct RunnerSettings {

@@ -17,10 +17,10 @@ std::string detail_or_outcome(const OperationDone& done) {
     return done.detail.empty() ? to_string(done.outcome) : done.detail;
 }
 
-MonoTime after_interval(const RunnerResource& resource, Duration pause, MonoTime now) {
+MonoTime question_after(const RunnerResource& resource, Duration pause, MonoTime now) {
     const bool is_monitored =
         resource.monitor.interval > Duration{} && !resource.monitor.lacks_status;
-    return is_monitored ? now + std::min(pause, resource.monitor.interval) : kForever;
+    return is_monitored ? now + pause : kForever;
 }
 
 }  // namespace
@@ -46,7 +46,7 @@ void ProviderWatch::has(const RunnerSettings& settings, MonoTime now, Out& out) 
         address.settings.stop_timeout = given.stop_timeout.value_or(settings.stop_timeout);
         address.settings.status_timeout = given.status_timeout.value_or(settings.status_timeout);
         if (address.is_kept)
-            address.due = std::min(address.due, after_interval(given, Duration::max(), now));
+            address.due = std::min(address.due, question_after(given, given.monitor.interval, now));
     }
     cancel_if([&](const Call& c) { return c.group == settings.group && before.contains(c.word); },
               out);
@@ -129,7 +129,7 @@ void ProviderWatch::adopt(const GroupName& group, const std::string& word, MonoT
     Address& address = groups_.at(group).addresses.at(word);
     if (std::exchange(address.is_kept, true)) return;
     if (!std::exchange(address.is_taken, true)) address.was_here = true;
-    address.due = after_interval(address.settings, Duration{}, now);
+    address.due = question_after(address.settings, Duration{}, now);
 }
 
 bool ProviderWatch::runs(const GroupName& group) const {
@@ -197,7 +197,7 @@ void ProviderWatch::on_deadline(MonoTime now, Out& out) {
             if (address.must_route && may_route(group, address)) {
                 address.must_route = false;
                 call(name, address, Operation::kStart, out);
-            } else if (after_interval(address.settings, Duration{}, now) == now) {
+            } else if (question_after(address.settings, Duration{}, now) == now) {
                 call(name, address, Operation::kStatus, out);
             }
         }
@@ -242,9 +242,12 @@ void ProviderWatch::routed(const GroupName& name, Address& address, const Operat
                            MonoTime now, Out& out) {
     using Outcome = OperationDone::Outcome;
     address.pause.begin(now);
+    address.between_questions = {};
     if (done.outcome == Outcome::kOk || done.outcome == Outcome::kRunning) {
         address.was_here = true;
-        const MonoTime look = after_interval(address.settings, kSettling, now);
+        const MonoTime look =
+            question_after(address.settings,
+                           std::min<Duration>(kSettling, address.settings.monitor.interval), now);
         if (!address.must_route) address.due = look;
         if (look == kForever) note_trouble(name, address, {}, "", out);
         return;
@@ -257,15 +260,19 @@ void ProviderWatch::routed(const GroupName& name, Address& address, const Operat
         name, address, is_elsewhere ? TroubleKind::kNotRouted : TroubleKind::kProviderFails,
         "the provider's address could not be routed here: " + detail_or_outcome(done), out);
     address.must_route =
-        !address.was_here || after_interval(address.settings, Duration{}, now) == kForever;
+        !address.was_here || question_after(address.settings, Duration{}, now) == kForever;
     address.due = address.pause.ends();
 }
 
 void ProviderWatch::asked(const GroupName& name, Address& address, const OperationDone& done,
                           MonoTime now, Out& out) {
     const bool may = may_route(groups_.at(name), address);
+    // A late call of the former owner takes the address away soon after a move, or never.
+    const RunnerResource& settings = address.settings;
+    address.between_questions = std::max(
+        settings.monitor.interval, std::min(2 * address.between_questions, settings.longest_pause));
     if (!address.must_route || !may)
-        address.due = after_interval(address.settings, Duration::max(), now);
+        address.due = question_after(settings, address.between_questions, now);
     if (done.outcome == OperationDone::Outcome::kRunning) {
         address.was_here = true;
         return note_trouble(name, address, {}, "", out);

@@ -65,6 +65,7 @@ class ProviderWatch {
         bool must_route = false;  // whatever its status says
         MonoTime due = kForever;
         GrowingPause pause = {};
+        Duration between_questions{};                  // grows while the address needs no routing
         std::optional<std::uint64_t> stop_waits = {};  // the runner's call
         bool skips_stop = false;
         TroubleKind trouble_kind{};

@@ -49,6 +49,12 @@ RunnerResource Service::describe(const config::Settings& settings, const GroupNa
                                                                  : Copies::kAsked;
     if (config::is_provider_address(settings, written_)) {
         result.provider = is_built_in ? Provider::kTellsWhere : Provider::kAgent;
+        // An API allows only so many requests, and a general `monitor` line is not meant for it.
+        const auto names_it = [this](const config::MonitorOverride& line) {
+            return line.resource == written_.word || line.resource == written_.type;
+        };
+        if (std::ranges::none_of(settings.monitoring.overrides, names_it))
+            result.longest_pause = 1min;
         result.monitor.is_service = false;
         result.alone = true;
         result.copies = Copies::kIgnored;

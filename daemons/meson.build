@@ -134,6 +134,7 @@ daemon_sources += files(
   'hb-master/change/host_disk.cpp',
   'hb-master/state/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
   'hb-master/main.cpp', 'hb-master/master_daemon.cpp',
+  'hb-master/change/boot_guard.cpp',
   'hb-master/change/host_settings.cpp', 'hb-master/run_lock.cpp', 'hb-master/serial_device.cpp',
   'hb-master/start.cpp', 'hb-master/suite.cpp', 'hb-master/watchdog/watchdog_device.cpp',
   'hb-master/watchdog/watchdog_shell.cpp', 'hb-master/upgrade_watch.cpp',

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "common/config/agents/routing.hpp"
+#include "common/config/boot_links.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/check_addresses.hpp"
 #include "common/config/check_system.hpp"
@@ -118,6 +119,8 @@ void assess_traps(const Subject& subject, Diagnostics& to) {
     check_other_software(fresh, read_host_texts(), to);
     check_outsiders(fresh, subject.before, subject.fresh.places, subject.host, to);
     check_unfenced_disks(fresh, to);
+    for (const BootStart& start : boot_starts(fresh, agent_directories(subject.inquiry.config_dir)))
+        to.warning(start.at, start.warning);
 }
 
 void assess_order(const Subject& subject, Diagnostics& to) {

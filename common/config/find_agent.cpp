@@ -13,7 +13,6 @@
 #include <fstream>
 
 #include "common/config/address_spec.hpp"
-#include "common/config/boot_links.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
@@ -306,9 +305,7 @@ std::optional<Result<FoundAgent>> unit(const Resource& resource, const AgentDire
     if (!resource.args.empty())
         return failure(fmt::format("the systemd unit {} cannot take arguments; remove '{}'",
                                    file->name, printable(resource.args[0])));
-    FoundAgent found{.kind = AgentKind::kUnit, .unit = file->name};
-    if (file->is_enabled) found.warning = boot_warning(file->name);
-    return found;
+    return FoundAgent{.kind = AgentKind::kUnit, .unit = file->name};
 }
 
 // "; did you mean 'IPaddr'?", of all that a word of haresources may name, but units; or the
@@ -358,17 +355,7 @@ std::optional<UnitFile> find_unit(const std::string& type, const AgentDirectorie
         in.units, [&](const std::string& directory) { return exists(directory + "/" + file); });
     if (found == in.units.end()) return std::nullopt;
     const std::string path = *found + "/" + file;
-    return UnitFile{.name = name,
-                    .is_masked = is_masked(path),
-                    .is_enabled = !boot_links(name, in).empty(),
-                    .path = path};
-}
-
-std::string boot_warning(const std::string& unit) {
-    return fmt::format(
-        "unit {} is enabled, so systemd starts it at boot. Each node disables it when ha-suite "
-        "loads this configuration",
-        unit);
+    return UnitFile{.name = name, .is_masked = is_masked(path), .path = path};
 }
 
 AgentDirectories agent_directories(const std::string& config_dir) {

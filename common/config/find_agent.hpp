@@ -76,14 +76,11 @@ struct FoundAgent {
 struct UnitFile {
     std::string name;  // "nginx.service"
     bool is_masked = false;
-    bool is_enabled = false;
     std::string path = {};
 };
 // Of a name with or without its ending; none: there is no such unit.
 [[nodiscard]] std::optional<UnitFile> find_unit(const std::string& name,
                                                 const AgentDirectories& directories);
-// That systemd starts it, too.
-[[nodiscard]] std::string boot_warning(const std::string& unit);
 
 [[nodiscard]] bool is_executable_file(const std::string& path);
 

@@ -13,6 +13,7 @@ common_sources += files(
   'assess.cpp', 'change_steps.cpp', 'check_addresses.cpp', 'groups_file.cpp', 'shown_names.cpp',
   'provider_addresses.cpp', 'compose_files.cpp',
   'boot_links.cpp', 'check_traps.cpp',
+  'roots_paths.cpp',
 )
 
 # The built-in agents. daemons/meson.build has their other files.

@@ -144,15 +144,6 @@ std::vector<std::string> script_warnings(const FoundAgent& script,
         if (::access(file.c_str(), R_OK) != 0)
             warnings.push_back(fmt::format("the script {} needs the file {}, which is missing",
                                            script.path, file));
-    if (is_init_script(script, directories))
-        if (const auto unit = find_unit(name_of_script(script.path), directories);
-            unit && unit->is_enabled)
-            warnings.push_back(
-                script.args.empty()
-                    ? boot_warning(unit->name)
-                    : fmt::format("unit {0} is enabled, so systemd starts it at boot on every "
-                                  "node. Run 'systemctl disable {0}'",
-                                  unit->name));
     return warnings;
 }
 

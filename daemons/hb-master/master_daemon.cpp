@@ -15,7 +15,6 @@
 
 #include "common/base/limits.hpp"
 #include "common/base/overloaded.hpp"
-#include "common/config/boot_links.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
@@ -42,6 +41,7 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
       logs_(suite_),
       settings_(suite_, logs_,
                 [this] {
+                    boot_guard_.disable_services();
                     group_files_.configure(suite_.prepared.loaded.settings);
                     troubles_.reloaded();
                 }),
@@ -118,9 +118,7 @@ int MasterDaemon::run() {
         if (!armed) return kExitFailed;
         watchdog_.emplace(suite_.loop, suite_.log, std::move(*armed), settings.deadtime);
     }
-    for (const Event& event : config::remove_boot_links(
-             settings, config::agent_directories(suite_.prepared.options.config_dir)))
-        suite_.log.log(event);
+    boot_guard_.disable_services();
     suite_.service.status("starting");
     supervisor_.start();
     suite_.loop.run();

@@ -14,6 +14,7 @@
 
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
+#include "daemons/hb-master/change/boot_guard.hpp"
 #include "daemons/hb-master/change/host_files.hpp"
 #include "daemons/hb-master/change/host_settings.hpp"
 #include "daemons/hb-master/group_files/group_files.hpp"
@@ -73,6 +74,7 @@ class MasterDaemon final : private MasterHost {
     Suite suite_;
     LogControl logs_;
     UpgradeWatch upgrades_{suite_};
+    BootGuard boot_guard_{suite_};
     HostSettings settings_;
     Supervisor supervisor_;
     CallRecord calls_;

@@ -9,10 +9,12 @@
 #include "common/base/event.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/assess.hpp"
+#include "common/config/boot_links.hpp"
 #include "common/config/check_exposure.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/coverage.hpp"
 #include "common/config/find_agent.hpp"
+#include "common/runtime/program.hpp"
 #include "tools/hactl/ask_driver.hpp"
 #include "tools/hactl/candidate.hpp"
 #include "tools/hactl/check_agents.hpp"
@@ -132,6 +134,20 @@ bool is_candidate(const CheckOptions& options) {
            !std::filesystem::exists(path.parent_path() / "haresources");
 }
 
+// Adds what `assess` cannot know without asking systemd.
+void check_boot_starts(const config::Settings& settings, const std::string& config_dir,
+                       config::Diagnostics& to) {
+    const config::AgentDirectories directories = config::agent_directories(config_dir);
+    std::string answer;
+    if (config::units_of_groups(settings, directories).empty() ||
+        runtime::run_program(config::boot_question(), &answer) != 0)
+        return;
+    const std::vector<config::BootStart> known = config::boot_starts(settings, directories);
+    for (const config::BootStart& start : config::boot_starts(settings, directories, answer))
+        if (std::ranges::count(known, start.warning, &config::BootStart::warning) == 0)
+            to.warning(start.at, start.warning);
+}
+
 // These checks wait for the network or run programs, which the suite itself must not do.
 void probe_this_host(const CheckOptions& options, const config::Loaded& loaded,
                      config::Diagnostics& to) {
@@ -139,6 +155,7 @@ void probe_this_host(const CheckOptions& options, const config::Loaded& loaded,
         check_pings(loaded.settings, to);
         check_rights_of_checks(loaded.settings, to);
         check_drivers(loaded, options.config_dir, to);
+        check_boot_starts(loaded.settings, options.config_dir, to);
         config::check_exposure(loaded, options.config_dir, to);
         if (loaded.ok())
             suggest_files_lines(loaded.settings, {config::agent_directories(options.config_dir)},

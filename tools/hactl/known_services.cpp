@@ -14,6 +14,7 @@
 
 #include "common/base/limits.hpp"
 #include "common/base/text.hpp"
+#include "common/config/boot_links.hpp"
 #include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/files_lines.hpp"
@@ -77,7 +78,7 @@ std::string reload_of(const config::Resource& resource, const ServicePlaces& pla
 
 bool is_started_at_boot(const KnownService& service, const ServicePlaces& places) {
     const auto unit = config::find_unit(service.name, places.agents);
-    return unit && unit->is_enabled;
+    return unit && !config::enabling_links(*unit, places.agents).empty();
 }
 
 // A port does not say who listens there, so it counts only if there is one candidate.

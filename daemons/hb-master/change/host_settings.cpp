@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/config/boot_links.hpp"
 #include "common/config/secrets.hpp"
 #include "daemons/hb-master/change/reload.hpp"
 
@@ -85,9 +84,6 @@ void HostSettings::drop_fresh(bool were_taken) {
         // Also if only a comment has changed, and no setting.
         std::swap(suite_.prepared.loaded.texts, fresh_.texts);
         suite_.memory.note_texts(suite_.prepared.loaded.texts);
-        for (const Event& event : config::remove_boot_links(
-                 fresh_.settings, config::agent_directories(suite_.prepared.options.config_dir)))
-            suite_.log.log(event);
         on_taken_();
     }
     wipe(fresh_);

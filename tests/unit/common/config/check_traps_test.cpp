@@ -1,11 +1,13 @@
 // Lines that are valid, but do not do what their writer expects.
 #include "common/config/check_traps.hpp"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "common/config/agents/routing.hpp"
 #include "common/config/boot_links.hpp"
 #include "common/config/check_target.hpp"
+#include "common/config/roots_paths.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::config {
@@ -113,26 +115,114 @@ TEST_F(Traps, APasswordThatACommentCuts) {
     EXPECT_EQ(findings("se#cret"), findings("se #cret") + 1);
 }
 
-TEST_F(Traps, OnlyTheUnitsOfGroupsLoseTheirStartAtBoot) {
-    const TestDirectory root;
-    const AgentDirectories in{.resource_d = root / "own",
-                              .init_d = root / "init",
-                              .units = {root.string()},
-                              .systemd_runs = root.string()};
-    for (const std::string name : {"web", "real", "old", "vpn", "script", "other"}) {
-        root.write(name + ".service", "x");
-        root.write("multi-user.target.wants/" + name + ".service", "x");
+class TrapsOnDisk : public Traps {
+  protected:
+    void enable(const std::string& unit, const std::string& by = "multi-user.target.wants") const {
+        root_.write(unit, "x");
+        root_.write(by + "/" + unit, "x");
     }
-    std::filesystem::create_symlink(root / "real.service", root / "alias.service");
+    [[nodiscard]] bool has(const std::string& name) const {
+        return std::filesystem::exists(root_ / name);
+    }
+    // Returns the services that still start at boot afterwards.
+    [[nodiscard]] std::string disable(const Parsed& given, const std::string& answer = "") const {
+        for (const Event& event : remove_boot_links(boot_starts(given.settings, in_, answer)))
+            EXPECT_EQ(event.id, "unit-disabled");
+        std::string left;
+        for (const BootStart& start : boot_starts(given.settings, in_, answer))
+            left += std::filesystem::path(start.service).filename().string() + " ";
+        return left;
+    }
+    // In both texts, {0} stands for the directory.
+    [[nodiscard]] std::string exposed(const char* ha_cf, const char* resources = "") const {
+        const Parsed given = files(fmt::format(fmt::runtime(ha_cf), root_.string()),
+                                   fmt::format(fmt::runtime(resources), root_.string()));
+        return found_by(check_roots_paths, Loaded{.settings = given.settings}, root_.string(), in_);
+    }
+
+    const TestDirectory root_;
+    const AgentDirectories in_{.resource_d = root_ / "own",
+                               .init_d = root_ / "init",
+                               .rc_d = root_ / "hooks",
+                               .hb_agent = "/bin/true",
+                               .units = {root_.string()},
+                               .systemd_runs = root_.string()};
+};
+
+TEST_F(TrapsOnDisk, OnlyTheUnitsOfGroupsLoseTheirStartAtBoot) {
+    for (const std::string name : {"web", "real", "old", "vpn", "script", "other"})
+        enable(name + ".service");
+    std::filesystem::create_symlink(root_ / "real.service", root_ / "alias.service");
     for (const char* script : {"init/old", "init/vpn", "own/script"})
-        root.write(script, "#!/bin/sh\n", 0755);
-    const Settings settings = files("", "web.service alias old vpn::one script").settings;
-    EXPECT_EQ(std::ranges::count(remove_boot_links(settings, in), "unit-disabled", &Event::id), 3);
-    EXPECT_TRUE(remove_boot_links(settings, in).empty());
-    for (const char* name : {"web", "alias", "real", "old"})
-        EXPECT_FALSE(find_unit(name, in).value().is_enabled) << name;
-    for (const char* name : {"vpn", "script", "other"})
-        EXPECT_TRUE(find_unit(name, in).value().is_enabled) << name;
+        root_.write(script, "#!/bin/sh\n", 0755);
+    EXPECT_EQ(disable(files("", "web.service alias old vpn::one script")), "vpn.service ");
+    for (const std::string name : {"web", "real", "old"})
+        EXPECT_FALSE(has("multi-user.target.wants/" + name + ".service")) << name;
+    for (const std::string name : {"vpn", "script", "other"})
+        EXPECT_TRUE(has("multi-user.target.wants/" + name + ".service")) << name;
+}
+
+TEST_F(TrapsOnDisk, SystemdSaysWhichLinksABootFollows) {
+    const std::string answer = R"(Id=graphical.target
+Names=graphical.target default.target
+Wants=backup.service "my\\x2dnet.target" app.target
+
+Id=my\x2dnet.target
+Names="my\\x2dnet.target"
+Requires=early.service
+
+Id=backup.service
+Names=backup.service
+Requires=needed.service
+
+Id=app.target
+Names=app.target
+Wants=part.service
+)";
+    enable("early.service", "my\\x2dnet.target.requires");
+    enable("needed.service", "backup.service.requires");
+    enable("app.target", "graphical.target.wants");
+    enable("part.service", "app.target.wants");
+    enable("part.service", "sleep.target.wants");
+    EXPECT_EQ(disable(files("", "early needed app.target part"), answer), "needed.service ");
+    EXPECT_FALSE(has("my\\x2dnet.target.requires/early.service"));
+    EXPECT_FALSE(has("graphical.target.wants/app.target"));
+    EXPECT_TRUE(has("backup.service.requires/needed.service"));
+    EXPECT_TRUE(has("app.target.wants/part.service"));
+    EXPECT_TRUE(has("sleep.target.wants/part.service"));
+}
+
+TEST_F(TrapsOnDisk, AnInitScriptIsDisabledOnlyIfNoStandbyCanNeedIt) {
+    for (const std::string name : {"billing", "once", "vpn", "rules"}) {
+        root_.write("init/" + name, name == "rules" ? "#!/bin/sh\nx\n" : "#!/bin/sh\nstatus\n",
+                    0755);
+        root_.write("rc2.d/S01" + name, "x");
+    }
+    const Parsed given = files("monitor off once", "billing once vpn::one rules");
+    EXPECT_EQ(boot_starts(given.settings, in_).size(), 4U);
+    EXPECT_EQ(disable(given), "once vpn rules ");
+    EXPECT_TRUE(has("rc2.d/K01billing"));
+}
+
+TEST_F(TrapsOnDisk, WhateverRootRunsOrObeysMustHaveNoOtherWriter) {
+    for (const char* name : {"open", "stack/compose.yaml", "web.service"})
+        root_.write(name, "x", 0777);
+    root_.write("data", "x", 0666);
+    root_.write("own/good", "#!/bin/sh\n", 0755);
+    root_.write("own/includes", fmt::format("#!/bin/sh\n. {}/data\n", root_.string()), 0755);
+    for (const char* line :
+         {"files 10.0.0.5 /etc/site test={0}/open", "files 10.0.0.5 /etc/site reload='sh {0}/data'",
+          "files 10.0.0.5 /etc/site test='cd {0} && ./open'", "respawn root {0}/open",
+          "notify root /bin/true; {0}/open", "env HOOK={0}/open",
+          "health all user=root env=X={0}/open script /bin/true"})
+        EXPECT_EQ(exposed(line), "W") << line;
+    for (const char* word : {"ProviderAddress::/bin/true::{0}/open", "Compose::{0}/stack",
+                             "web.service", "includes", "good::{0}/open"})
+        EXPECT_EQ(exposed("", word), "W") << word;
+    EXPECT_EQ(exposed("logfile {0}/data\nenv DATA={0}/data\nhealth all user=root file {0}/data\n"
+                      "files 10.0.0.5 /etc/site user=daemon test='sh {0}/open'\n",
+                      "Filesystem::{0}/data::{0}/open::ext4 good::{0}/data"),
+              "");
 }
 
 }  // namespace

@@ -255,12 +255,6 @@ TEST_F(FindAgent, KnowsUnits) {
     EXPECT_EQ(find("app@blue"), "app@blue.service");
     EXPECT_EQ(find("data.mount"), "data.mount");
     EXPECT_THAT(find("data"), HasSubstr("Cannot locate"));
-    fs::create_directories(dir_ / "etc-units/multi-user.target.wants");
-    fs::create_symlink(dir_ / "lib-units/nats-server.service",
-                       dir_ / "etc-units/multi-user.target.wants/nats-server.service");
-    EXPECT_THAT(
-        find("nats-server"),
-        HasSubstr("warning: unit nats-server.service is enabled, so systemd starts it at boot"));
 }
 
 }  // namespace

@@ -65,7 +65,7 @@ TEST(ScriptFacts, WhoStartsProgramsBySu) {
 class ScriptOnHost : public testing::Test {
   protected:
     ScriptOnHost() {
-        fs::create_directories(dir_ / "units/multi-user.target.wants");
+        fs::create_directories(dir_ / "units");
         fs::create_directories(dir_ / "init.d");
         fs::create_directories(dir_ / "resource.d");
     }
@@ -103,11 +103,6 @@ TEST_F(ScriptOnHost, WarningsSayWhatItsUserShouldKnow) {
                                 directories_),
                 ElementsAre(HasSubstr("gw has no 'status'"),
                             HasSubstr("gw needs the file /no/hto-mapfuncs, which is missing")));
-    write("units/web.service", "x");
-    write("units/multi-user.target.wants/web.service", "x");
-    EXPECT_THAT(
-        script_warnings(write("init.d/web", "#!/bin/sh\nx status\n"), directories_),
-        ElementsAre(HasSubstr("unit web.service is enabled, so systemd starts it at boot")));
 }
 
 }  // namespace

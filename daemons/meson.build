@@ -41,7 +41,7 @@ core_sources += files(
   'hb-resource/groups/group_monitor.cpp', 'hb-resource/groups/group_runner.cpp', 'hb-resource/groups/group_runner_reload.cpp',
   'hb-resource/groups/known_groups.cpp', 'hb-resource/groups/mount_changes.cpp',
   'hb-resource/groups/ocf_rules.cpp', 'hb-resource/groups/script_rules.cpp',
-  'hb-resource/groups/unit_rules.cpp',
+  'hb-resource/groups/unit_rules.cpp', 'hb-resource/groups/group_runner_words.cpp',
   'hb-resource/ownership/address_claims.cpp', 'hb-resource/ownership/address_questions.cpp',
   'hb-resource/ownership/client_routes.cpp', 'hb-resource/ownership/service_ports.cpp',
   'hb-resource/ownership/sickness.cpp', 'hb-resource/ownership/holders.cpp',
@@ -151,6 +151,8 @@ daemon_sources += files(
   'hb-connections/host_connections.cpp', 'hb-connections/main.cpp', 'hb-connections/wake_packets.cpp',
   'hb-resource/addresses/connections_link.cpp',
   'hb-resource/agents/command.cpp', 'hb-resource/agents/engine.cpp', 'hb-resource/kinds/container.cpp', 'hb-resource/kinds/send_arp.cpp',
+  'hb-resource/agents/compose.cpp', 'hb-resource/agents/container_note.cpp',
+  'hb-resource/agents/containers_core.cpp', 'hb-resource/kinds/engine_events.cpp',
 )
 foreach file : hb_agent_files
   daemon_sources += files('hb-resource/agents/@0@.cpp'.format(file))

@@ -34,6 +34,8 @@ inline constexpr int kOcfNotInstalled = 5;
 inline constexpr int kOcfNotConfigured = 6;
 inline constexpr int kOcfNotRunning = 7;
 inline constexpr int kOcfDegraded = 190;  // it runs
+// This code is our own: the monitor has found a failed part, and has started it again.
+inline constexpr int kOcfRepaired = 200;
 
 // "not installed (5)"
 [[nodiscard]] std::string ocf_code_text(int exit_code);

@@ -8,15 +8,17 @@ namespace hb::lab {
 inline constexpr const char* kEngineStandIn = R"sh(#!/bin/sh
 cd "$(dirname "$0")"
 [ -e state ] || echo created >state
+touch run
 case "$*" in
 ps* | "compose ps"*) echo 0123456789abcdef;;
 container*) echo '[{"Id": "0123456789abcdef", "Name": "/app",
                     "Config": {"Labels": {"com.docker.compose.project": "app"}},
-                    "State": {"Status": "'$(cat state)'"}}]';;
-start* | "compose up"*) echo running >state;;
+                    "State": {"Status": "'$(cat state)'", "StartedAt": "'$(cat run)'"}}]';;
+start* | "compose up"*) echo $$ >run; echo running >state;;
+events*--until*) echo die;;
 stop* | "compose stop") echo exited >state;;
-"compose config") printf 'services:\n  app:\n    image: web\n';;
-image*) [ ! -e no-image ];;
+"compose config"*) echo '{"name": "app", "services": {"app": {"image": "web"}}}';;
+image*) [ ! -e no-image ] || { echo No such image >&2; exit 1; };;
 esac
 )sh";
 

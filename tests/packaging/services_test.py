@@ -182,12 +182,29 @@ def containers_recipe(begins):
 
 
 def a_stack_runs_with_docker(cluster):
-    first, second = cluster.nodes.values()
-    check('unless-stopped' in create_pair(cluster, containers_recipe('hactl init')), 'init does not name the policy')
-    check('unless-stopped' in first.run('hactl', 'check'), 'hactl check does not name the policy')
+    create_pair(cluster, containers_recipe('hactl init'))
     play_with_containers(cluster, 'docker', 2)
     lose_image(cluster, 'docker')
     wait_well(cluster)
+
+
+def only_the_container_that_has_ended_is_started_again(cluster):
+    first = cluster.nodes['node1']
+
+    def inspect(service, what):
+        return shell(first, f"docker inspect -f '{{{{{what}}}}}' $(docker ps -aqf name={service})").strip()
+
+    web = inspect('web', '.State.StartedAt')
+    first.write('/srv/app/docker-compose.yml', STACK.replace('sleep 1000000', 'sleep 2\n    restart: always'))
+    shell(first, 'cd /srv/app; docker-compose up -d')
+    runs = set()
+    wait(cluster, 'the worker runs again and again',
+         lambda: runs.add(inspect('worker', '.State.StartedAt')) or len(runs) > 5)
+    check(inspect('worker', '.HostConfig.RestartPolicy.Name') == 'no', 'Docker would start the worker at boot')
+    first.write('/srv/app/docker-compose.yml', STACK)
+    shell(first, 'cd /srv/app; docker-compose up --no-start; sleep 8; docker-compose start')
+    wait_well(cluster)
+    check(inspect('web', '.State.StartedAt') == web and running(first, 'docker') == 2, 'the web server was disturbed')
 
 
 def the_stack_survives_the_work_of_its_admin(cluster):
@@ -291,6 +308,7 @@ def the_recipe_for_aws_works(cluster):
 
 
 CASES = [the_programs_are_installed, a_unit_that_wraps_compose_is_recognized, a_stack_runs_with_docker,
+         only_the_container_that_has_ended_is_started_again,
          the_stack_survives_the_work_of_its_admin, the_stack_survives_what_happens_to_docker, a_stack_runs_with_podman,
          a_single_container_runs_with_either_engine, the_recipe_for_hetzner_works, the_recipe_for_aws_works]
 

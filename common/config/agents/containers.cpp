@@ -1,6 +1,7 @@
 // Container and Compose: a service that Docker or Podman runs.
 #include <fmt/format.h>
 
+#include "common/base/text.hpp"
 #include "common/config/agents/descriptions.hpp"
 #include "common/config/compose_files.hpp"
 #include "common/config/lexer.hpp"
@@ -13,12 +14,20 @@ constexpr AgentParameter kEngineParameter = {
     .brief = "docker or podman",
     .text = "The engine that runs the containers. By default it is Docker, if that is installed."};
 
+constexpr AgentParameter kPatienceParameter = {
+    .name = "patience",
+    .brief = "seconds until a failover",
+    .text = "How long a container may stay down or keep crashing before the resource fails.",
+    .kind = ParameterKind::kInteger,
+    .standard = "120"};
+
 constexpr AgentParameter kContainerParameters[] = {
     {.name = "name",
      .brief = "name of the container",
      .text = "The name of a container that you have created on every node.",
      .required = true},
     kEngineParameter,
+    kPatienceParameter,
 };
 
 constexpr AgentParameter kComposeParameters[] = {
@@ -30,6 +39,19 @@ constexpr AgentParameter kComposeParameters[] = {
     {.name = "jobs",
      .brief = "services that may end",
      .text = "The services that do a job and exit with the code 0, separated by commas."},
+    {.name = "project",
+     .brief = "name of the project",
+     .text = "The value of compose's option -p."},
+    {.name = "files",
+     .brief = "compose files",
+     .text = "The values of compose's option -f, separated by commas."},
+    {.name = "env_file",
+     .brief = "files with variables",
+     .text = "The values of compose's option --env-file, separated by commas."},
+    {.name = "profiles",
+     .brief = "profiles to turn on",
+     .text = "The values of compose's option --profile, separated by commas."},
+    kPatienceParameter,
 };
 
 void check_container_words(const Parameters& given, ParameterProblems& problems) {
@@ -48,6 +70,16 @@ void check_container_words(const Parameters& given, ParameterProblems& problems)
         refuse("name", "the name of a container");
     if (!path.empty() && !path.starts_with('/'))
         refuse("path", "the absolute path of a compose file or of its directory");
+    if (const std::string& project = value_of(given, "project");
+        !project.empty() && !is_project_name(project))
+        refuse("project", "a name of lower-case letters, digits, '-' and '_'");
+    for (const char* list : {"files", "env_file", "profiles"})
+        for (const std::string& item : comma_list(value_of(given, list)))
+            if (item.empty() || item.starts_with('-'))
+                refuse(list, "a list of names that are separated by commas");
+    if (const auto seconds = whole_number<long>(value_of(given, "patience"));
+        seconds && (*seconds < 4 || *seconds > 86400))
+        refuse("patience", "a number of seconds from 4 to 86400");
 }
 
 constexpr AgentTimes kOfContainers{.start = 60, .stop = 60, .monitor = 20, .interval = 10};

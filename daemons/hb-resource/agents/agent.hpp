@@ -14,6 +14,7 @@
 
 #include "common/base/time.hpp"
 #include "common/config/built_in.hpp"
+#include "common/config/ocf_call.hpp"
 
 namespace hb::agent {
 
@@ -26,6 +27,8 @@ enum class Code : std::uint8_t {  // OCF 1.1, "return codes"
     kNotInstalled = 5,
     kNotConfigured = 6,
     kNotRunning = 7,
+    kDegraded = config::kOcfDegraded,
+    kRepaired = config::kOcfRepaired,  // only if Call::may_repair
 };
 
 struct Answer {
@@ -46,6 +49,7 @@ struct Call {
     unsigned check_level = 0;  // OCF_CHECK_LEVEL: how closely a monitor looks
     bool is_probe = false;     // a monitor that is not repeated: "what is here?"
     bool is_clone = false;     // the cluster manager runs it on several nodes at once
+    bool may_repair = false;   // the monitor may start a part that is missing
     MonoTime deadline{};       // the caller's patience, less what an answer takes
 
     // Empty when not given.

@@ -1,6 +1,6 @@
-// Container and Compose: the engine says what runs. The agent notes which containers it has
-// started, so that it misses one that is removed, and can find their processes when the engine is
-// down.
+// Container and Compose: the engine says what runs, and containers_core.hpp decides what to start.
+// The agent notes its containers, so that it misses one that is removed, and can find their
+// processes when the engine is down.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -13,58 +13,42 @@
 #include "common/base/text.hpp"
 #include "common/config/compose_files.hpp"
 #include "common/config/script_facts.hpp"
-#include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-resource/agents/container_note.hpp"
 #include "daemons/hb-resource/agents/engine.hpp"
-#include "daemons/hb-resource/agents/marker.hpp"
 
 namespace hb::agent {
 namespace {
 
-// An admin may be replacing a container with 'compose up'.
-constexpr Duration kBeforeSecondQuestion = 2s;
 constexpr Duration kEnginesGrace = 10s;  // between SIGTERM and SIGKILL
+constexpr Duration kForAbandonedStart = 1s;
 
-// ---- the note: the id of each container, and its service if it has to run
-
-std::string note_path(const Call& call) {
-    return marker_path(config::kContainerType, call);
-}
-
-Containers read_note(const Call& call) {
-    const std::string text = runtime::read_state_file(note_path(call)).value_or("").value_or("");
-    Containers noted;
-    for (std::string_view line : split(text, '\n'))
-        if (const std::string id(take_until(line, ' ')); !id.empty())
-            noted.push_back({.id = id, .service = std::string(line), .is_extra = line.empty()});
-    return noted;
-}
-
-void write_note(const Call& call, const Containers& wanted) {
-    std::string text;
-    for (const EngineContainer& container : wanted)
-        text += fmt::format("{} {}\n", container.id, container.is_extra ? "" : container.service);
-    if (make_marker_directory()) std::ignore = runtime::replace_state_file(note_path(call), text);
+CareRules care_rules(const Call& call) {
+    const std::vector<std::string> jobs = config::comma_list(call["jobs"]);
+    return {.patience = std::chrono::seconds(whole_number<int>(call["patience"]).value_or(0)),
+            .jobs = {jobs.begin(), jobs.end()},
+            .may_repair = call.may_repair};
 }
 
 // ---- without the engine
 
 // Both engines name the control group of a container after its id.
-std::vector<pid_t> processes_of_container(const EngineContainer& container) {
+std::vector<pid_t> processes_of_container(const NotedContainer& container) {
     std::vector<pid_t> all;
     std::error_code none;
     for (const auto& entry : std::filesystem::directory_iterator("/proc", none))
         if (const auto pid = whole_number<pid_t>(entry.path().filename().string());
-            pid && config::script_text(entry.path() / "cgroup").contains(container.id))
+            pid && !container.id.empty() &&
+            config::script_text(entry.path() / "cgroup").contains(container.id))
             all.push_back(*pid);
     return all;
 }
 
-Answer end_processes_of(const Containers& noted, const Call& call) {
+Answer end_processes_of(const ContainerNote& note, const Call& call) {
     const MonoTime began = runtime::now();
     for (int signal = SIGTERM; runtime::now() < call.deadline; std::this_thread::sleep_for(100ms)) {
         bool is_any_left = false;
-        for (const EngineContainer& container : noted)
+        for (const NotedContainer& container : note.containers)
             for (const pid_t pid : processes_of_container(container))
                 is_any_left = ::kill(pid, signal) == 0 || is_any_left;
         if (!is_any_left) return {};
@@ -73,182 +57,209 @@ Answer end_processes_of(const Containers& noted, const Call& call) {
     return {Code::kGenericError, "the processes of the containers do not end"};
 }
 
+Answer judge_by_processes(ContainerNote& note, const Call& call, const std::string& why) {
+    if (note.containers.empty()) return {Code::kNotInstalled, why};
+    std::set<std::string> alive;
+    for (const NotedContainer& container : note.containers)
+        if (!processes_of_container(container).empty()) alive.insert(container.id);
+    if (call.is_probe) return alive.empty() ? Answer{Code::kGenericError, why} : Answer{};
+    const bool has_failed = has_failed_unseen(note, alive, care_rules(call), runtime::now());
+    write_container_note(call, note);
+    if (has_failed) return {Code::kGenericError, why};
+    return call.may_repair ? Answer{Code::kNotInstalled, why} : Answer{};
+}
+
 // ---- with the engine
 
-bool is_job(const EngineContainer& container, const Containers& all, const Call& call) {
-    const std::string awaited = "," + container.service + ":service_completed_successfully";
-    return std::ranges::count(split(call["jobs"], ','), container.service) > 0 ||
-           std::ranges::any_of(all, [&](const EngineContainer& other) {
-               return ("," + other.depends_on).contains(awaited);
-           });
-}
-
-// After a power failure, the engine would start them at boot, wherever the group runs by then.
-void end_restart_policies(const Engine& engine, const Containers& all) {
-    for (const EngineContainer& container : all)
-        if (!container.restart_policy.empty() && engine.can_change_policies() &&
-            engine.run({"update", "--restart=no", container.id}).ok())
-            say(
-                fmt::format("turned the restart policy '{}' of {} off, because the cluster decides "
-                            "where it runs",
-                            container.restart_policy, container.name));
-}
-
-// Returns what is wrong with the first of the wanted services that does not run, or the empty text.
-std::string first_dead(const Containers& wanted, const Containers& all, const Call& call) {
-    for (const EngineContainer& noted : wanted) {
-        if (noted.is_extra) continue;
-        // An admin may have replaced the container.
-        auto found = std::ranges::find(all, noted.id, &EngineContainer::id);
-        if (found == all.end())
-            found = std::ranges::find_if(all, [&](const EngineContainer& other) {
-                return other.service == noted.service && !other.is_extra;
-            });
-        if (found == all.end()) return fmt::format("the container of {} is gone", noted.service);
-        const bool has_ended_well = found->state == "exited" && found->exit_code == 0;
-        if (found->is_alive() || (has_ended_well && is_job(*found, all, call))) continue;
-        if (found->state != "exited")
-            return fmt::format("the container {} is in the state '{}'", found->name, found->state);
-        return fmt::format("the container {} has exited with the code {}{}", found->name,
-                           found->exit_code,
-                           has_ended_well && call["name"].empty()
-                               ? fmt::format(". If it is meant to, add jobs={}", found->service)
-                               : "");
+// After a power failure, the engine would start the containers at boot, wherever the group runs by
+// then. So each look turns their policies off. The result has the policies that they had.
+Result<Containers> take_containers(Engine& engine, const ContainerNote& note) {
+    auto all = engine.containers(note);
+    if (!all || !engine.can_change_policies()) return all;
+    std::vector<std::string> ids;
+    for (EngineContainer& container : *all) {
+        if (container.restart_policy.empty()) {
+            container.restart_policy = kept_restart_policy(container);
+            continue;
+        }
+        keep_restart_policy(container);
+        ids.push_back(container.id);
+        say(fmt::format("taking the restart policy '{}' of {} over from the engine",
+                        container.restart_policy, container.name));
     }
-    return {};
+    if (ids.empty()) return all;
+    ids.insert(ids.begin(), {"update", "--restart=no"});
+    std::ranges::for_each(engine.ask(std::move(ids)).complaints, say);
+    return all;
+}
+
+// These commands have no time limit of their own, which could leave a part of compose running.
+void start_planned(Engine& engine, const CarePlan& plan, const Containers& all) {
+    const auto start = [&](const auto& is_meant) {
+        std::vector<std::string> words = {"start"};
+        for (const EngineContainer& container : all) {
+            if (!is_meant(container)) continue;
+            say(fmt::format("starting the container {} again (its exit code was {})",
+                            container.name, container.exit_code));
+            words.push_back(container.id);
+        }
+        if (words.size() > 1) std::ranges::for_each(engine.run(std::move(words)).complaints, say);
+    };
+    start([&](const EngineContainer& container) { return plan.start.contains(container.id); });
+    if (plan.bring_up.empty()) return;
+    if (Compose* const stack = engine.stack(); stack != nullptr && stack->services()) {
+        std::vector<std::string> words = {"up", "-d", "--no-build", "--no-recreate", "--no-deps"};
+        words.insert(words.end(), plan.bring_up.begin(), plan.bring_up.end());
+        std::ranges::for_each(stack->run(words).complaints, say);
+        return;
+    }
+    start([&](const EngineContainer& container) {
+        return plan.bring_up.contains(container.service) && !container.is_one_off;
+    });
+}
+
+CarePlan care_for(Engine& engine, Containers all, ContainerNote& note, const CareRules& rules,
+                  const Call& call) {
+    note_containers(note, all);
+    for (EngineContainer& container : all)
+        if (lacks_ending(note, container)) container.ending = engine.ending_of(container);
+    // Compose is slow, and the next new container would keep its restart policy meanwhile.
+    const bool is_in_haste = rules.is_deploying && note.deploying_since > runtime::now() - 1min;
+    if (Compose* const stack = engine.stack();
+        stack != nullptr && !note.knows_services && !is_in_haste)
+        if (const auto& services = stack->services(); services && !services->empty())
+            note_services(note, all, *services);
+    CarePlan plan = plan_care(note, all, rules, runtime::now());
+    if (!plan.start.empty() || !plan.bring_up.empty()) {
+        ContainerNote during = note;
+        during.is_starting = true;
+        write_container_note(call, during);
+        start_planned(engine, plan, all);
+    }
+    write_container_note(call, note);
+    return plan;
 }
 
 Answer start_containers(const Call& call) {
-    const Engine engine(call);
-    const auto before = engine.containers();
+    Engine engine(call);
+    const auto before = engine.candidates();
     if (!before) return {Code::kNotInstalled, before.error().text};
-    const CommandResult started = engine.start();
-    const auto all = engine.containers(*before);
-    if (!all) return {Code::kGenericError, all.error().text};
-    // What the start has not touched belongs to a former compose file, or to another profile.
-    Containers wanted = *all;
-    std::erase_if(wanted, [&](const EngineContainer& container) {
-        const auto old = std::ranges::find(*before, container.id, &EngineContainer::id);
-        return !container.is_active() && old != before->end() &&
-               old->started_at == container.started_at && container.state == "exited";
-    });
-    write_note(call, wanted);
-    end_restart_policies(engine, *all);
+    const ContainerNote former = read_container_note(call);
+    ContainerNote note{.is_starting = true};
+    std::vector<std::string> up = {"up", "-d", "--no-build"};
+    // When a running group is repaired, a changed file must not replace its healthy containers.
+    for (const EngineContainer& container : *before)
+        if (container.is_alive() &&
+            std::ranges::count(former.containers, container.id, &NotedContainer::id) > 0)
+            note.containers.push_back({.id = container.id});
+    if (!note.containers.empty()) up.emplace_back("--no-recreate");
+    write_container_note(call, note);
+
+    const auto look = [&]() -> std::string {
+        const auto all = take_containers(engine, note);
+        if (!all) return all.error().text;
+        note_containers(note, *all);
+        // What the start has not touched waits for its turn, or belongs to another profile.
+        for (NotedContainer& noted : note.containers)
+            if (const auto old = std::ranges::find(*before, noted.id, &EngineContainer::id);
+                old != before->end() && old->state == "exited" &&
+                old->started_at == noted.started_at)
+                noted.is_done = true;
+        return care_for(engine, *all, note, care_rules(call), call).failure;
+    };
+    // Compose may wait long for a container, which may need its restart policy to come up.
+    const CommandResult started = engine.stack() == nullptr ? engine.run({"start", call["name"]})
+                                  : engine.can_change_policies()
+                                      ? engine.stack()->run(up, [&] { std::ignore = look(); })
+                                      : engine.stack()->run(up);
+    note.is_starting = false;
+    const std::string dead = look();
     if (!started.ok()) return started.answer();
-    const std::string dead = wanted.empty() ? "no container runs" : first_dead(wanted, *all, call);
     if (dead.empty()) return {};
     std::ranges::for_each(started.complaints, say);  // podman-compose exits with 0 in any case
     return {Code::kGenericError, dead};
 }
 
 Answer stop_containers(const Call& call) {
-    const Engine engine(call);
+    Engine engine(call);
     const auto is_active = [](const auto& all) {
         return all && std::ranges::any_of(*all, &EngineContainer::is_active);
     };
-    const Containers noted = read_note(call);
-    auto all = engine.containers(noted);
-    if (all) end_restart_policies(engine, *all);
-    if (is_active(all) && !engine.compose_file().empty()) {
-        engine.stop_in_order();
-        all = engine.containers(noted);
+    const ContainerNote note = read_container_note(call);
+    auto all = take_containers(engine, note);
+    // A stack stops in the order of its dependencies.
+    if (Compose* const stack = engine.stack();
+        is_active(all) && stack != nullptr && !stack->place().first_file.empty()) {
+        std::ignore = stack->run({"stop"});
+        all = take_containers(engine, note);
+    }
+    if (all && note.is_starting) {
+        std::this_thread::sleep_for(kForAbandonedStart);
+        all = take_containers(engine, note);
     }
     if (is_active(all)) {
         std::vector<std::string> words = {"stop"};
         for (const EngineContainer& container : *all)
             words.push_back(container.id);
         std::ignore = engine.run(std::move(words));
-        all = engine.containers(noted);
+        all = take_containers(engine, note);
     }
     if (is_active(all)) return {Code::kGenericError, "the engine does not stop the containers"};
     if (!all) {
-        if (noted.empty()) return {Code::kNotInstalled, all.error().text};
-        if (Answer ended = end_processes_of(noted, call); ended.code != Code::kSuccess)
-            return ended;
+        if (note.containers.empty()) return {Code::kNotInstalled, all.error().text};
+        if (Answer ended = end_processes_of(note, call); ended.code != Code::kSuccess) return ended;
     }
-    write_note(call, {});
-    return {};
-}
-
-// An admin may add services and remove them, and may start those of a profile for a while. Compose
-// is slow, so it is asked only after such a change.
-Containers with_changes_of_admin(Containers noted, const Containers& all, const Engine& engine) {
-    const std::size_t before = noted.size();
-    const auto is_gone = [&](const EngineContainer& container) {
-        return std::ranges::count(all, container.id, &EngineContainer::id) == 0;
-    };
-    for (const EngineContainer& container : all)
-        if (container.is_alive() &&
-            std::ranges::count(noted, container.id, &EngineContainer::id) == 0)
-            noted.push_back(container);
-    if (noted.size() == before && std::ranges::none_of(noted, is_gone)) return noted;
-    const auto services = engine.services();
-    for (std::size_t i = 0; services && i < noted.size(); i++) {
-        const auto service =
-            std::ranges::find(*services, noted[i].service, &config::ComposeService::name);
-        if (service == services->end() || (service->has_profile && i >= before))
-            noted[i].is_extra = true;
-    }
-    return noted;
-}
-
-Answer judge_by_processes(const Containers& noted, const Call& call, const std::string& why) {
-    if (noted.empty()) return {Code::kNotInstalled, why};
-    const auto is_alive = [](const auto& c) { return !processes_of_container(c).empty(); };
-    const bool runs =
-        call.is_probe
-            ? std::ranges::any_of(noted, is_alive)
-            : std::ranges::all_of(noted, [&](const auto& c) { return c.is_extra || is_alive(c); });
-    return runs ? Answer{} : Answer{Code::kGenericError, why};
-}
-
-Answer judge_containers(const Engine& engine, const Call& call) {
-    const Containers noted = read_note(call);
-    const auto all = engine.containers(noted);
-    if (!all) return judge_by_processes(noted, call, all.error().text);
-    const bool is_any_active = std::ranges::any_of(*all, &EngineContainer::is_active);
-    // A probe asks whether anything is here, or else whether it could be.
-    if (call.is_probe && is_any_active) return {};
-    if (call.is_probe) {
-        const std::string missing = engine.what_is_missing();
-        return {missing.empty() ? Code::kNotRunning : Code::kNotInstalled, missing};
-    }
-    Containers wanted = with_changes_of_admin(noted, *all, engine);
-    if (const std::string dead = first_dead(wanted, *all, call); !dead.empty())
-        return {Code::kGenericError, dead};
-    if (!is_any_active) return {Code::kNotRunning, {}};
-    std::erase_if(wanted, [&](const EngineContainer& container) {
-        const auto found = std::ranges::find(*all, container.id, &EngineContainer::id);
-        return found == all->end() || !found->is_alive();
-    });
-    write_note(call, wanted);
-    end_restart_policies(engine, *all);
+    write_container_note(call, {});
     return {};
 }
 
 Answer monitor_containers(const Call& call) {
-    const Engine engine(call);
-    Answer first = judge_containers(engine, call);
-    const bool has_time = runtime::now() + 6 * kBeforeSecondQuestion < call.deadline;
-    if (call.is_probe || first.code == Code::kSuccess || !has_time) return first;
-    std::this_thread::sleep_for(kBeforeSecondQuestion);
-    return judge_containers(engine, call);
+    Engine engine(call);
+    ContainerNote note = read_container_note(call);
+    const auto all = take_containers(engine, note);
+    if (!all) return judge_by_processes(note, call, all.error().text);
+    const bool is_any_active = std::ranges::any_of(*all, &EngineContainer::is_active);
+    // A probe asks whether anything is here, or else whether it could be.
+    if (call.is_probe && is_any_active) return {};
+    if (call.is_probe) {
+        const std::string missing = engine.what_is_missing(*all);
+        return {missing.empty() ? Code::kNotRunning : Code::kNotInstalled, missing};
+    }
+    if (note.containers.empty() && !is_any_active) return {Code::kNotRunning, {}};
+    CareRules rules = care_rules(call);
+    rules.is_deploying = engine.stack() != nullptr && engine.stack()->is_at_work();
+    note.is_starting = false;
+    const CarePlan plan = care_for(engine, *all, note, rules, call);
+    if (!plan.failure.empty()) return {Code::kGenericError, plan.failure};
+    if (!plan.repaired.empty()) return {Code::kRepaired, plan.repaired};
+    return plan.ailing.empty() ? Answer{} : Answer{Code::kDegraded, plan.ailing};
 }
 
 Answer validate_containers(const Call& call) {
-    const Engine engine(call);
-    if (const std::string missing = engine.what_is_missing(); !missing.empty())
+    Engine engine(call);
+    const auto all = engine.containers();
+    if (!all) return {Code::kNotInstalled, all.error().text};
+    if (const std::string missing = engine.what_is_missing(*all); !missing.empty())
         return {Code::kNotInstalled, missing};
-    const std::string file = engine.compose_file();
-    std::string policy = config::boot_policy_in(file.empty() ? "" : config::script_text(file));
-    for (const EngineContainer& container : engine.containers().value_or(Containers()))
-        if (container.restart_policy == "always" || container.restart_policy == "unless-stopped")
-            policy = container.restart_policy;
-    if (policy.empty()) return {};
-    return {Code::kNotConfigured,
-            fmt::format("with the restart policy '{}', the engine can start a second copy when the "
-                        "standby boots. Remove the policy{}; ha-suite restarts a failed container",
-                        policy, file.empty() ? "" : " from " + file)};
+    std::set<std::string> policies;
+    for (const EngineContainer& container : *all)
+        policies.insert(container.restart_policy);
+    if (Compose* const stack = engine.stack()) {
+        if (stack->services()->empty())
+            return {Code::kNotInstalled,
+                    "compose lists no services, so their images cannot be checked. Compose 1 and "
+                    "podman-compose need the package python3-yaml for that"};
+        for (const auto& [name, service] : *stack->services())
+            policies.insert(service.restart_policy);
+    }
+    for (const char* policy : {"always", "unless-stopped"})
+        if (!engine.can_change_policies() && policies.contains(policy) &&
+            run_command({"systemctl", "is-enabled", "podman-restart.service"}).ok())
+            return {Code::kNotConfigured,
+                    fmt::format("with the restart policy '{}', podman-restart.service can start a "
+                                "second copy when the standby boots. Disable that unit",
+                                policy)};
+    return {};
 }
 
 }  // namespace

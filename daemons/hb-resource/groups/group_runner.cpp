@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "common/base/assert.hpp"
-#include "common/base/words.hpp"
 
 namespace hb::resource {
 
@@ -430,8 +429,12 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
     switch (monitor_.answered(resource, health_of(done), now)) {
         case GroupMonitor::Verdict::kFine:
             guard_.failing_since.erase(resource);
-            if (restarts_too_often(resource, done.restarted, now, out))
-                return failed(resource, "it keeps exiting", now, out);
+            if (restarts_too_often(resource, done, now, out))
+                return failed(resource,
+                              done.ocf_reason.empty() ? "it keeps exiting" : done.ocf_reason, now,
+                              out);
+            if (done.hint == OperationDone::Hint::kAiling)
+                return ails(resource, done.ocf_reason, out);
             return well_again(resource, out);
         case GroupMonitor::Verdict::kUndecided:
             return;
@@ -445,8 +448,10 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
         case GroupMonitor::Verdict::kFailed:
             if (!left_alone_ && settings_.resources[resource].is_guarded)
                 return put_back(resource, now, out);
-            return left_alone_ || holds_restarts_ ? only_say(resource, problem, now, out)
-                                                  : failed(resource, problem, now, out);
+            if (left_alone_ || holds_restarts_) return only_say(resource, problem, now, out);
+            return done.hint == OperationDone::Hint::kBeyondRepair
+                       ? give_up(resource, done.ocf_reason, now, out)
+                       : failed(resource, problem, now, out);
         case GroupMonitor::Verdict::kStartFailed:
             return left_alone_ || holds_restarts_ ? only_say(resource, problem, now, out)
                                                   : did_not_come_up(resource, problem, now, out);
@@ -485,13 +490,16 @@ void GroupRunner::did_not_come_up(std::size_t resource, const std::string& probl
     begin_stop(waves_.size(), now, out);
 }
 
-bool GroupRunner::restarts_too_often(std::size_t resource, std::uint32_t restarted, MonoTime now,
+bool GroupRunner::restarts_too_often(std::size_t resource, const OperationDone& done, MonoTime now,
                                      std::vector<RunnerAction>& out) {
-    if (restarted == 0 || left_alone_) return false;
+    if (done.restarted == 0 || left_alone_) return false;
     bool too_often = false;
-    for (; restarted > 0 && !too_often; restarted--)
+    for (std::uint32_t restarted = done.restarted; restarted > 0 && !too_often; restarted--)
         too_often = !monitor_.may_restart(resource, now);
-    const std::string how = word(resource) + " has exited, and systemd has restarted it";
+    const std::string how =
+        done.ocf_reason.empty()
+            ? word(resource) + " has exited, and systemd has restarted it"
+            : fmt::format("{} was repaired, because {}", word(resource), done.ocf_reason);
     out.emplace_back(Event{"resource-restarted",
                            Level::kWarn,
                            how,
@@ -522,9 +530,33 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
                          TroubleKind::kRestarting});
         return begin_restart(resource, out);
     }
+    wear_out(fmt::format("{} failed after {} restart{} ({})", word(resource), count,
+                         count == 1 ? "" : "s", problem),
+             now, out);
+}
+
+void GroupRunner::ails(std::size_t resource, const std::string& problem,
+                       std::vector<RunnerAction>& out) {
+    const std::string how =
+        fmt::format("{} is being repaired, because {}", word(resource), problem);
+    if (std::exchange(ill_[resource], how) != how)
+        out.emplace_back(GroupTrouble{settings_.group, how, TroubleKind::kRestarting});
+}
+
+void GroupRunner::give_up(std::size_t resource, const std::string& problem, MonoTime now,
+                          std::vector<RunnerAction>& out) {
+    const std::string how = fmt::format("{} has failed ({})", word(resource), problem);
+    out.emplace_back(Event{
+        "resource-failed",
+        Level::kError,
+        how + ": stopping its group on this node",
+        {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
+    wear_out(how, now, out);
+}
+
+void GroupRunner::wear_out(std::string problem, MonoTime now, std::vector<RunnerAction>& out) {
     worn_out_ = true;
-    problem_ = fmt::format("{} failed after {} restart{} ({})", word(resource), count,
-                           count == 1 ? "" : "s", problem);
+    problem_ = std::move(problem);
     phase_ = Phase::kUndoing;
     begin_stop(waves_.size(), now, out);
 }
@@ -743,41 +775,6 @@ void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
     run_ = Run{now, asked};
     if (answer == GroupAnswer::kRunning) monitor_.begin(now, asked);
     if (std::exchange(wanted_.ask, false)) begin_ask(now, out);
-}
-
-// ---- for log lines
-
-std::string GroupRunner::group_line() const {
-    std::string line = settings_.preferred;
-    for (const RunnerResource& r : settings_.resources)
-        line += (line.empty() ? "" : " ") + r.word;
-    return line;
-}
-
-HB_VALUES(Operation, kStart, kStatus)
-const char* to_string(Operation operation) {
-    using enum Operation;
-    return word_of(operation, {{kStart, "start"}, {kStop, "stop"}, {kStatus, "status"}});
-}
-
-HB_VALUES(OperationDone::Outcome, kOk, kUnknown)
-const char* to_string(OperationDone::Outcome outcome) {
-    using enum OperationDone::Outcome;
-    return word_of(outcome, {{kOk, "ok"},
-                             {kRunning, "running"},
-                             {kNotRunning, "not running"},
-                             {kFailed, "failed"},
-                             {kTimeout, "timed out"},
-                             {kUnknown, "no usable answer"}});
-}
-
-HB_VALUES(GroupAnswer, kRunning, kFailed)
-const char* to_string(GroupAnswer answer) {
-    using enum GroupAnswer;
-    return word_of(answer, {{kRunning, "running"},
-                            {kStopped, "stopped"},
-                            {kPartial, "partly running"},
-                            {kFailed, "failed"}});
 }
 
 }  // namespace hb::resource

@@ -96,8 +96,11 @@ struct OperationDone {
         kChanging,      // to a probe: systemd has a job for it
         kEndedInOrder,  // not running, to the monitor: its start may be the next command
         kCannotStart,   // not running, to a probe: the next one should come soon
+        kAiling,        // running, but its agent is trying to bring a part of it back
+        kBeyondRepair,  // failed, and its agent has already tried all that a restart would do
     } hint{};
-    std::string lacks = {};  // the reason of an OCF agent whose status is "not installed"
+    int ocf_code = 0;  // of the status of an OCF agent, with its reason
+    std::string ocf_reason = {};
 };
 using RunnerAction = std::variant<RunOperation, CancelOperation, GroupDone, GroupTrouble, Event>;
 
@@ -241,10 +244,14 @@ class GroupRunner {
     void end_monitoring(std::vector<RunnerAction>& out);
     void health(std::size_t resource, const OperationDone& done, MonoTime now,
                 std::vector<RunnerAction>& out);
-    [[nodiscard]] bool restarts_too_often(std::size_t resource, std::uint32_t restarted,
+    [[nodiscard]] bool restarts_too_often(std::size_t resource, const OperationDone& done,
                                           MonoTime now, std::vector<RunnerAction>& out);
     void failed(std::size_t resource, const std::string& problem, MonoTime now,
                 std::vector<RunnerAction>& out);
+    void wear_out(std::string problem, MonoTime now, std::vector<RunnerAction>& out);
+    void give_up(std::size_t resource, const std::string& problem, MonoTime now,
+                 std::vector<RunnerAction>& out);
+    void ails(std::size_t resource, const std::string& problem, std::vector<RunnerAction>& out);
     void did_not_come_up(std::size_t resource, const std::string& problem, MonoTime now,
                          std::vector<RunnerAction>& out);
     void cannot_monitor(std::size_t resource, const std::string& why,

@@ -431,9 +431,9 @@ void ScriptAgent::ocf_ended(Call& call, const runtime::ExitStatus& status) {
         return this->call(call, Operation::kStatus);
     }
     finish(call, end.outcome, std::move(end.detail), end.refused);
-    if (call.verb == Operation::kStatus && !status.signalled &&
-        status.code == config::kOcfNotInstalled)
-        finished_.back().lacks = call.reason;
+    if (call.verb != Operation::kStatus || status.signalled) return;
+    finished_.back().ocf_code = status.code;
+    finished_.back().ocf_reason = call.reason;
 }
 
 void ScriptAgent::ocf_stop_judged(Call& call, const runtime::ExitStatus& status,

@@ -1,33 +1,69 @@
 // A container or a compose stack: a service that the engine may start by itself, and whose agent
-// says in each probe what a start would lack, such as an image.
+// says in each probe what a start would lack, such as an image. While the group runs, the agent
+// starts single containers again, so a failure that it reports is final.
 #include <algorithm>
 #include <utility>
 
 #include "common/config/compose_files.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
+#include "daemons/hb-resource/kinds/engine_events.hpp"
 #include "daemons/hb-resource/kinds/service.hpp"
 
 namespace hb::resource {
 namespace {
 
+std::string filter_of_events(const config::FoundAgent& agent) {
+    if (const auto name = parameter_of(agent, agent.type, "name")) return "container=" + *name;
+    const auto project = parameter_of(agent, agent.type, "project");
+    return "label=com.docker.compose.project" + (project ? "=" + *project : "");
+}
+
 class ContainerKind final : public Service, public std::enable_shared_from_this<ContainerKind> {
   public:
-    using Service::Service;
+    ContainerKind(HostServices& host, const config::Resource& written,
+                  const config::FoundAgent& agent)
+        : Service(host, written) {
+        if (parameter_of(agent, agent.type, "engine") != "podman")
+            events_.emplace(host.loop(), filter_of_events(agent), [this]() noexcept {
+                host_.tell({HostChange::Kind::kUnit, written_.word});
+            });
+    }
 
     [[nodiscard]] RunnerResource describe(const config::Settings& settings,
                                           const GroupName& group) const override {
         RunnerResource result = Service::describe(settings, group);
         result.monitor.is_service = true;
         result.copies = Copies::kAsked;
+        // Somebody has to apply the restart policies even with `monitor off`.
+        if (result.monitor.interval == Duration{}) {
+            result.monitor.interval = kUnmonitoredInterval;
+            result.copies = Copies::kIgnored;
+        }
         return result;
     }
 
     void run(std::uint64_t id, const RunOperation& operation, const GroupName& line) override {
-        if (operation.operation == Operation::kStatus && operation.interval == Duration{})
-            host_.continue_with(
-                id, [self = shared_from_this()](OperationDone& done) { self->take_probe(done); });
+        if (operation.operation == Operation::kStatus) {
+            const bool is_probe = operation.interval == Duration{};
+            if (events_ && !host_.distrusts_disk())
+                events_->follow(is_probe ? kBetweenProbes : kBetweenLooks);
+            host_.continue_with(id, [self = shared_from_this(), is_probe,
+                                     repairs = may_repair()](OperationDone& done) {
+                if (is_probe)
+                    self->take_probe(done);
+                else
+                    self->take_status(done, repairs);
+            });
+        }
         Service::run(id, operation, line);
     }
+
+    [[nodiscard]] Concern keep_running() override {
+        is_kept_ = true;
+        // A container may have ended while nobody was looking.
+        return Concern::kMayBeGone;
+    }
+    void leave_alone() override { is_kept_ = false; }
 
     [[nodiscard]] std::string agent_fault() const override {
         std::string fault = Service::agent_fault();
@@ -39,10 +75,45 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     }
 
   private:
+    static constexpr Duration kUnmonitoredInterval = 10s;
+    static constexpr Duration kBetweenLooks = 500ms;
+    static constexpr Duration kBetweenProbes = 10s;  // the events may be those of another stack
+    static constexpr Duration kForRepair = 60s;
+
+    [[nodiscard]] bool is_monitored() const {
+        return monitor_interval(host_.settings().monitoring, written_) > Duration{};
+    }
+    [[nodiscard]] bool may_repair() const { return is_kept_ && is_monitored(); }
+
+    void adjust(ScriptOperation& call) const override {
+        if (!call.ocf || call.interval == Duration{} || !may_repair()) return;
+        call.ocf->parameters.emplace_back("CRM_meta_repair", "1");
+        call.timeout = std::max(call.timeout, kForRepair);
+    }
+
+    void take_status(OperationDone& done, bool was_repairing) const {
+        using enum OperationDone::Outcome;
+        if (!is_monitored()) {
+            done.outcome = kRunning;
+        } else if (done.outcome == kTimeout || done.ocf_code == config::kOcfNotInstalled ||
+                   was_repairing != may_repair()) {
+            done.outcome = kUnknown;  // a slow engine says nothing of the containers
+            if (!done.ocf_reason.empty()) done.detail = done.ocf_reason;
+        } else if (done.ocf_code == config::kOcfRepaired) {
+            done.outcome = kRunning;
+            done.restarted = 1;
+        } else if (done.ocf_code == config::kOcfDegraded) {
+            done.hint = OperationDone::Hint::kAiling;
+        } else if (done.outcome == kFailed && !done.ocf_reason.empty()) {
+            done.hint = OperationDone::Hint::kBeyondRepair;
+        }
+    }
+
     void take_probe(OperationDone& done) {
         using enum OperationDone::Outcome;
         if (done.outcome == kTimeout || done.outcome == kUnknown) return;
-        if (std::exchange(lacks_, done.lacks) != done.lacks) host_.suspect_agent();
+        const std::string lacks = done.ocf_code == config::kOcfNotInstalled ? done.ocf_reason : "";
+        if (std::exchange(lacks_, lacks) != lacks) host_.suspect_agent();
         if (lacks_.empty()) return;
         done.outcome = kNotRunning;
         if (is_probed_in_earnest()) done.hint = OperationDone::Hint::kCannotStart;
@@ -50,9 +121,8 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
 
     // Otherwise nothing would notice the repair, or nothing is missing once the group runs.
     [[nodiscard]] bool is_probed_in_earnest() const {
-        const config::Settings& settings = host_.settings();
-        return monitor_interval(settings.monitoring, written_) > Duration{} &&
-               std::ranges::none_of(settings.groups, [this](const config::Group& group) {
+        return is_monitored() &&
+               std::ranges::none_of(host_.settings().groups, [this](const config::Group& group) {
                    return std::ranges::count(group.resources, written_.word,
                                              &config::Resource::word) > 0 &&
                           config::needs_its_group(group, written_);
@@ -60,6 +130,8 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     }
 
     std::string lacks_;
+    bool is_kept_ = false;  // its group is not in maintenance
+    std::optional<EngineEvents> events_;
 };
 
 }  // namespace
@@ -67,7 +139,7 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
 std::shared_ptr<ResourceKind> make_container(HostServices& host, const config::Resource& written) {
     const auto agent = config::find_agent(written, host.directories());
     if (!agent || !config::is_container_agent(*agent)) return nullptr;
-    return std::make_shared<ContainerKind>(host, written);
+    return std::make_shared<ContainerKind>(host, written, *agent);
 }
 
 }  // namespace hb::resource

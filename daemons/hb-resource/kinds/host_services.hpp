@@ -28,7 +28,7 @@ namespace hb::resource {
 // The suite's own calls cause such changes, too. A group is not monitored during those calls.
 struct HostChange {
     enum class Kind : std::uint8_t {
-        kUnit,         // `name` is the resource's word
+        kUnit,         // or a container; `name` is the resource's word
         kMount,        // `name` is the mount point
         kRoutingLoss,  // a route or a rule of any table may be gone
         kKernelTable,  // links, addresses or routes have changed
@@ -98,6 +98,8 @@ class HostServices {
     void answer(OperationDone done);
     void cancel(std::uint64_t id);
     void suspect_agent() { callbacks_.on_change({HostChange::Kind::kAgentFault}); }
+    void tell(const HostChange& change) { callbacks_.on_change(change); }
+    [[nodiscard]] runtime::EventLoop& loop() { return loop_; }
     void say(const Event& event) { daemon_.on_event(event); }
 
   private:

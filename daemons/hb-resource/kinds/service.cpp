@@ -145,6 +145,7 @@ void Service::run_script(std::uint64_t id, const RunOperation& operation, const 
                       .type = agent.type,
                       .instance = config::ocf_instance(line, word),
                       .parameters = agent.parameters};
+    adjust(script);
     host_.scripts().run(std::move(script));
 }
 

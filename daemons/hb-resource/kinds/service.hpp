@@ -25,6 +25,7 @@ class Service : public ResourceKind {
     [[nodiscard]] Concern notice(const HostChange& change) override;
 
   private:
+    virtual void adjust(ScriptOperation& /*call*/) const {}
     [[nodiscard]] Result<config::FoundAgent> present_agent() const;
     [[nodiscard]] std::string fault_of(const Result<config::FoundAgent>& agent) const;
     void run_script(std::uint64_t id, const RunOperation& operation, const GroupName& line,

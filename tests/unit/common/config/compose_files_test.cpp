@@ -5,20 +5,34 @@
 namespace hb::config {
 namespace {
 
-TEST(ComposeFiles, TheImagesOfServicesAreFoundAndNothingDeeper) {
-    const std::vector<ComposeService> expected = {
-        {"web", "nginx:1.27"}, {"app", "", true}, {"db", "registry:5000/postgres"}};
-    EXPECT_EQ(services_in("name: shop\nservices:\n  web:\n    image: nginx:1.27 # pinned\r\n"
-                          "  # old:\n  app:\n    build:\n      image: no\n    profiles: [a]\n\n"
-                          "  db:\n     image: 'registry:5000/postgres'\nvolumes:\n  data:\n"),
-              expected);
+TEST(ComposeFiles, TheReplacementKeepsTheOptionsOfCompose) {
+    EXPECT_EQ(stack_of_unit("[Service]\nWorkingDirectory=/a\nExecStart=/usr/bin/docker compose -p "
+                            "shop \\\n\t-f a.yml --file=b.yml --env-file prod --profile x "
+                            "--profile y up -d\nExecStop=docker compose down\n",
+                            "a.service"),
+              "Compose::/a::env_file=prod::files=a.yml,b.yml::profiles=x,y::project=shop");
 }
 
-TEST(ComposeFiles, OnlyPoliciesThatStartAtBootCount) {
-    EXPECT_EQ(boot_policy_in("services:\n  a:\n    restart: \"always\"\r\n"), "always");
-    EXPECT_EQ(boot_policy_in("{a: {restart: 'no'}, b: {restart: unless-stopped, x: y}}"),
-              "unless-stopped");
-    EXPECT_EQ(boot_policy_in("restart: on-failure\n# restart: always\nrestart:"), "");
+TEST(ComposeFiles, NoReplacementIsNamedUnlessItDoesTheSame) {
+    for (const std::string rest :
+         {"up web", "up --scale web=2", "up --build", "--project-directory /b up", "-p $NAME up",
+          "-p Shop up", "-p up", "-f %h/a.yml up", "-f \"a b.yml\" up", "up\nUser=app",
+          "up\nEnvironment=COMPOSE_PROJECT_NAME=b", "up\nEnvironmentFile=/b",
+          "up\nExecStartPre=/bin/mount /b", "up\nRequires=b.mount",
+          "up\nExecStart=docker-compose -p b up"})
+        EXPECT_EQ(stack_of_unit("WorkingDirectory=/a\nExecStart=docker-compose " + rest, "a"), "")
+            << rest;
+    EXPECT_EQ(stack_of_unit("ExecStart=docker -H tcp://b compose up", "a"), "");
+}
+
+TEST(ComposeFiles, FilesAreRelativeToTheDirectoryOfTheStack) {
+    const std::vector<std::string> expected = {"/nowhere/a.yml", "/nowhere/b.yml", "/else/env"};
+    EXPECT_EQ(files_of_stack({.provider = "ha-suite",
+                              .type = "Compose",
+                              .parameters = {{"path", "/nowhere/a.yml"},
+                                             {"files", "b.yml"},
+                                             {"env_file", "/else/env"}}}),
+              expected);
 }
 
 TEST(ComposeFiles, AUnitThatWrapsAStackNamesItsReplacement) {
@@ -29,8 +43,9 @@ TEST(ComposeFiles, AUnitThatWrapsAStackNamesItsReplacement) {
               "Compose::/opt/shop/c.yml");
     EXPECT_EQ(stack_of_unit("WorkingDirectory=/a\nExecStart=podman-compose --file b.yml up", "a"),
               "Compose::/a/b.yml::engine=podman");
-    EXPECT_EQ(stack_of_unit("ExecStart=/usr/bin/docker compose run backup\n", "a.service"), "");
-    EXPECT_EQ(stack_of_unit("ExecStart=/usr/bin/wg-quick up wg0\n", "a.service"), "");
+    EXPECT_EQ(stack_of_unit("ExecStart=/usr/bin/docker compose run backup\n", "a.service"),
+              std::nullopt);
+    EXPECT_EQ(stack_of_unit("ExecStart=/usr/bin/wg-quick up wg0\n", "a.service"), std::nullopt);
 }
 
 }  // namespace

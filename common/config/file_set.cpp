@@ -67,7 +67,7 @@ std::optional<GroupOffer> read_group_offer(std::string_view line) {
         number = *read;
     }
     const auto [key, urge, is_dry_run, serial, digest, life] = numbers;
-    if (urge > std::to_underlying(GroupOffer::Urge::kForced)) return std::nullopt;
+    if (urge > std::to_underlying(GroupOffer::Urge::kResolving)) return std::nullopt;
     return GroupOffer{
         key, static_cast<GroupOffer::Urge>(urge), is_dry_run != 0, {serial, digest}, life};
 }

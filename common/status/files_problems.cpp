@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -84,26 +85,35 @@ class FilesSearch {
             add("group-files-test-fails",
                 fmt::format("{} would fail to start on {}, because the test of its files fails: {}",
                             shown_, side.name, side.state.test_failure),
-                fmt::format("repair the cause on {}, or run 'hactl apply --files {} --force' on a "
-                            "node with good files",
-                            side.name, shell_word(shown_)),
+                fmt::format("repair the cause on {}; 'hactl diff' shows how its files differ",
+                            side.name),
                 {}, {});
     }
 
-    [[nodiscard]] static std::string which_files(const Side& side, const Side& other) {
-        for (const TreeDifference& found : side.state.differences)
-            if (found.node == other.node && found.digest == other.state.digest && found.count > 0)
-                return found.count == 1 ? ": " + found.text
-                                        : fmt::format(": {} and {}", found.text,
-                                                      counted(found.count - 1, "other path"));
-        return {};
+    // As `side` would report it, from the node that has compared the present files.
+    [[nodiscard]] static std::optional<TreeDifference> comparison(const Side& side,
+                                                                  const Side& other) {
+        for (const auto& [one, peer] : {std::pair(&side, &other), std::pair(&other, &side)})
+            for (TreeDifference found : one->state.differences) {
+                if (found.node != peer->node || found.digest != peer->state.digest ||
+                    found.count == 0)
+                    continue;
+                if (one != &side)
+                    found.own_changes = found.count - found.conflicts - found.own_changes;
+                return found;
+            }
+        return std::nullopt;
     }
 
     void differ(const Side& first, const Side& second) {
-        std::string which = which_files(first, second);
-        if (which.empty()) which = which_files(second, first);
-        std::string text = fmt::format("the files of {} differ between {} and {}{}", shown_,
-                                       first.name, second.name, which);
+        std::string text = fmt::format("the files of {} differ between {} and {}", shown_,
+                                       first.name, second.name);
+        if (const std::optional<TreeDifference> found = comparison(first, second)) {
+            text += (found->conflicts > 0 ? ": both have changed " : ": ") + found->text;
+            if (const std::uint32_t count = found->conflicts > 0 ? found->conflicts : found->count;
+                count > 1)
+                text += " and " + counted(count - 1, "other path");
+        }
         const std::string progress = text;
         Duration grace = kEditTime;
         for (const Side* side : {&first, &second})
@@ -116,17 +126,36 @@ class FilesSearch {
 
     [[nodiscard]] std::string remedy_for(const Side& first, const Side& second) const {
         const std::string apply = "hactl apply --files " + shell_word(shown_);
+        const auto run_on = [&](const Side& side) {
+            return fmt::format("run '{}' on {}", apply, side.name);
+        };
+        if (first.state.is_new || second.state.is_new)
+            return fmt::format(
+                "{}. With --force, it also replaces the files that 'hactl join' has kept",
+                run_on(second.state.is_new ? first : second));
+        if (first.state.is_by_file && second.state.is_by_file) {
+            const std::optional<TreeDifference> found = comparison(first, second);
+            if (!found) return "run 'hactl diff'";
+            if (found->conflicts > 0)
+                return fmt::format(
+                    "run 'hactl diff', then '{} --resolve' on the node whose change should stay",
+                    apply);
+            const bool is_mutual = found->own_changes > 0 && found->own_changes < found->count;
+            return fmt::format("{}{}, or leave out what belongs to one host with except= in ha.cf",
+                               run_on(found->own_changes > 0 ? first : second),
+                               is_mutual ? " and on " + second.name : "");
+        }
         for (const auto& [from, to] : {std::pair(&first, &second), std::pair(&second, &first)}) {
             const std::uint64_t serial = to->state.agreed.serial;
             const bool is_behind = from->state.agreed.serial > serial ||
                                    (from->state.agreed.serial == serial && from->has_edit());
-            if (to->state.is_new || (!to->has_edit() && is_behind))
-                return fmt::format("run '{}' on {}", apply, from->name);
+            if (!to->has_edit() && is_behind) return run_on(*from);
         }
+        // 0.3.0 replaces all files or none, and the owner has the certificates that are in use.
         return fmt::format(
-            "run 'hactl diff', then '{} --force' on the node with the right files. Leave out what "
-            "belongs to one host with except= in ha.cf",
-            apply);
+            "run 'hactl diff', make on {0} the changes that should stay, and run '{1} --force' on "
+            "{0}",
+            first.name, apply);
     }
 
     const ClusterStatus& status_;

@@ -5,6 +5,7 @@
 
 #include "common/base/assert.hpp"
 #include "daemons/hb-master/group_files/post.hpp"
+#include "daemons/hb-master/group_files/tree_merge.hpp"
 #include "daemons/hb-master/group_files/tree_rules.hpp"
 #include "proto/codec.hpp"
 #include "tests/fuzz/input.hpp"
@@ -33,17 +34,22 @@ void check_way_to(const std::string& path, const Kinds& disk) {
     }
 }
 
-void check_steps(const Tree& own, const Tree& theirs) {
+Kinds check_steps(const Tree& own, const std::vector<TreeStep>& steps) {
     Kinds disk;
     for (const TreeEntry& entry : own.entries)
         disk[entry.path] = entry.kind;
-    for (const TreeStep& step : steps_between(own, theirs)) {
+    for (const TreeStep& step : steps) {
         check_way_to(step.path(), disk);
         HB_ASSERT(disk.erase(step.path()) == (step.before ? 1U : 0U));
         if (!step.after) continue;
         HB_ASSERT(step.after->kind != TreeEntry::Kind::kFile || (step.after->mode & 06000) == 0);
         disk[step.path()] = step.after->kind;
     }
+    return disk;
+}
+
+void check_whole_copy(const Tree& own, const Tree& theirs) {
+    const Kinds disk = check_steps(own, steps_between(own, theirs));
     HB_ASSERT(disk.size() == theirs.entries.size());
     for (const TreeEntry& entry : theirs.entries)
         HB_ASSERT(disk.at(entry.path) == entry.kind);
@@ -66,9 +72,18 @@ void try_letter(TreeLetter letter) {
     for (const auto& [path, entry] : meant)
         whole.entries.push_back(entry);
     letter.digest = tree_digest(whole);
-    if (const Result<Tree> theirs = tree_of_peer(letter, kOwn, kLines)) check_steps(kOwn, *theirs);
+    if (const Result<Tree> theirs = tree_of_peer(letter, kOwn, kLines)) {
+        check_whole_copy(kOwn, *theirs);
+        const TwoTrees both{kOwn, {}, *theirs, letter};
+        const TreeResult summary = summary_of(compare_trees(both));
+        HB_ASSERT(summary.conflicts + summary.own_changes <= summary.count);
+        for (const Urge urge : {Urge::kAsked, Urge::kForced, Urge::kResolving})
+            if (const auto change = merge_trees(both, {urge, {1, letter.digest}, true}, kLines, 1))
+                check_steps(kOwn, change->steps);
+    }
 
-    // S3: nothing in a letter overrides an edit.
+    // S7: beside 0.3.0, nothing in a letter overrides an edit.
+    letter.is_by_file = false;
     for (const bool is_offer : {false, true}) {
         const Taking taking{Urge::kAsked, {letter.record.agreed().serial, letter.digest}, is_offer};
         HB_ASSERT(!why_not_replaced({{{1, 10}}}, 11, letter, taking).empty());

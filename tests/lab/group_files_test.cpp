@@ -165,18 +165,34 @@ TEST_F(FilesOfGroup, no_group_fails_back_to_a_node_before_its_test_has_passed) {
     cluster().wait_owner(1);
 }
 
-TEST_F(FilesOfGroup, changes_on_both_sides_and_an_emptied_tree_need_force) {
+TEST_F(FilesOfGroup, backups_stay_on_their_host_and_a_path_that_no_node_has_is_named) {
     run_web();
-    sh(1, "echo of-1 >/etc/web/site");
-    sh(2, "echo of-2 >/etc/web/other");
-    for (const unsigned n : {1U, 2U})
-        EXPECT_NE(cluster().hactl(n, {"apply", "--force"}).exit_code, 0);
-    EXPECT_EQ(sh(2, "cat /etc/web/site /etc/web/other"), "one\nof-2\n");
+    sh(2, "cd /etc/web; mkdir .git; touch .git/index site~ 0001_key-certbot.pem");
+    sh(1, "cd /etc/web; echo two >site; touch site.81.2027-01-01@10:00:00~");
+    EXPECT_THAT(hactl(1, {"apply", "--files", "web", "--json"}), HasSubstr(R"("changed": true)"));
+    EXPECT_THAT(hactl(1, {"apply", "--files", "web", "--json"}), HasSubstr(R"("changed": false)"));
+    EXPECT_EQ(sh(2, "cd /etc/web; cat site; echo .git/* 0* *~"),
+              "two\n.git/index 0001_key-certbot.pem site~\n");
+    wait_well();
+    for (const char* command : {"status", "diff", "apply"})
+        EXPECT_THAT(hactl(1, {command}), HasSubstr("/etc/certs")) << command;
+}
+
+TEST_F(FilesOfGroup, a_conflict_holds_up_no_other_file_and_an_emptied_tree_needs_force) {
+    run_web();
+    sh(1, "echo of-1 >/etc/web/site; echo renewed >/etc/web/cert.pem");
+    sh(2, R"(printf '\033[2J\n' >/etc/web/site; echo of-2 >/etc/web/other)");
+    EXPECT_THAT(hactl(1, {"apply", "--force"}, 6), HasSubstr(kSite));
+    EXPECT_EQ(sh(2, "cd /etc/web; cat cert.pem site other"), "renewed\n\033[2J\nof-2\n");
+    EXPECT_THAT(hactl(1, {"diff"}, 7), HasSubstr("+\\u001b[2J"));
+    hactl(1, {"apply", "--files", "web", "--resolve"});
+    EXPECT_EQ(sh(2, "cat /etc/web/site /etc/web/other"), "of-1\nof-2\n");
+    EXPECT_FALSE(node(1).has_file("/etc/web/other"));
     hactl(1, {"apply", "--files", "web", "--force"});
     EXPECT_EQ(sh(2, "cat /etc/web/site /var/lib/ha-suite/replaced-files/*/etc/web/other"),
               "of-1\nof-2\n");
 
-    sh(2, "rm /etc/web/site");
+    sh(2, "rm /etc/web/site /etc/web/cert.pem");
     EXPECT_NE(cluster().hactl(2, {"apply", "--files", "web"}).exit_code, 0);
     EXPECT_EQ(node(1).read_file(kSite), "of-1\n");
 }

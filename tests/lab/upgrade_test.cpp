@@ -388,6 +388,32 @@ TEST_F(BesideRelease, what_an_apply_has_stored_is_given_on_after_the_upgrade) {
     unsaid({"the installed configuration instead", "has lost its list of incidents"});
 }
 
+TEST_F(BesideRelease, files_are_judged_as_a_whole_until_the_last_node_is_upgraded) {
+    prepare_cluster(
+        {.more = {"files web /etc/web"}, .groups = {{.resources = "web = 10.77.0.100/24/eth0"}}});
+    for (const unsigned n : {1U, 2U})
+        in_node(n, "mkdir /etc/web; cd /etc/web; echo 0 | tee site site~ types");
+    install_release(kFirstReleaseWithOrders, 2);
+    start_cluster();
+    const Argv apply = {"apply", "--files", "web"};
+    for (const unsigned n : {1U, 2U}) {
+        hactl(n, {"status", "--check", "--wait"});
+        in_node(n, fmt::format("cd /etc/web; echo {} | tee site site~", n));
+        hactl(n, apply);
+        EXPECT_EQ(node(3 - n).read_file("/etc/web/site~"), fmt::format("{}\n", n));
+    }
+    in_node(1, "echo 3 >/etc/web/site");
+    in_node(2, "echo 3 >/etc/web/types");
+    for (const unsigned n : {1U, 2U})
+        hactl(n, apply, 6);
+    EXPECT_EQ(cluster().stop(2), 0);
+    cluster().wait("node1 applies alone", [&] { return cluster().hactl(1, apply).exit_code == 0; });
+    node(2).power_off();
+    cluster().boot(2);
+    cluster().wait("node2 catches up", [&] { return node(2).read_file("/etc/web/site") == "3\n"; });
+    EXPECT_EQ(node(2).read_file("/etc/web/types"), "3\n");
+}
+
 TEST_F(BesideRelease, orders_and_files_of_groups_travel_both_ways_and_outlive_the_upgrade) {
     prepare_cluster(
         {.more = {"files web /etc/web"}, .groups = {{.resources = "web = 10.77.0.100/24/eth0"}}});

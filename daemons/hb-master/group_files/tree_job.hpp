@@ -20,8 +20,8 @@ struct TreeJob {
         kLook,     // lists the files, and tests them unless their digest is `tested`
         kAsk,      // returns a question for `reader`
         kAnswer,   // returns the answer to `letter`
-        kCompare,  // saves what the answer `letter` differs in
-        kStage,    // prepares the switch to the answer `letter`, and returns the record for it
+        kCompare,  // saves what the answer `letter` differs in, and adds to `record` what is equal
+        kStage,    // prepares the switch to the answer `letter`, and returns its record and digest
         kSwitch,
         kKeep,  // stores `record`, after which a switch is no longer undone
         kReload,
@@ -40,6 +40,7 @@ struct TreeJob {
     std::uint64_t key = 0;
     FilesLines lines = {};
     bool is_owner = false;
+    bool is_by_file = false;
     std::vector<std::string> addresses = {};  // of the group
 };
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/config/files_lines.hpp"
+#include "daemons/hb-master/group_files/tree_history.hpp"
 
 namespace hb::master {
 namespace {
@@ -40,7 +41,7 @@ void TreeKeeper::Retry::attempt(MonoTime now) {
 
 TreeKeeper::TreeKeeper(TreeWorld& world, GroupName group)
     : world_(world),
-      state_{.group = std::move(group)},
+      state_{.group = std::move(group), .can_go_by_file = true},
       timer_(world.clock, [this]() noexcept { step(); }) {}
 
 void TreeKeeper::configure(FilesLines lines, std::string shown,
@@ -114,7 +115,8 @@ ipc::GroupUse TreeKeeper::use() const {
 const GroupFilesState* TreeKeeper::settled_state(const ipc::PeerFiles& peer) const {
     const GroupFilesState* const there = peer.report.find(group());
     const bool is_settled = there != nullptr && there->digest != 0 && !there->is_busy &&
-                            !there->is_on_trial && !peer.report.is_offering;
+                            !there->is_on_trial && !peer.report.is_offering &&
+                            there->is_by_file == state_.is_by_file;
     return is_settled ? there : nullptr;
 }
 
@@ -128,9 +130,11 @@ std::uint64_t TreeKeeper::highest_serial() const {
 
 TreeRecord TreeKeeper::agreeing(TreeVersion version) const {
     const runtime::WallTime now = world_.clock.wall_time();
-    return with_version(
-        record_, version, found_.roots,
-        static_cast<std::uint64_t>((now.seconds * 1'000'000'000) + now.nanoseconds));
+    TreeRecord record =
+        with_version(record_, version, found_.roots,
+                     static_cast<std::uint64_t>((now.seconds * 1'000'000'000) + now.nanoseconds));
+    record.is_by_file = state_.is_by_file;
+    return with_states(std::move(record), found_.states);
 }
 
 // ---- one thing at a time
@@ -173,7 +177,9 @@ void TreeKeeper::choose(MonoTime now) {
             owes_reload_ = false;
             return reload(true, [this](const Result<void>&) { finish(); });
         }
-        if (state_.digest != 0 && !is_touched_ && (agree(now) || catch_up(now) || compare(now)))
+        if (!is_touched_ && change_rules()) return;
+        if (state_.digest != 0 && !is_touched_ &&
+            (agree(now) || complete_history(now) || catch_up(now) || compare(now)))
             return;
     }
     is_working_ = false;
@@ -201,7 +207,9 @@ void TreeKeeper::finish() {
 
 TreeJob TreeKeeper::complete(TreeJob job) const {
     job.key = config::files_key(group());
-    job.lines = lines_;
+    for (const config::FilesLine& line : lines_)
+        job.lines.push_back(state_.is_by_file ? config::without_leftovers(line) : line);
+    job.is_by_file = state_.is_by_file;
     job.is_owner = use().is_running;
     job.addresses = addresses_;
     return job;
@@ -236,6 +244,7 @@ void TreeKeeper::recover() {
         is_touched_ = true;
         if (is_recovered_) {
             record_ = std::move(result.record);
+            if (!trial_) state_.is_by_file = record_.is_by_file || record_.versions.empty();
             recovering_ = {};
         } else {
             recovering_.at = world_.clock.now() + kFirstPause;
@@ -285,6 +294,7 @@ void TreeKeeper::note(const TreeResult& found) {
         say("group-files-unusable", Level::kWarn,
             fmt::format("the files of {} cannot be used: {}", shown_, found.problem));
     state_.unusable = found.problem;
+    state_.missing = found.missing;
     if (!has_tested || without_digits(*found.test_failure) == without_digits(state_.test_failure))
         return;
     state_.test_failure = *found.test_failure;
@@ -296,9 +306,13 @@ void TreeKeeper::note(const TreeResult& found) {
 void TreeKeeper::keep(const TreeRecord& record, Then then) {
     const auto end = [this, record, then = std::move(then)](const std::string& problem) {
         if (!problem.empty()) return then(failure(problem));
-        record_ = record;
-        state_.not_copied.clear();
-        agreeing_ = copying_ = {};
+        // A longer history alone does not end the trouble with a copy.
+        if (std::exchange(record_, record).agreed_at != record.agreed_at) {
+            state_.not_copied.clear();
+            copying_ = {};
+        }
+        agreeing_ = {};
+        completed_ = 0;
         then({});
     };
     run({.kind = JobKind::kKeep, .record = record}, [this, record, end](const TreeResult& kept) {
@@ -310,6 +324,50 @@ void TreeKeeper::keep(const TreeRecord& record, Then then) {
                 end(read.record == record ? "" : problem);
             });
     });
+}
+
+// S7. The rules stay as they are while no peer is heard.
+bool TreeKeeper::change_rules() {
+    std::optional<bool> all_can;
+    for (const ipc::PeerFiles& peer : world_.peers)
+        if (const GroupFilesState* const there = peer.report.find(group()))
+            all_can = all_can.value_or(true) && there->can_go_by_file;
+    if (all_can.value_or(state_.is_by_file) == state_.is_by_file) return false;
+    state_.is_by_file = !state_.is_by_file;
+    state_.differences.clear();
+    state_.not_copied.clear();
+    copying_ = {};
+    is_touched_ = true;
+    look(false, [this, digest = found_.digest, roots = found_.roots] {
+        if (record_.versions.empty()) return finish();
+        TreeRecord record = record_;
+        record.is_by_file = state_.is_by_file;
+        // The same files may have another digest and another number now, which is no edit.
+        if (found_.digest != 0 && !is_touched_) {
+            if (loaded_ == digest) loaded_ = found_.digest;
+            if (why_emptied(record.roots, roots, Urge::kUnasked).empty())
+                record.roots = found_.roots;
+            if (digest == record.agreed().digest)
+                record = agreeing({record.agreed().serial, found_.digest});
+        }
+        keep(record, [this](const Result<void>&) { finish(); });
+    });
+    return true;
+}
+
+// 0.3.0 has kept no history, and an admin may have ended a conflict by hand.
+bool TreeKeeper::complete_history(MonoTime now) {
+    if (state_.digest != record_.agreed().digest || state_.digest == completed_ ||
+        now < agreeing_.at)
+        return false;
+    const TreeRecord record = with_states(record_, found_.states);
+    if (record == record_) {
+        completed_ = state_.digest;
+        return false;
+    }
+    agreeing_.attempt(now);
+    keep(record, [this](const Result<void>&) { finish(); });
+    return true;
 }
 
 // S3: files that are equal count as agreed, however they came to be so. A new serial needs all
@@ -357,13 +415,15 @@ bool TreeKeeper::compare(MonoTime now) {
             const bool is_good = found.problem.empty() && found.digest == digest;
             if (!is_good) comparing_.attempt(world_.clock.now());
             std::erase_if(state_.differences, [&](const auto& one) { return one.node == node; });
-            state_.differences.push_back(
-                {node, digest, is_good ? found.count : 0, is_good ? found.path : found.problem});
-            finish();
+            state_.differences.push_back({node, digest, is_good ? found.count : 0,
+                                          is_good ? found.path : found.problem, found.conflicts,
+                                          found.own_changes});
+            if (!is_good || found.record == record_) return finish();
+            keep(found.record, [this](const Result<void>&) { finish(); });
         };
         ask(peer.node, true, [this, end](Result<Letter> answer) {
             if (!answer) return end({.problem = answer.error().text});
-            run({.kind = JobKind::kCompare, .letter = std::move(*answer)}, end);
+            run({.kind = JobKind::kCompare, .letter = std::move(*answer), .record = record_}, end);
         });
         return true;
     }

@@ -85,6 +85,8 @@ class TreeKeeper {
         std::uint64_t life = 0;
         Then then = {};
         TreeRecord record = {};
+        std::uint64_t digest = 0;  // of this node's files after the switch
+        bool has_steps = false;
         bool is_staged = false;
         bool needs_reload = false;  // if it is taken back
         bool was_running = false;   // without a break since before the switch
@@ -104,7 +106,9 @@ class TreeKeeper {
     void look(bool must_test, Step then);
     void note(const TreeResult& found);
     void keep(const TreeRecord& record, Then then);
+    [[nodiscard]] bool change_rules();
     [[nodiscard]] bool agree(MonoTime now);
+    [[nodiscard]] bool complete_history(MonoTime now);
     [[nodiscard]] bool compare(MonoTime now);
     void ask(NodeId peer, bool is_to_compare, std::function<void(Result<Letter>)> then);
     void answer_next();
@@ -138,6 +142,7 @@ class TreeKeeper {
     GroupFilesState state_;
     TreeRecord record_;
     TreeResult found_;  // by the last look
+    std::uint64_t completed_ = 0;  // the digest of files that the record's history is known to have
     bool is_recovered_ = false;
     std::string not_recovered_;
     std::optional<std::uint64_t> loaded_;  // the digest of the first look, or of the last reload

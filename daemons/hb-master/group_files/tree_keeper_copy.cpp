@@ -40,6 +40,8 @@ bool TreeKeeper::take_wish() {
 Result<void> TreeKeeper::may_offer(Urge urge) const {
     if (std::string why = why_unfit(found_); !why.empty()) return failure(std::move(why));
     const std::string apply = "hactl apply --files " + shell_word(shown_);
+    if (urge == Urge::kResolving && !state_.is_by_file)
+        return failure("another node runs ha-suite 0.3.0, which does not know --resolve");
     if (const std::string why = why_emptied(record_.roots, found_.roots, urge); !why.empty())
         return failure(fmt::format("{}. If that is intended, run '{}{}'", why, apply,
                                    urge == Urge::kUnasked ? "" : " --force"));
@@ -70,7 +72,7 @@ void TreeKeeper::offer(Urge urge, bool is_dry_run, std::function<void(Result<Tre
             if (const Result<void> allowed = may_offer(urge); !allowed) return end(allowed);
             TreeVersion version = record_.agreed();
             const bool has_changed = version.digest != found_.digest;
-            if (has_changed || version.serial < highest_serial() || urge == Urge::kForced)
+            if (has_changed || version.serial < highest_serial() || urge >= Urge::kForced)
                 version = {highest_serial() + 1, found_.digest};
             const bool needs_reload =
                 has_changed || loaded_ != found_.digest || urge >= Urge::kAsked;
@@ -176,8 +178,8 @@ bool TreeKeeper::catch_up(MonoTime now) {
         best = &peer;
         newest = there;
     }
-    if (best == nullptr ||
-        (!is_new() && !record_.versions.empty() && record_.agreed().digest != state_.digest))
+    if (best == nullptr || (!state_.is_by_file && !is_new() && !record_.versions.empty() &&
+                            record_.agreed().digest != state_.digest))
         return false;
     copying_.attempt(now);
     const bool is_applied = newest->digest == newest->agreed.digest;
@@ -202,6 +204,8 @@ void TreeKeeper::fetch() {
             [this](TreeResult staged) {
                 if (!staged.problem.empty()) return fail(staged.problem);
                 trial_->record = std::move(staged.record);
+                trial_->digest = staged.digest;
+                trial_->has_steps = staged.count > 0;
                 when_held([this] { switch_files(); });
             });
     });
@@ -227,9 +231,11 @@ void TreeKeeper::switch_files() {
 void TreeKeeper::test_new_files() {
     look(true, [this] {
         if (const std::string why = why_unfit(found_); !why.empty()) return fail(why);
-        if (found_.digest != trial_->taking.version.digest)
+        if (found_.digest != trial_->digest)
             return fail("another program has changed the files meanwhile");
-        trial_->needs_reload = !trial_->taking.is_dry_run;
+        trial_->needs_reload =
+            !trial_->taking.is_dry_run &&
+            (trial_->has_steps || trial_->digest == trial_->taking.version.digest);
         reload(trial_->needs_reload,
                [this](const Result<void>& done) { done ? passed() : fail(done.error().text); });
     });
@@ -257,7 +263,7 @@ void TreeKeeper::decide(MonoTime now) {
     if (taking.is_offer && (!is_decided || taking.is_dry_run)) return take_back();
     const auto end = [this](const Result<void>& kept) {
         if (!kept) return fail(kept.error().text);
-        if (trial_->is_staged)
+        if (trial_->has_steps)
             say("group-files-taken", Level::kInfo,
                 fmt::format("this node now has the files of {} from {}", shown_,
                             world_.nodes.at(rank(trial_->from))));

@@ -35,24 +35,6 @@ std::string why_malformed(const TreeEntry& entry) {
     return is_good ? "" : entry.path + " has arrived damaged";
 }
 
-// Each entry lies in a directory of the same tree, so that no write can pass through a link.
-std::string why_not_a_tree(const std::map<std::string, TreeEntry>& all, const FilesLines& lines) {
-    std::size_t files = 0;
-    std::size_t bytes = 0;
-    for (const auto& [path, entry] : all) {
-        const std::optional<TreePlace> place = place_of(path, lines);
-        if (!place) return path + " is not among the paths in this node's files line";
-        const auto parent = all.find(parent_of(path));
-        if (path == place->root ? entry.kind == TreeEntry::Kind::kLink
-                                : parent == all.end() || !is_directory(parent->second))
-            return path + " would be reached through a link, or lacks its directory";
-        if (std::string why = why_not_allowed(entry, *place->line); !why.empty()) return why;
-        files += is_directory(entry) ? 0U : 1U;
-        bytes += entry.size;
-    }
-    return why_too_large(files, all.size(), bytes);
-}
-
 }  // namespace
 
 std::string hash_of(std::string_view content) {
@@ -112,7 +94,8 @@ std::string why_not_allowed(const TreeEntry& entry, const config::FilesLine& lin
     if (!is_directory(entry) && (entry.mode & (S_ISUID | S_ISGID)) != 0)
         return entry.path + " is a setuid or setgid file. Leave it out with except=";
     // Root can safely copy a foreign file in its own directory, but its test would obey that file.
-    if (line.user.empty() && others_can_write(entry) && (is_directory(entry) || !line.test.empty()))
+    const bool is_obeyed = !line.test.empty() && !config::is_password_list(entry.path);
+    if (line.user.empty() && others_can_write(entry) && (is_directory(entry) || is_obeyed))
         return entry.path +
                " can be written by a user other than root. Give it to root with chown and chmod, "
                "leave it out with except=, or name that user with user= in the files line";
@@ -129,11 +112,32 @@ std::string why_too_large(std::size_t files, std::size_t entries, std::size_t by
     return {};
 }
 
+// Each entry lies in a directory of the same tree, so that no write can pass through a link.
+std::string why_not_a_tree(const Tree& tree, const FilesLines& lines) {
+    std::size_t files = 0;
+    std::size_t bytes = 0;
+    std::set<std::string_view> directories;
+    for (const TreeEntry& entry : tree.entries) {
+        const std::string& path = entry.path;
+        const std::optional<TreePlace> place = place_of(path, lines);
+        if (!place) return path + " is not among the paths in this node's files line";
+        if (is_directory(entry)) directories.insert(path);
+        if (path == place->root ? entry.kind == TreeEntry::Kind::kLink
+                                : !directories.contains(parent_of(path)))
+            return path + " would be reached through a link, or lacks its directory";
+        if (std::string why = why_not_allowed(entry, *place->line); !why.empty()) return why;
+        files += is_directory(entry) ? 0U : 1U;
+        bytes += entry.size;
+    }
+    return why_too_large(files, tree.entries.size(), bytes);
+}
+
 TreeLetter answer_to(const TreeLetter& question, const Tree& own) {
     TreeLetter answer{.about = question.about,
                       .talk = question.talk,
                       .is_answer = true,
-                      .digest = tree_digest(own)};
+                      .digest = tree_digest(own),
+                      .is_by_file = question.is_by_file};
     std::set<std::uint64_t> theirs(question.fingerprints.begin(), question.fingerprints.end());
     for (const TreeEntry& entry : own.entries)
         if (theirs.erase(fingerprint_of(entry)) == 0) answer.entries.push_back(entry);
@@ -150,10 +154,11 @@ Result<Tree> tree_of_peer(const TreeLetter& answer, const Tree& own, const Files
         if (std::string why = why_malformed(entry); !why.empty()) return failure(std::move(why));
         all.insert_or_assign(entry.path, entry);
     }
-    if (std::string why = why_not_a_tree(all, lines); !why.empty()) return failure(std::move(why));
     Tree theirs;
     for (auto& [path, entry] : all)
         theirs.entries.push_back(std::move(entry));
+    if (std::string why = why_not_a_tree(theirs, lines); !why.empty())
+        return failure(std::move(why));
     if (tree_digest(theirs) != answer.digest)
         return failure("the files of this node have changed meanwhile; try again");
     return theirs;
@@ -180,6 +185,37 @@ std::vector<TreeStep> steps_between(const Tree& before, Tree after) {
     return removals;
 }
 
+std::vector<TreeStep> with_writable_directories(std::vector<TreeStep> steps, const Tree& before) {
+    const auto is_read_only = [](const TreeEntry& entry) {
+        return is_directory(entry) && entry.owner.empty() && (entry.mode & S_IWUSR) == 0;
+    };
+    const auto writable = [](TreeEntry entry) {
+        entry.mode |= S_IWUSR;
+        return entry;
+    };
+    std::set<std::string> changed;
+    std::set<std::string> entered;
+    std::vector<TreeStep> closing;
+    for (TreeStep& step : steps) {
+        changed.insert(step.path());
+        entered.insert(parent_of(step.path()));
+        if (step.before && is_read_only(*step.before)) step.before = writable(*step.before);
+        if (!step.after || !is_read_only(*step.after)) continue;
+        closing.push_back({writable(*step.after), step.after});
+        step.after = closing.back().before;
+    }
+    std::vector<TreeStep> all;
+    for (const TreeEntry& entry : before.entries) {
+        const bool is_changed = changed.contains(entry.path);
+        if (!is_read_only(entry) || !(is_changed || entered.contains(entry.path))) continue;
+        all.push_back({entry, writable(entry)});
+        if (!is_changed) closing.push_back({writable(entry), entry});
+    }
+    std::ranges::move(steps, std::back_inserter(all));
+    std::ranges::move(closing, std::back_inserter(all));
+    return all;
+}
+
 std::string why_not_replaced(const TreeRecord& own, std::uint64_t own_digest,
                              const TreeLetter& answer, const Taking& taking) {
     const TreeRecord& theirs = answer.record;
@@ -189,6 +225,7 @@ std::string why_not_replaced(const TreeRecord& own, std::uint64_t own_digest,
     if (!taking.is_offer &&
         (theirs.agreed() != taking.version || taking.version.serial <= own.agreed().serial))
         return "the other node has no newer files that were applied";
+    if (answer.is_by_file && !theirs.is_new) return {};
     if (own.versions.empty())
         return std::ranges::count(theirs.versions, own_digest, &TreeVersion::digest) > 0
                    ? ""
@@ -220,6 +257,7 @@ TreeRecord with_version(TreeRecord record, TreeVersion version, std::vector<Tree
         record.versions.erase(record.versions.begin());
     record.agreed_at = unix_ns;
     record.is_new = false;
+    record.own_paths.clear();
     record.roots = std::move(roots);
     return record;
 }

@@ -34,6 +34,7 @@ struct TreePlace {
 // S2. These return the empty text if there is no objection.
 [[nodiscard]] std::string why_not_allowed(const TreeEntry& entry, const config::FilesLine& line);
 [[nodiscard]] std::string why_too_large(std::size_t files, std::size_t entries, std::size_t bytes);
+[[nodiscard]] std::string why_not_a_tree(const Tree& tree, const FilesLines& lines);
 
 // The entries and fingerprints of the answer to that question, without contents.
 [[nodiscard]] TreeLetter answer_to(const TreeLetter& question, const Tree& own);
@@ -43,6 +44,10 @@ struct TreePlace {
 // The removals come first, from the inside out. A path that changes between a directory and
 // something else has two steps.
 [[nodiscard]] std::vector<TreeStep> steps_between(const Tree& before, Tree after);
+// Unlike root, a user cannot change a directory that is read-only, even its own. These steps make
+// such directories writable first, and give them their modes at the end.
+[[nodiscard]] std::vector<TreeStep> with_writable_directories(std::vector<TreeStep> steps,
+                                                              const Tree& before);
 
 // Why this node is to get the files of another.
 struct Taking {
@@ -52,7 +57,7 @@ struct Taking {
     bool is_dry_run = false;
 };
 
-// S3: the files of this node must not be replaced if the other node has never seen them.
+// S3 and S7: why this node takes none of the files.
 [[nodiscard]] std::string why_not_replaced(const TreeRecord& own, std::uint64_t own_digest,
                                            const TreeLetter& answer, const Taking& taking);
 // S6

@@ -164,6 +164,7 @@ class TreeScan {
         if (!S_ISDIR(found.st_mode) && !S_ISREG(found.st_mode))
             return failure(path + " is a device or a pipe. Leave it out with except=");
         entry.kind = S_ISDIR(found.st_mode) ? kDirectory : kFile;
+        note_needed_owners(entry, found);
         if (entry.kind == kFile) entry.size = static_cast<std::uint64_t>(found.st_size);
         const auto known = std::ranges::lower_bound(earlier_.entries, path, {}, &TreeEntry::path);
         if (known != earlier_.entries.end() && known->path == path && entry.stamp != 0 &&
@@ -196,7 +197,10 @@ class TreeScan {
 
     // A user can create only files of its own, so its line does not compare owners.
     [[nodiscard]] std::string owner_of(uid_t uid) {
-        if (user_.identity() != nullptr) return {};
+        return user_.identity() != nullptr ? "" : user_name(uid);
+    }
+
+    [[nodiscard]] std::string user_name(uid_t uid) {
         const auto [name, is_new] = owners_.try_emplace(uid, std::to_string(uid));
         if (const passwd* const user = is_new ? ::getpwuid(uid) : nullptr)
             name->second = user->pw_name;
@@ -207,6 +211,22 @@ class TreeScan {
         if (const runtime::Identity* const who = user_.identity();
             who != nullptr && (gid == who->gid || std::ranges::count(who->groups, gid) == 0))
             return {};
+        return group_name(gid);
+    }
+
+    // PostgreSQL accepts a key with the mode 0640 only if it belongs to root, and a web server may
+    // read a file through a group that the line's user is not in.
+    void note_needed_owners(TreeEntry& entry, const struct stat& found) {
+        const runtime::Identity* const who = user_.identity();
+        if (who == nullptr) return;
+        if (S_ISREG(found.st_mode) && found.st_uid != who->uid && (entry.mode & S_IROTH) == 0)
+            entry.needed_owner = user_name(found.st_uid);
+        const bool group_may_do_more = ((entry.mode >> 3U) & ~entry.mode & S_IRWXO) != 0;
+        if (entry.group.empty() && found.st_gid != who->gid && group_may_do_more)
+            entry.needed_group = group_name(found.st_gid);
+    }
+
+    [[nodiscard]] std::string group_name(gid_t gid) {
         const auto [name, is_new] = groups_.try_emplace(gid, std::to_string(gid));
         if (const group* const members = is_new ? ::getgrgid(gid) : nullptr)
             name->second = members->gr_name;

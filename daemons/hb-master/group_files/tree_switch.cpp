@@ -12,6 +12,7 @@
 #include <array>
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <ranges>
 #include <set>
@@ -50,16 +51,18 @@ Result<Owners> owners_of(const TreeEntry& entry) {
                                    entry.path, what, name));
     };
     Owners owners;
-    if (!entry.owner.empty()) {
-        const passwd* const user = ::getpwnam(entry.owner.c_str());
-        const auto id = user != nullptr ? user->pw_uid : whole_number<uid_t>(entry.owner);
-        if (!id) return unknown("user", entry.owner);
+    if (const std::string& owner = entry.owner.empty() ? entry.needed_owner : entry.owner;
+        !owner.empty()) {
+        const passwd* const user = ::getpwnam(owner.c_str());
+        const auto id = user != nullptr ? user->pw_uid : whole_number<uid_t>(owner);
+        if (!id) return unknown("user", owner);
         owners.user = *id;
     }
-    if (!entry.group.empty()) {
-        const group* const members = ::getgrnam(entry.group.c_str());
-        const auto id = members != nullptr ? members->gr_gid : whole_number<gid_t>(entry.group);
-        if (!id) return unknown("group", entry.group);
+    if (const std::string& name = entry.group.empty() ? entry.needed_group : entry.group;
+        !name.empty()) {
+        const group* const members = ::getgrnam(name.c_str());
+        const auto id = members != nullptr ? members->gr_gid : whole_number<gid_t>(name);
+        if (!id) return unknown("group", name);
         owners.group = *id;
     }
     return owners;
@@ -72,12 +75,10 @@ Result<UniqueFd> open_directory(int parent, const std::string& path) {
     return fd;
 }
 
-Result<void> give_access(int fd, const TreeEntry& entry) {
-    const Result<Owners> owners = owners_of(entry);
-    if (!owners) return std::unexpected(owners.error());
-    if (::fchown(fd, owners->user, owners->group) != 0 || ::fchmod(fd, entry.mode) != 0)
-        return errno_failure(entry.path);
-    return {};
+bool is_foreign_directory(int fd) {
+    struct stat found{};
+    return ::geteuid() != 0 &&
+           (::fstat(fd, &found) != 0 || (S_ISDIR(found.st_mode) && found.st_uid != ::geteuid()));
 }
 
 // Remembers what has to be flushed, and flushes each directory or file system once.
@@ -107,8 +108,9 @@ class Flushes {
 // The places of one step, opened as its user.
 class StepPlaces {
   public:
-    StepPlaces(const TreeStep& step, std::size_t number)
+    StepPlaces(const TreeStep& step, std::size_t number, ActingUser& user)
         : step_(step),
+          user_(user),
           name_(last_name_of(step.path())),
           fresh_(fmt::format("{}.new", number)),
           old_(fmt::format("{}.old", number)) {}
@@ -126,9 +128,7 @@ class StepPlaces {
             return checked(::symlinkat(entry.mark.c_str(), staging_.get(), fresh_.c_str()) == 0 &&
                            ::fchownat(staging_.get(), fresh_.c_str(), owners->user, owners->group,
                                       AT_SYMLINK_NOFOLLOW) == 0);
-        if (::mkdirat(staging_.get(), fresh_.c_str(), 0700) != 0) return checked(false);
-        const Result<UniqueFd> made = open_directory(staging_.get(), fresh_);
-        return made ? give_access(made->get(), entry) : std::unexpected(made.error());
+        return stage_directory(fresh_, entry);
     }
 
     [[nodiscard]] Result<void> forward(Flushes& flushes) {
@@ -141,7 +141,9 @@ class StepPlaces {
         if (step_.before && !(step_.after && ::linkat(place_.get(), name_.c_str(), staging_.get(),
                                                       old_.c_str(), 0) == 0))
             if (::renameat(place_.get(), name_.c_str(), staging_.get(), old_.c_str()) != 0)
-                return checked(false);
+                return errno == EXDEV && step_.before->kind == EntryKind::kDirectory
+                           ? remove_directory(*step_.before, flushes)
+                           : checked(false);
         return checked(!step_.after || ::renameat(staging_.get(), fresh_.c_str(), place_.get(),
                                                   name_.c_str()) == 0);
     }
@@ -151,8 +153,11 @@ class StepPlaces {
         Result<void> opened = open_staging(false);
         if (opened) opened = open_place(flushes);
         if (!opened) return errno == ENOENT || errno == ENOTDIR ? Result<void>() : opened;
-        if (only_changes_access(step_))
-            return holds(*step_.before) ? set_access(*step_.before) : Result<void>();
+        if (only_changes_access(step_)) {
+            const Result<UniqueFd> directory = open_directory(place_.get(), step_.path());
+            if (!directory || is_foreign_directory(directory->get())) return {};
+            return give_access(directory->get(), *step_.before);
+        }
         if (exists() && !(step_.after && holds(*step_.after))) return {};
         if (step_.before)
             return checked(::renameat(staging_.get(), old_.c_str(), place_.get(), name_.c_str()) ==
@@ -176,6 +181,44 @@ class StepPlaces {
         return is_done ? Result<void>() : errno_failure(step_.path());
     }
 
+    // Only root can give an entry to another owner, or to a group that the user is not in.
+    [[nodiscard]] Result<void> with_rights_for(const TreeEntry& entry,
+                                               const std::function<bool()>& act) const {
+        if (entry.needed_owner.empty() && entry.needed_group.empty()) return checked(act());
+        Result<void> done = user_.become({});
+        if (done) done = checked(act());
+        const Result<void> returned = user_.become(step_.user);
+        return done ? returned : done;
+    }
+
+    [[nodiscard]] Result<void> give_access(int fd, const TreeEntry& entry) const {
+        const Result<Owners> owners = owners_of(entry);
+        if (!owners) return std::unexpected(owners.error());
+        if (is_foreign_directory(fd))
+            return failure(
+                fmt::format("{} does not belong to {}, who would have to change its mode",
+                            entry.path, step_.user));
+        return with_rights_for(entry, [&] {
+            return ::fchown(fd, owners->user, owners->group) == 0 && ::fchmod(fd, entry.mode) == 0;
+        });
+    }
+
+    [[nodiscard]] Result<void> stage_directory(const std::string& name,
+                                               const TreeEntry& entry) const {
+        if (::mkdirat(staging_.get(), name.c_str(), 0700) != 0) return checked(false);
+        const Result<UniqueFd> made = open_directory(staging_.get(), name);
+        return made ? give_access(made->get(), entry) : std::unexpected(made.error());
+    }
+
+    // An overlay cannot rename a directory of its lower layer. That directory is empty by now, so
+    // a new one can stand in for it if the switch is undone.
+    [[nodiscard]] Result<void> remove_directory(const TreeEntry& entry,
+                                                const Flushes& flushes) const {
+        if (Result<void> made = stage_directory(old_, entry); !made) return made;
+        return checked(flushes.file(staging_.get()) &&
+                       ::unlinkat(place_.get(), name_.c_str(), AT_REMOVEDIR) == 0);
+    }
+
     [[nodiscard]] Result<void> open_staging(bool may_make) {
         const bool is_inside = config::is_below(step_.staging, step_.root);
         Result<UniqueFd> above = open_parent(step_.root, is_inside ? step_.staging : step_.root);
@@ -184,7 +227,7 @@ class StepPlaces {
         if (may_make &&
             ::mkdirat(above_staging_.get(), last_name_of(step_.staging).c_str(), 0700) != 0 &&
             errno != EEXIST)
-            return errno_failure(parent_of(step_.staging));
+            return errno_failure("cannot write in " + parent_of(step_.staging));
         Result<UniqueFd> staging = open_directory(above_staging_.get(), step_.staging);
         if (!staging) return std::unexpected(staging.error());
         staging_ = std::move(*staging);
@@ -214,14 +257,19 @@ class StepPlaces {
         if (!entry.content) return failure(entry.path + " has arrived without its content");
         // A database that read its settings without these lines would stop waiting for its replica.
         const std::string text = with_own_lines_of(present_text(), *entry.content);
-        const UniqueFd file(::openat(staging_.get(), fresh_.c_str(),
-                                     O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-        if (!file || !write_whole(file.get(), text)) return checked(false);
-        if (Result<void> given = give_access(file.get(), entry); !given) return given;
         const timespec modified{static_cast<time_t>(entry.modified / 1'000'000'000),
                                 static_cast<long>(entry.modified % 1'000'000'000)};
         const std::array times = {modified, modified};
-        return checked(::futimens(file.get(), times.data()) == 0 && flushes.file(file.get()));
+        UniqueFd file;
+        // The user must never be able to open a file for writing that will belong to another one.
+        Result<void> done = with_rights_for(entry, [&] {
+            file.reset(::openat(staging_.get(), fresh_.c_str(),
+                                O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+            return file && write_whole(file.get(), text) &&
+                   ::futimens(file.get(), times.data()) == 0;
+        });
+        if (done) done = give_access(file.get(), entry);
+        return done ? checked(flushes.file(file.get())) : done;
     }
 
     [[nodiscard]] Result<void> set_access(const TreeEntry& entry) const {
@@ -243,6 +291,7 @@ class StepPlaces {
     }
 
     const TreeStep& step_;
+    ActingUser& user_;
     const std::string name_, fresh_, old_;
     UniqueFd above_staging_, staging_, place_;
 };
@@ -254,7 +303,7 @@ Result<void> go_through(const std::vector<TreeStep>& steps, StepPart part, Flush
     for (std::size_t n = 0; n < steps.size(); ++n) {
         const std::size_t number = part == &StepPlaces::back ? steps.size() - 1 - n : n;
         Result<void> done = user.become(steps[number].user);
-        if (done) done = (StepPlaces(steps[number], number).*part)(flushes);
+        if (done) done = (StepPlaces(steps[number], number, user).*part)(flushes);
         if (!done) return done;
     }
     return flushes.finish();
@@ -389,7 +438,7 @@ Result<bool> TreeStore::recover() const {
         ActingUser user;
         for (std::size_t number = 0; number < change.steps.size(); ++number)
             if (user.become(change.steps[number].user))
-                StepPlaces(change.steps[number], number).tidy();
+                StepPlaces(change.steps[number], number, user).tidy();
     }
     // A journal that came back after a later record would undo files that were kept.
     const UniqueFd directory(::open(parent_of(journal_path()).c_str(), O_RDONLY | O_CLOEXEC));

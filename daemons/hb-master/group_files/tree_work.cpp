@@ -14,6 +14,8 @@
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-master/group_files/tree_access.hpp"
 #include "daemons/hb-master/group_files/tree_commands.hpp"
+#include "daemons/hb-master/group_files/tree_history.hpp"
+#include "daemons/hb-master/group_files/tree_merge.hpp"
 #include "daemons/hb-master/group_files/tree_scan.hpp"
 #include "daemons/hb-master/group_files/tree_switch.hpp"
 #include "proto/codec.hpp"
@@ -23,6 +25,7 @@ namespace {
 
 // The same seals carry configuration files, which begin with another line.
 constexpr std::string_view kLetterHead = "ha-suite group files 1\n";
+constexpr const char* kOtherRules = "a node has just changed its release; try again";
 // For `hactl diff`.
 constexpr std::size_t kMostShownBytes = std::size_t{64} * 1024;
 constexpr std::size_t kMostShownOfAll = std::size_t{512} * 1024;
@@ -128,6 +131,11 @@ class TreeWork {
         result_.roots = roots_of(*tree, job_.lines);
         for (const TreeEntry& entry : tree->entries)
             result_.newest = std::max(result_.newest, entry.modified);
+        result_.states = states_of(*tree);
+        for (const TreeRoot& root : result_.roots)
+            if (result_.missing.size() < GroupFilesState::kMostMissing &&
+                !std::ranges::binary_search(tree->entries, root.path, {}, &TreeEntry::path))
+                result_.missing.push_back(root.path);
         if (result_.digest != job_.tested) result_.test_failure = run_tests(job_);
         store_.remove_old_copies();
         return {};
@@ -164,13 +172,15 @@ class TreeWork {
         TreeLetter question{.about = job_.key,
                             .talk = job_.letter.talk,
                             .reader = bench_.reader.public_key(),
-                            .is_to_compare = job_.is_to_compare};
+                            .is_to_compare = job_.is_to_compare,
+                            .is_by_file = job_.is_by_file};
         for (const TreeEntry& entry : own->entries)
             question.fingerprints.push_back(fingerprint_of(entry));
         return seal(question, job_.reader);
     }
 
     [[nodiscard]] Result<TreeLetter> files_for(const TreeLetter& question) const {
+        if (question.is_by_file != job_.is_by_file) return failure(kOtherRules);
         const Result<Tree> own = job_.refusal.empty() ? scan() : failure(job_.refusal);
         if (!own) return std::unexpected(own.error());
         TreeLetter letter = answer_to(question, *own);
@@ -196,38 +206,24 @@ class TreeWork {
         return seal(*letter, question->reader);
     }
 
-    struct Both {
-        TreeLetter answer;
-        Tree own;
-        Tree theirs;
-    };
-    [[nodiscard]] Result<Both> read_both() const {
+    [[nodiscard]] Result<TwoTrees> read_both() const {
         Result<TreeLetter> letter = open();
         if (!letter) return std::unexpected(letter.error());
+        if (letter->is_by_file != job_.is_by_file) return failure(kOtherRules);
         Result<Tree> own = scan();
         if (!own) return std::unexpected(own.error());
         Result<Tree> theirs = tree_of_peer(*letter, *own, job_.lines);
         if (!theirs) return std::unexpected(theirs.error());
         letter->entries.clear();
-        return Both{std::move(*letter), std::move(*own), std::move(*theirs)};
-    }
-
-    // A directory says less than a file in it.
-    [[nodiscard]] static std::string first_path(const std::vector<TreeStep>& steps) {
-        const auto first = std::ranges::min_element(steps, {}, [](const TreeStep& step) {
-            const TreeEntry& entry = step.after ? *step.after : *step.before;
-            return std::pair(entry.kind == TreeEntry::Kind::kDirectory,
-                             std::string_view(entry.path));
-        });
-        return first == steps.end() ? "" : first->path();
+        return TwoTrees{std::move(*own), job_.record, std::move(*theirs), std::move(*letter)};
     }
 
     [[nodiscard]] Result<void> compare() {
-        Result<Both> both = read_both();
+        Result<TwoTrees> both = read_both();
         if (!both) return std::unexpected(both.error());
-        TreeChange change{.from = tree_digest(both->own),
-                          .to = {0, both->answer.digest},
-                          .steps = steps_between(both->own, std::move(both->theirs))};
+        TreeChange change = compare_trees(*both);
+        result_ = summary_of(change);
+        change.record = {};
         std::vector<TreeEntry*> own;
         for (TreeStep& step : change.steps)
             if (step.before) own.push_back(&*step.before);
@@ -236,37 +232,21 @@ class TreeWork {
         Result<void> done = read_public(job_.lines, own);
         if (done) done = make_own_directories(parent_of(path));
         if (done) done = runtime::replace_state_file(path, proto::encode(change));
-        result_.digest = both->answer.digest;
-        result_.count = static_cast<std::uint32_t>(change.steps.size());
-        result_.path = first_path(change.steps);
         return done;
     }
 
     [[nodiscard]] Result<void> stage() {
-        Result<Both> both = read_both();
+        Result<TwoTrees> both = read_both();
         if (!both) return std::unexpected(both.error());
-        const Taking& taking = job_.taking;
-        std::vector<TreeRoot> roots = roots_of(both->theirs, job_.lines);
-        TreeChange change{.from = tree_digest(both->own),
-                          .to = taking.version,
-                          .steps = steps_between(both->own, std::move(both->theirs))};
-        std::string why = why_not_replaced(job_.record, change.from, both->answer, taking);
-        if (why.empty()) why = why_emptied(roots_of(both->own, job_.lines), roots, taking.urge);
-        if (!why.empty() && !change.steps.empty())
-            return failure(
-                fmt::format("{} (the difference begins at {}). Run 'hactl diff', and add "
-                            "--force to 'hactl apply --files {}' to replace the files",
-                            why, first_path(change.steps), shell_word(job_.lines[0].group)));
-        // A new host may get files that were never applied. The nodes then agree on them as equals.
-        TreeVersion version = taking.is_offer ? taking.version : both->answer.record.agreed();
-        if (version.digest != both->answer.digest) version = {};
         const runtime::WallTime now = runtime::wall_time();
-        change.record = with_version(
-            both->answer.record, version, std::move(roots),
+        Result<TreeChange> change = merge_trees(
+            *both, job_.taking, job_.lines,
             static_cast<std::uint64_t>((now.seconds * 1'000'000'000) + now.nanoseconds));
-        result_.record = change.record;
+        if (!change) return std::unexpected(change.error());
+        result_ = summary_of(*change);
+        change->steps = with_writable_directories(std::move(change->steps), both->own);
         lock(job_.key);
-        return store_.stage(std::move(change), job_.lines, !taking.is_dry_run);
+        return store_.stage(std::move(*change), job_.lines, !job_.taking.is_dry_run);
     }
 
     const TreeJob& job_;

@@ -73,6 +73,28 @@ TEST_F(FilesProblems, TheRemedyNamesTheNodeThatIsAhead) {
     EXPECT_TRUE(advises("'hactl apply --files web' on alpha"));
 }
 
+TEST_F(FilesProblems, TheRemedyForSingleFilesNeverForces) {
+    of(0).is_by_file = of(1).is_by_file = true;
+    of(1).digest = 11;
+    of(1).differences = {{node_id(0), 10, 2, "/etc/web/a"}};
+    EXPECT_TRUE(advises("'hactl apply --files web' on alpha"));
+    of(1).differences[0].own_changes = 2;
+    EXPECT_TRUE(advises("'hactl apply --files web' on beta"));
+    of(1).differences[0].own_changes = of(1).differences[0].conflicts = 1;
+    EXPECT_TRUE(advises("--resolve"));
+    EXPECT_FALSE(advises("--force"));
+}
+
+TEST_F(FilesProblems, APathIsNamedIfNoNodeHasIt) {
+    status.groups.emplace_back().name = "web";
+    of(0).missing = {"/etc/a", "/etc/b"};
+    of(1).missing = {"/etc/b"};
+    of(1).digest = 11;
+    const std::vector<std::string> named = paths_that_no_node_has(status);
+    ASSERT_EQ(named.size(), 1U);
+    EXPECT_TRUE(named[0].contains("/etc/b"));
+}
+
 TEST_F(FilesProblems, FilesThatFailOrCannotBeRead) {
     of(1).test_failure = "no certificate";
     EXPECT_EQ(ids(), "group-files-test-fails");

@@ -14,6 +14,8 @@
 
 #include "common/config/files_lines.hpp"
 #include "daemons/hb-master/group_files/group_files.hpp"
+#include "daemons/hb-master/group_files/tree_history.hpp"
+#include "daemons/hb-master/group_files/tree_merge.hpp"
 #include "daemons/hb-membership/membership_core.hpp"
 #include "daemons/hb-membership/peer.hpp"
 #include "tests/sim/prng.hpp"
@@ -68,7 +70,7 @@ struct SimNode {
     std::array<MonoTime, 7> lanes{};
 
     // Only the checkers know these.
-    std::set<std::uint64_t> has_had;
+    std::map<std::string, std::set<std::uint64_t>> has_had;  // the fingerprints of each path
     std::optional<Taking> taken;
     std::uint64_t read = 0;   // by the service
     bool is_excused = false;  // the suite cannot help it if the service has read other files
@@ -77,7 +79,11 @@ struct SimNode {
 class FilesHistory {
   public:
     FilesHistory(std::uint64_t seed, Without without, bool is_told = false)
-        : prng_(seed), without_(without), is_told_(is_told), nodes_(2 + (seed % 2)) {
+        : prng_(seed),
+          without_(without),
+          is_told_(is_told),
+          nodes_(2 + (seed % 2)),
+          is_as_released_(seed % 5 == 0) {
         for (std::size_t n = 0; n < nodes_.size(); ++n)
             config_.nodes.push_back(fmt::format("node{}", n));
         config_.groups.push_back({.name = kWeb, .resources = {}, .position = {}});
@@ -107,6 +113,7 @@ class FilesHistory {
         if (!wrong_.empty()) return wrong_;  // time has stood still since then
         check_rest();
         check_applies();
+        check_conflict();
         return wrong_;
     }
     [[nodiscard]] int switches() const { return switches_; }
@@ -159,8 +166,11 @@ class FilesHistory {
     void check_switch(std::size_t n, const Journal& journal, const Tree& after) {
         SimNode& node = nodes_[n];
         if (journal.taking.urge == Urge::kForced) return;
-        expect(node.record.is_new || nodes_[journal.sender].has_had.contains(node.digest), n,
-               "S3: files that the sender never had are overwritten");
+        auto& known = nodes_[journal.sender].has_had;
+        for (const TreeStep& step : journal.change.steps)
+            expect(node.record.is_new || journal.taking.urge == Urge::kResolving || !step.before ||
+                       known[step.path()].contains(fingerprint_of(*step.before)),
+                   n, "S3: a file that the sender never had is overwritten");
         expect(after.entries.size() > 1 || node.files.entries.size() <= 1, n,
                "S6: an emptied tree has travelled");
     }
@@ -183,7 +193,7 @@ class FilesHistory {
         const TreeVersion own = node.record.agreed();
         const auto newest = std::ranges::max_element(
             nodes_, {}, [](const SimNode& one) { return one.record.agreed().serial; });
-        return &other == &*newest && node.digest == own.digest &&
+        return &other == &*newest && own != other.record.agreed() && node.digest == own.digest &&
                other.digest == other.record.agreed().digest && !is_broken(other.files) &&
                std::ranges::count(other.record.versions, own) > 0 &&
                other.files.entries.size() >= node.files.entries.size();
@@ -247,6 +257,27 @@ class FilesHistory {
                "rest: there are other jobs than one look on each node");
     }
 
+    // Each node changes "a". That holds up no other file, and only --resolve ends it.
+    void check_conflict() {
+        const auto change = [this](std::size_t n, const std::string& path) {
+            Tree files = nodes_[n].files;
+            put(files, path, new_file(path, new_text()));
+            edit(n, files);
+        };
+        for (std::size_t n = 0; n < nodes_.size(); ++n)
+            change(n, "/etc/web/a");
+        for (const Urge urge : {Urge::kAsked, Urge::kAsked, Urge::kResolving}) {
+            const std::size_t sender = prng_.index(nodes_.size());
+            change(sender, "/etc/web/b");
+            apply(sender, urge, false);
+            pass(20s);
+            for (std::size_t n = 0; n < nodes_.size(); ++n)
+                expect(steps_between(nodes_[n].files, nodes_[sender].files).size() ==
+                           (n == sender || urge == Urge::kResolving ? 0U : 1U),
+                       n, "S3: other files differ than the one in conflict");
+        }
+    }
+
     // ---- what admins and faults do
 
     void happen(std::size_t n) {
@@ -256,7 +287,8 @@ class FilesHistory {
         if (what < 45) {
             if (what < 38) edit(n, edited(node));
             const auto urge = std::array{Urge::kAmongAll, Urge::kAmongAll, Urge::kAsked,
-                                         Urge::kAsked, Urge::kForced}[prng_.index(5)];
+                                         what % 2 == 0 ? Urge::kAsked : Urge::kResolving,
+                                         Urge::kForced}[prng_.index(5)];
             if (what >= 10) apply(n, urge, prng_.chance(200));
         } else if (what < 60 || (what >= 88 && node.journal)) {
             move_group(n);
@@ -299,10 +331,11 @@ class FilesHistory {
     }
 
     void repair() {
-        is_stormy_ = false;
+        is_stormy_ = is_as_released_ = false;
         for (std::size_t n = 0; n < nodes_.size(); ++n) {
             nodes_[n].fails_test = nodes_[n].fails_reload = nodes_[n].is_cut_off = false;
             if (!nodes_[n].master) boot(n);
+            nodes_[n].master->touched(key_, "");
             tell(n, "is repaired");
         }
         publish_all();
@@ -360,7 +393,8 @@ class FilesHistory {
         SimNode& node = nodes_[n];
         node.files = std::move(files);
         node.digest = tree_digest(node.files);
-        node.has_had.insert(node.digest);
+        for (const TreeEntry& entry : node.files.entries)
+            node.has_had[entry.path].insert(fingerprint_of(entry));
         if (node.master) node.master->touched(key_, "");
     }
 
@@ -409,6 +443,7 @@ class FilesHistory {
                 check_report(n);
                 queue(n, kToMembership, [this, n, report = nodes_[n].master->report()] {
                     nodes_[n].report = report;
+                    nodes_[n].report.groups.at(0).can_go_by_file = !is_as_released_;
                     nodes_[n].agreement->group_files_are(report);
                     step(n);
                 });
@@ -616,11 +651,11 @@ class FilesHistory {
             case Work::kLook:
                 return look(node, job);
             case Work::kAsk:
-                return seal(tree_values::question_of(node.files));
+                return seal(tree_values::question_of(node.files, job.is_by_file));
             case Work::kAnswer: {
                 TreeLetter answer = answer_to(open(n, job), node.files);
                 answer.record = job.record;
-                answer.problem = job.refusal;
+                answer.problem = answer.is_by_file == job.is_by_file ? job.refusal : "other rules";
                 return seal(std::move(answer));
             }
             case Work::kCompare:
@@ -666,7 +701,10 @@ class FilesHistory {
     }
 
     [[nodiscard]] TreeResult look(const SimNode& node, const TreeJob& job) const {
-        TreeResult found{.problem = {}, .digest = node.digest, .roots = roots(node.files)};
+        TreeResult found{.problem = {},
+                         .digest = node.digest,
+                         .roots = roots(node.files),
+                         .states = states_of(node.files)};
         for (const TreeEntry& entry : node.files.entries)
             found.newest = std::max(found.newest, entry.modified);
         if (job.tested != node.digest)
@@ -694,26 +732,27 @@ class FilesHistory {
         if (!answer.problem.empty()) return {.problem = answer.problem};
         const Result<Tree> theirs = tree_of_peer(answer, node.files, job.lines);
         if (!theirs) return {.problem = theirs.error().text};
-        TreeChange change{.from = node.digest, .steps = steps_between(node.files, *theirs)};
-        if (job.kind == Work::kCompare)
-            return {.problem = {},
-                    .digest = answer.digest,
-                    .count = static_cast<std::uint32_t>(change.steps.size()),
-                    .path = change.steps.empty() ? "" : change.steps.front().path()};
-        std::string why = without_ == Without::kS3
-                              ? ""
-                              : why_not_replaced(job.record, node.digest, answer, job.taking);
-        if (why.empty()) why = why_emptied(roots(node.files), roots(*theirs), job.taking.urge);
-        if (!why.empty() && !change.steps.empty()) return {.problem = why};
-        TreeVersion version = job.taking.is_offer ? job.taking.version : answer.record.agreed();
-        if (version.digest != answer.digest) version = {};
-        change.record = with_version(answer.record, version, roots(*theirs), time_.unix_ns());
-        expect(!must_undo(node), n, "S5: a journal is replaced before it was undone");
+        const TwoTrees both{node.files, job.record, *theirs, answer};
         const std::size_t sender = rank(job.letter.node);
-        // With the sender's record, a node stands for the files that the sender has had.
-        node.has_had.insert(nodes_[sender].has_had.begin(), nodes_[sender].has_had.end());
-        node.journal = Journal{std::move(change), job.taking, sender};
-        return {.problem = {}, .record = node.journal->change.record};
+        if (job.kind == Work::kCompare) {
+            inherit(node, sender, steps_between(node.files, *theirs));
+            return summary_of(compare_trees(both));
+        }
+        Taking taking = job.taking;
+        if (without_ == Without::kS3 || without_ == Without::kS6) taking.urge = Urge::kForced;
+        const Result<TreeChange> change = merge_trees(both, taking, job.lines, time_.unix_ns());
+        if (!change) return {.problem = change.error().text};
+        expect(!must_undo(node), n, "S5: a journal is replaced before it was undone");
+        node.journal = Journal{*change, job.taking, sender};
+        inherit(node, sender, steps_between(walked(node, true), *theirs));
+        return summary_of(*change);
+    }
+
+    // With the same file, a node stands for the earlier ones that the sender has had at that path.
+    void inherit(SimNode& node, std::size_t sender, const std::vector<TreeStep>& differences) {
+        for (const auto& [path, known] : nodes_[sender].has_had)
+            if (std::ranges::count(differences, path, &TreeStep::path) == 0)
+                node.has_had[path].insert(known.begin(), known.end());
     }
 
     Agenda time_;
@@ -723,6 +762,7 @@ class FilesHistory {
     const std::uint64_t key_ = config::files_key(kWeb);
     config::Settings config_;
     std::vector<SimNode> nodes_;
+    bool is_as_released_;  // until the repair, each node takes its peers for 0.3.0 (S7)
     std::size_t owner_ = 0;
     bool is_stormy_ = false;
     std::size_t largest_parcel_ = limits::kParcelBytes;

@@ -86,6 +86,7 @@ TEST(TreeRules, RootUsesNothingThatAnotherUserCanWrite) {
     const TreeEntry foreign_file = with_mode(file("/etc/web/a"), 0644, "www");
     EXPECT_TRUE(is_taken({foreign_file}));
     EXPECT_FALSE(is_taken({foreign_file}, tested));
+    EXPECT_TRUE(is_taken({with_mode(file("/etc/web/.htpasswd"), 0640, "www")}, tested));
 }
 
 TEST(TreeRules, TheLimitsHoldForTheWholeTree) {
@@ -117,7 +118,7 @@ TEST(TreeRules, ADirectoryIsEmptiedAndRemovedBeforeALinkTakesItsPlace) {
     EXPECT_EQ(order(one, one), "");
 }
 
-TEST(TreeRules, OnlyFilesThatTheSenderHasHadAreReplaced) {
+TEST(TreeRules, BesideAnEarlierReleaseOnlyFilesThatTheSenderHasHadAreReplaced) {
     const TreeLetter answer{.digest = 20, .record = {{{1, 10}, {2, 20}}}};
     const auto may = [&](const TreeRecord& own, std::uint64_t digest, Urge urge = Urge::kAsked) {
         return why_not_replaced(own, digest, answer, {urge, {2, 20}, true}).empty();
@@ -160,7 +161,7 @@ TEST(GroupOfferText, IsReadAsItWasWritten) {
     EXPECT_EQ(config::parse_file_set(text).value(), set);
     const std::string head = text.substr(0, text.find("group "));
     EXPECT_TRUE(config::parse_file_set(head + "group 1 3 0 1 1 1\n"));
-    EXPECT_FALSE(config::parse_file_set(head + "group 1 4 0 1 1 1\n"));
+    EXPECT_FALSE(config::parse_file_set(head + "group 1 5 0 1 1 1\n"));
     EXPECT_FALSE(config::parse_file_set(head + "group 1 3 0 1 1\n"));
 }
 

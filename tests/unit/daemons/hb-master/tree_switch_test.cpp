@@ -99,7 +99,7 @@ class TreeOnDisk : public testing::Test {
     [[nodiscard]] std::uint64_t digest() const { return tree_digest(scan().value()); }
 
     // Leaves the old tree on disk.
-    [[nodiscard]] TreeChange change_to(const char* tree) const {
+    [[nodiscard]] TreeChange change_to(const char* tree, const char* old = kOldTree) const {
         make(tree);
         Tree after = scan().value();
         std::vector<TreeEntry*> all;
@@ -107,8 +107,12 @@ class TreeOnDisk : public testing::Test {
             all.push_back(&entry);
         EXPECT_TRUE(read_contents(lines_, all));
         const TreeVersion version{2, tree_digest(after)};
-        make(kOldTree);
-        return {digest(), version, steps_between(scan().value(), after), {.versions = {version}}};
+        make(old);
+        const Tree before = scan().value();
+        return {digest(),
+                version,
+                with_writable_directories(steps_between(before, after), before),
+                {.versions = {version}}};
     }
     void play(const TreeChange& change) const {
         if (store_.stage(change, lines_, true) && store_.switch_over())
@@ -290,6 +294,31 @@ TEST_F(TreeOnDisk, a_line_with_a_user_reaches_only_what_that_user_can) {
     shell("grep -qx secret etc/closed/key; ln etc/closed/key etc/site/key; chmod 600 etc/site/key");
     EXPECT_FALSE(scan());
     EXPECT_EQ(::geteuid(), 0U);
+}
+
+TEST_F(TreeOnDisk, a_user_changes_read_only_directories_and_keeps_the_owners_that_matter) {
+    lines_[0].user = "daemon";
+    const TreeChange change = change_to(
+        R"(mkdir -p site/stays site/new; cd site; echo 2 | tee stays/a new/a key shared
+        chown -R daemon: .; chmod 555 stays new; chmod 640 key shared; chown root key; chgrp bin shared)",
+        R"(mkdir -p site/stays site/gone; cd site; echo own | tee stays/a gone/a local
+        chown -R daemon: .; chmod 555 stays gone)");
+    ASSERT_TRUE(store_.stage(change, lines_, true) && store_.switch_over());
+    expect_old_or_new(change, 0);
+    play(change);
+    EXPECT_EQ(digest(), change.to.digest);
+    shell(
+        R"sh(cd etc/site; test "$(stat --printf %U:%G:%a, key shared)" = root:daemon:640,daemon:bin:640,)sh");
+}
+
+TEST_F(TreeOnDisk, a_directory_is_removed_from_the_lower_layer_of_an_overlay) {
+    if (!has_own_mounts()) GTEST_SKIP() << "no mounts of our own here";
+    const TreeChange change = change_to(kNewTree);
+    shell(R"(mount -t tmpfs none state; cd state; cp -a ../etc lower; mkdir -m 755 upper work
+        mount -t overlay -o lowerdir=lower,upperdir=upper,workdir=work,redirect_dir=off none ../etc)");
+    ASSERT_TRUE(store_.stage(change, lines_, true) && store_.switch_over());
+    EXPECT_EQ(digest(), change.to.digest);
+    expect_old_or_new(change, 0);
 }
 
 }  // namespace

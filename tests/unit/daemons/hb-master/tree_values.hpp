@@ -31,8 +31,8 @@ inline Tree tree(std::vector<TreeEntry> entries) {
     return {std::move(entries)};
 }
 
-inline TreeLetter question_of(const Tree& own) {
-    TreeLetter question;
+inline TreeLetter question_of(const Tree& own, bool is_by_file = false) {
+    TreeLetter question{.is_by_file = is_by_file};
     for (const TreeEntry& entry : own.entries)
         question.fingerprints.push_back(fingerprint_of(entry));
     return question;

@@ -61,6 +61,7 @@ int fuzz_join_talk(const std::uint8_t* data, std::size_t size) {
         HB_ASSERT(std::ranges::all_of(*problems, hb::is_plain_text));
         HB_ASSERT(parse_problems(problems_message(*problems)) == problems);
     }
+    HB_ASSERT(parse_group_files(message).size() <= message.size());
     HB_ASSERT(parse_trial(message).word.size() <= message.size());
     if (const auto heard = parse_heard(message))
         HB_ASSERT(parse_heard(heard_message(*heard)) == heard);

@@ -51,6 +51,25 @@ TEST_F(SetUpFiles, a_closed_file_stays_closed_on_the_host_that_joins) {
     EXPECT_EQ(modes(1, "ha.cf"), "640 haclient, ");
 }
 
+TEST_F(SetUpFiles, join_lists_and_keeps_the_files_that_only_its_host_has) {
+    shell(1,
+          "echo 'node1 web = 10.77.0.100/24/eth0' >haresources; echo 'files web /etc/web' >>ha.cf");
+    shell(1, "mkdir /etc/web; cd /etc/web; echo 0 >same; echo 1 | tee both site");
+    shell(2, "mkdir -p /etc/web/mail; cd /etc/web; echo 0 >same; echo 2 | tee both mail/key");
+    const std::string said = hactl(2, invite());
+    EXPECT_THAT(said, HasSubstr("/etc/web/both"));
+    EXPECT_THAT(said, HasSubstr("/etc/web/mail/key"));
+    EXPECT_THAT(said, Not(HasSubstr("/etc/web/same")));
+    start_cluster();
+    cluster().wait("node1 has compared the files", [&] {
+        return cluster().hactl(1, {"status"}).out.contains("/etc/web/both") &&
+               node(2).has_file("/etc/web/site");
+    });
+    EXPECT_EQ(shell(2, "cd /etc/web; cat site both mail/key"), "1\n2\n2\n");
+    hactl(1, {"apply", "--files", "web", "--resolve"});
+    EXPECT_EQ(shell(2, "cd /etc/web; cat site both mail/key"), "1\n1\n2\n");
+}
+
 TEST_F(SetUpFiles, init_with_a_peer_only_writes_files) {
     shell(1, "rm ha.cf haresources authkeys");
     const Argv init = {"init", "--peer", "node2", "--address", "10.77.0.100/24"};

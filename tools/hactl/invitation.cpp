@@ -13,11 +13,13 @@
 #include "common/runtime/system_clock.hpp"
 #include "tools/control/line_door.hpp"
 #include "tools/hactl/link_trial.hpp"
+#include "tools/hactl/own_files.hpp"
 
 namespace hb::hactl {
 namespace {
 
 constexpr Duration kOpenFor = 15min;
+constexpr Duration kAdminAnswersWithin = 5min;  // the joining host may ask about its own files
 constexpr int kWaitingCallers = 128;  // in the kernel
 constexpr unsigned kMostStrangersNamed = 20;
 
@@ -129,10 +131,14 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
     if (other && other->tries_links)
         trial = {control::PrivateLine::new_secret(), other->tries_unicast,
                  other->tries_unicast && drops_silent_};
-    const auto offer = files ? files_message(files->second, trial) : std::unexpected(files.error());
+    if (!files) return refuse(files.error());
+    const Files on_disk = read_files(config_dir_);
+    const auto offer =
+        files_message(files->second, trial,
+                      fingerprints_of_group_files(check_files(files->first, config_dir_).settings));
     if (!offer) return refuse(offer.error());
     if (auto sent = line.send(*offer, by()); !sent) return sent;
-    const auto answer = line.receive(by());
+    const auto answer = line.receive(runtime::now() + kAdminAnswersWithin);
     const auto problems = answer ? parse_problems(*answer) : std::unexpected(answer.error());
     if (!problems) return std::unexpected(problems.error());
     if (!problems->empty())
@@ -141,6 +147,8 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
     if (!trial.word.empty())
         if (auto tried = try_links(line, files->first, trial, other->facts.name); !tried)
             return refuse(tried.error());
+    if (read_files(config_dir_) != on_disk)
+        return refuse(failure("the configuration of the cluster has changed meanwhile").error());
     const Result<void> done = agreed(line, *other, files->first);
     return done ? done : refuse(done.error());
 }

@@ -14,9 +14,11 @@
 #include <cstring>
 #include <filesystem>
 #include <iostream>
+#include <limits>
 #include <memory>
 
 #include "common/base/file_tree.hpp"
+#include "common/base/fingerprint.hpp"
 #include "common/base/state_table.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/check_addresses.hpp"
@@ -28,8 +30,10 @@
 #include "proto/codec.hpp"
 #include "tools/control/private_line.hpp"
 #include "tools/hactl/check_agents.hpp"
+#include "tools/hactl/consent.hpp"
 #include "tools/hactl/known_services.hpp"
 #include "tools/hactl/link_trial.hpp"
+#include "tools/hactl/own_files.hpp"
 #include "tools/hactl/set_up.hpp"
 #include "tools/hactl/wanted_checks.hpp"
 #include "tools/hactl/wanted_data.hpp"
@@ -95,6 +99,7 @@ Result<runtime::UniqueFd> connect_to(const Place& place) {
 struct Offer {
     Files files;
     Trial trial;
+    std::vector<std::uint64_t> group_files;
 };
 
 // What the first host has for this one.
@@ -106,7 +111,24 @@ Result<Offer> ask_for_files(control::PrivateLine& line, const HostFacts& here) {
     if (!answer) return std::unexpected(answer.error());
     auto files = parse_files(*answer);
     if (!files) return std::unexpected(files.error());
-    return Offer{std::move(*files), parse_trial(*answer)};
+    return Offer{std::move(*files), parse_trial(*answer), parse_group_files(*answer)};
+}
+
+Checked check_offer(const Offer& offer, const JoinOptions& options) {
+    Checked checked = check_files(offer.files, options.config_dir, options.run_dir);
+    for (const std::vector<std::string>& more :
+         {write_problems(offer.files, options.config_dir, options.run_dir),
+          LinkTrial(checked.settings, offer.trial.tries_unicast).problems()})
+        checked.problems.insert(checked.problems.end(), more.begin(), more.end());
+    if (const auto status = control::present_status(options.run_dir);
+        status && is_open(status->nodes.at(rank(status->self)).record.change_phase))
+        checked.problems.emplace_back(
+            "this host is still busy with an earlier 'hactl node remove' or 'hactl join'. Wait "
+            "about a minute for ha-suite to stop, then try again");
+    if (checked.problems.empty() && !options.keeps_data)
+        checked.problems =
+            data_problems_here(checked.settings, options.config_dir, /*is_first_host=*/false);
+    return checked;
 }
 
 // Tries the links, and waits for the first host's word to go on.
@@ -157,9 +179,14 @@ Result<void> make_closed_directory(const std::filesystem::path& path) {
     return {};
 }
 
-// The marks are on disk before ha.cf, so a group never starts here with this host's own files.
+// The marks are on disk before ha.cf, so a group never starts here without the cluster's files.
 Result<void> mark_group_files_as_new(const config::Settings& settings,
+                                     const std::vector<std::string>& kept,
                                      const std::string& state_dir) {
+    TreeRecord record{.is_new = true};
+    for (const std::string& path : kept)
+        if (record.own_paths.size() < limits::kTreeEntries)
+            record.own_paths.push_back(fingerprint64(path));
     std::vector<std::string> paths;
     for (const config::Group& group : settings.groups) {
         const std::vector<config::FilesLine> lines = config::files_of(settings, group);
@@ -168,7 +195,7 @@ Result<void> mark_group_files_as_new(const config::Settings& settings,
         Result<void> done = make_closed_directory(config::files_directory(state_dir, key));
         if (done)
             done = runtime::replace_durably(config::files_record_path(state_dir, key),
-                                            proto::encode(TreeRecord{.is_new = true}));
+                                            proto::encode(record));
         if (!done) return done;
         for (const config::FilesLine& line : lines) {
             paths.insert(paths.end(), line.paths.begin(), line.paths.end());
@@ -180,8 +207,8 @@ Result<void> mark_group_files_as_new(const config::Settings& settings,
     }
     if (!paths.empty())
         fmt::print(
-            "The files in {} on this host will be replaced by those of the cluster, and the old "
-            "ones are kept in {}/replaced-files for 30 days.\n",
+            "This host gets the cluster's files in {}. What they replace is saved in "
+            "{}/replaced-files for 30 days.\n",
             fmt::join(paths, ", "), state_dir);
     return {};
 }
@@ -223,6 +250,8 @@ std::string secret_of(const JoinOptions& options) {
     if (::isatty(STDIN_FILENO) != 0) fmt::print(stderr, "Secret: ");
     std::string secret;
     std::cin >> secret;
+    // The rest of the line must not answer a later question.
+    if (has_terminal()) std::cin.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
     return secret;
 }
 
@@ -258,19 +287,11 @@ ExitCode run_join(const JoinOptions& options) {
     if (!line) return cannot_join(line.error().text, ExitCode::kRefused);
     auto offer = ask_for_files(*line, *here);
     if (!offer) return with_secret_used_up(cannot_join(offer.error().text, ExitCode::kRefused));
-    Checked checked = check_files(offer->files, options.config_dir, options.run_dir);
-    for (const std::vector<std::string>& more :
-         {write_problems(offer->files, options.config_dir, options.run_dir),
-          LinkTrial(checked.settings, offer->trial.tries_unicast).problems()})
-        checked.problems.insert(checked.problems.end(), more.begin(), more.end());
-    if (const auto status = control::present_status(options.run_dir);
-        status && is_open(status->nodes.at(rank(status->self)).record.change_phase))
-        checked.problems.emplace_back(
-            "this host is still busy with an earlier 'hactl node remove' or 'hactl join'. Wait "
-            "about a minute for ha-suite to stop, then try again");
-    if (checked.problems.empty() && !options.keeps_data)
-        checked.problems =
-            data_problems_here(checked.settings, options.config_dir, /*is_first_host=*/false);
+    Checked checked = check_offer(*offer, options);
+    Result<std::vector<std::string>> kept;
+    if (checked.problems.empty() && !control::present_status(options.run_dir))
+        kept = files_to_keep(checked.settings, offer->group_files, options);
+    if (!kept) checked.problems.push_back(kept.error().text);
     if (options.dry_run && checked.problems.empty()) return end_dry_join(*line, checked.settings);
     const auto sent = line->send(problems_message(checked.problems), runtime::now() + kTalk);
     for (const std::string& problem : checked.problems)
@@ -285,7 +306,7 @@ ExitCode run_join(const JoinOptions& options) {
     if (!control::present_status(options.run_dir)) {
         // An order from an earlier cluster would stop a group of this one.
         ::unlink(state_path(options.state_dir, StateFile::kOrders).c_str());
-        auto marked = mark_group_files_as_new(checked.settings, options.state_dir);
+        auto marked = mark_group_files_as_new(checked.settings, *kept, options.state_dir);
         if (marked) marked = mark_groups_as_untried(checked.settings, here->name, options.run_dir);
         if (!marked) return cannot_join(marked.error().text, ExitCode::kRefused);
     }

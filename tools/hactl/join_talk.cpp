@@ -98,7 +98,8 @@ Result<void> check_release(const Joiner& joiner, const config::Settings& setting
                    "ha.cf. Upgrade ha-suite on that host, or remove those lines");
 }
 
-Result<std::string> files_message(const Files& files, const Trial& trial) {
+Result<std::string> files_message(const Files& files, const Trial& trial,
+                                  const std::vector<std::uint64_t>& group_files) {
     Talk texts = Talk::object();
     Talk open = Talk::array();
     for (const auto& [name, file] : files) {
@@ -110,6 +111,7 @@ Result<std::string> files_message(const Files& files, const Trial& trial) {
     }
     return message_of({{"files", texts},
                        {"open", open},
+                       {"group_files", group_files},
                        {"trial", trial.word},
                        {"tries_unicast", trial.tries_unicast},
                        {"drops_silent", trial.drops_silent}});
@@ -141,6 +143,16 @@ Trial parse_trial(std::string_view message) try {
     const Talk talk = Talk::parse(message);
     return {talk.value("trial", std::string()).substr(0, kMostWordBytes),
             talk.value("tries_unicast", false), talk.value("drops_silent", false)};
+} catch (const Talk::exception&) {
+    return {};
+}
+
+std::vector<std::uint64_t> parse_group_files(std::string_view message) try {
+    const Talk talk = Talk::parse(message);
+    std::vector<std::uint64_t> all;
+    for (const Talk& one : talk.at("group_files"))
+        if (one.is_number_unsigned()) all.push_back(one.get<std::uint64_t>());
+    return all;
 } catch (const Talk::exception&) {
     return {};
 }

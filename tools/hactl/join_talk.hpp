@@ -10,6 +10,7 @@
 // trial. Only to a host that has said "tries_unicast": true does the first one answer with
 // "tries_unicast" and "drops_silent" (see Trial). Version 0.2.0 knows neither.
 // It does not say "keeps_group_files": true either, and would refuse a `files` line in ha.cf.
+// With its files, the first host sends "group_files" (own_files.hpp), which 0.3.0 does not know.
 //
 // Pure. A message of another form is an error, and what is printed of one is plain text.
 #pragma once
@@ -59,12 +60,14 @@ struct Trial {
 };
 
 // Fails for a file that is not in UTF-8, which JSON cannot carry.
-[[nodiscard]] Result<std::string> files_message(const Files& files, const Trial& trial = {});
+[[nodiscard]] Result<std::string> files_message(const Files& files, const Trial& trial = {},
+                                                const std::vector<std::uint64_t>& group_files = {});
 [[nodiscard]] std::string refusal_message(const std::string& why);
 // The error of a refusal is its reason.
 [[nodiscard]] Result<Files> parse_files(std::string_view message);
 // Of the same message.
 [[nodiscard]] Trial parse_trial(std::string_view message);
+[[nodiscard]] std::vector<std::uint64_t> parse_group_files(std::string_view message);
 
 [[nodiscard]] std::string problems_message(const std::vector<std::string>& problems);
 [[nodiscard]] Result<std::vector<std::string>> parse_problems(std::string_view message);

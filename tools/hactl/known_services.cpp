@@ -173,6 +173,11 @@ std::optional<config::FilesLine> line_of_database(const config::DataSpec& spec,
 
 }  // namespace
 
+bool is_known_service(const std::string& name) {
+    return std::ranges::any_of(kKnownServices,
+                               [&](const KnownService& one) { return names_service(name, one); });
+}
+
 std::vector<config::FilesLine> missing_files_lines(const config::Settings& settings,
                                                    const ServicePlaces& places) {
     std::vector<config::FilesLine> missing;
@@ -201,13 +206,14 @@ std::vector<config::FilesLine> missing_files_lines(const config::Settings& setti
 
 std::string why_files_are_refused(const config::FilesLine& line) {
     if (!line.user.empty()) return {};
+    const config::FilesLine narrow = config::without_leftovers(line);
     std::size_t files = 0;
     for (const std::string& path : line.paths) {
         if (std::string why = why_writable(path); !why.empty()) return why;
         std::error_code error;
         for (std::filesystem::recursive_directory_iterator at(path, error), end;
              !error && at != end; at.increment(error)) {
-            if (config::is_excepted(line, at->path())) {
+            if (config::is_excepted(narrow, at->path())) {
                 at.disable_recursion_pending();
                 continue;
             }
@@ -216,7 +222,8 @@ std::string why_files_are_refused(const config::FilesLine& line) {
                 return fmt::format("there are more than {} files. Leave some out with except=",
                                    limits::kTreeFiles);
             // The test runs as root, and does what the files say.
-            if (is_directory(status) || (is_regular_file(status) && !line.test.empty()))
+            if (is_directory(status) || (is_regular_file(status) && !line.test.empty() &&
+                                         !config::is_password_list(at->path().native())))
                 if (std::string why = why_writable(at->path()); !why.empty()) return why;
         }
     }
@@ -239,6 +246,15 @@ void suggest_files_lines(const config::Settings& settings, const ServicePlaces& 
     if (missing.empty()) suggest_certificates(settings, places, to);
 }
 
+void name_absent_paths(const config::Settings& settings, config::Diagnostics& to) {
+    for (const config::FilesLine& line : settings.files)
+        for (const std::string& path : line.paths)
+            if (struct stat found{}; ::lstat(path.c_str(), &found) != 0 && errno == ENOENT)
+                to.note(line.position,
+                        fmt::format("files: '{}' does not exist on this host. Check its spelling",
+                                    config::printable(path)));
+}
+
 FirstFilesLines first_files_lines(const config::Settings& settings, const ServicePlaces& places,
                                   const std::string& older_host) {
     FirstFilesLines made;
@@ -259,6 +275,11 @@ FirstFilesLines first_files_lines(const config::Settings& settings, const Servic
                               "Warning: ha-suite will not keep {} equal on both hosts, because {}. "
                               "Then uncomment the 'files' line in ha.cf, and run 'hactl apply'.\n",
                               paths, why);
+        if (why.empty() && std::ranges::count(line.paths, certbot_directory(places)) > 0)
+            made.said += fmt::format(
+                "To copy each renewed certificate, let a script in {}/renewal-hooks/deploy run "
+                "'hactl apply --files {}'.\n",
+                certbot_directory(places), shell_word(line.group));
     }
     return made;
 }

@@ -16,6 +16,9 @@ struct ServicePlaces {
     std::string etc = "/etc";
 };
 
+// Whether that unit or init script is one of the web servers above.
+[[nodiscard]] bool is_known_service(const std::string& name);
+
 // Returns the lines that ha.cf lacks. Each has the position of the resource or health check that
 // names its service, and can be added to the configuration without an error.
 [[nodiscard]] std::vector<config::FilesLine> missing_files_lines(const config::Settings& settings,
@@ -24,9 +27,10 @@ struct ServicePlaces {
 // Returns why the suite would not use these files on this host, with the remedy, or the empty text.
 [[nodiscard]] std::string why_files_are_refused(const config::FilesLine& line);
 
-// For `hactl check`. It adds only notes.
+// For `hactl check`. They add only notes.
 void suggest_files_lines(const config::Settings& settings, const ServicePlaces& places,
                          config::Diagnostics& to);
+void name_absent_paths(const config::Settings& settings, config::Diagnostics& to);
 
 struct FirstFilesLines {
     std::string ha_cf;  // to append to that file

@@ -70,6 +70,14 @@ bool is_set_up(const ClusterStatus& status) {
            });
 }
 
+// Files that `hactl join` has kept go on differing until the admin decides.
+bool is_at_rest(ClusterStatus status) {
+    for (NodeSummary& node : status.nodes)
+        for (GroupFilesState& files : node.record.group_files.groups)
+            if (!files.is_new && !files.is_on_trial && !files.differences.empty()) files.digest = 1;
+    return in_progress(status).empty();
+}
+
 bool awaits_witness(const ClusterStatus& status) {
     return status.witness && status.witness->heard && !status.witness->counts();
 }
@@ -245,7 +253,7 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
         if (auto client = control::Client::connect(run_dir))
             if (auto status = client->status()) {
                 last = std::move(*status);
-                if (all_run(*last) && in_progress(*last).empty() && !awaits_witness(*last)) break;
+                if (all_run(*last) && is_at_rest(*last) && !awaits_witness(*last)) break;
                 if (std::ranges::any_of(last->data, awaits_consent)) break;
             }
         std::this_thread::sleep_for(kAskStatusAgain);

@@ -106,6 +106,7 @@ pure_tests = files(
   'daemons/hb-master/group_files_sim_test.cpp', 'daemons/hb-master/group_wishes_test.cpp',
   'daemons/hb-master/post_test.cpp', 'daemons/hb-connections/connections_core_test.cpp',
   'common/config/compose_files_test.cpp', 'daemons/hb-resource/containers_core_test.cpp',
+  'daemons/hb-master/tree_merge_test.cpp', 'tools/hactl/terminal_test.cpp',
   'daemons/hb-master/tree_rules_test.cpp', 'daemons/hb-membership/group_offer_test.cpp',
   'daemons/hb-resource/ownership_files_test.cpp',
 )

@@ -152,6 +152,7 @@ void check_boot_starts(const config::Settings& settings, const std::string& conf
 void probe_this_host(const CheckOptions& options, const config::Loaded& loaded,
                      config::Diagnostics& to) {
     if (options.node.empty()) {
+        name_absent_paths(loaded.settings, to);
         check_pings(loaded.settings, to);
         check_rights_of_checks(loaded.settings, to);
         check_drivers(loaded, options.config_dir, to);

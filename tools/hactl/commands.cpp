@@ -25,6 +25,7 @@
 #include "tools/hactl/not_running.hpp"
 #include "tools/hactl/report_json.hpp"
 #include "tools/hactl/show.hpp"
+#include "tools/hactl/terminal.hpp"
 
 namespace hb::hactl {
 
@@ -79,8 +80,8 @@ ExitCode watch_status(const StatusOptions& options, Client client) {
     MonoTime drawn{};
     const auto draw = [&] {
         if (options.json) return print(status_json(*last, -1) + "\n");
-        print(fmt::format("{}{}  {}\n", screen ? "\033[H\033[2J" : "", wall_clock(),
-                          show(*last, look)));
+        print_with_colours(fmt::format("{}{}  {}\n", screen ? "\033[H\033[2J" : "", wall_clock(),
+                                       show(*last, look)));
     };
     const auto age = [&](Duration d) {
         if (last->first_wait) *last->first_wait -= d;
@@ -224,7 +225,8 @@ ExitCode run_status(const StatusOptions& options) {
     if (options.json)
         print(status_json(*status, 2) + "\n");
     else
-        print(options.check ? show_verdict(*status, problems, look) : show(*status, look));
+        print_with_colours(options.check ? show_verdict(*status, problems, look)
+                                         : show(*status, look));
     const bool is_well = problems.empty() && (!options.wait || in_progress(*status).empty());
     return options.check && !is_well ? ExitCode::kTrouble : ExitCode::kDone;
 }

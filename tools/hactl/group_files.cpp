@@ -16,6 +16,7 @@
 #include "common/config/load.hpp"
 #include "common/config/shown_names.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/status/files_problems.hpp"
 #include "proto/codec.hpp"
 #include "tools/control/names.hpp"
 #include "tools/hactl/known_services.hpp"
@@ -87,14 +88,20 @@ std::string described(const TreeEntry& entry) {
 PathDifference difference_in(const TreeStep& step, const std::string& here,
                              const std::string& there) {
     PathDifference found{there, plain_text(step.path(), limits::kTreePathBytes), {}};
+    std::vector<std::string> parts;
+    if (step.is_changed_here && step.is_changed_there)
+        parts.emplace_back("is in conflict, because both nodes have made changes");
+    else if (step.is_changed_here || step.is_changed_there)
+        parts.push_back("was changed on " + (step.is_changed_here ? here : there));
     if (!step.before || !step.after) {
-        found.summary = fmt::format("exists only on {}, as {}", step.before ? here : there,
-                                    described(step.before ? *step.before : *step.after));
+        parts.insert(parts.begin(),
+                     fmt::format("exists only on {}, as {}", step.before ? here : there,
+                                 described(step.before ? *step.before : *step.after)));
+        found.summary = fmt::format("{}", fmt::join(parts, "; it "));
         return found;
     }
     const TreeEntry& ours = *step.before;
     const TreeEntry& theirs = *step.after;
-    std::vector<std::string> parts;
     if (described(ours) != described(theirs))
         parts.push_back(fmt::format("is {} on {}, and {} on {}", described(ours), here,
                                     described(theirs), there));
@@ -146,9 +153,46 @@ control::Outcome<ReloadOutcome> send_files(const ApplyOptions& options, const Cl
     proposal.group = {.key = key_of_group(options.config_dir, status, group),
                       .urge = options.group.empty() ? kAmongAll
                               : options.force       ? kForced
+                              : options.resolve     ? kResolving
                                                     : kAsked,
                       .is_dry_run = options.dry_run};
     return apply_proposal(*client, options.run_dir, proposal, options.dry_run, {});
+}
+
+// A node that has accepted the files may have kept some of its own. A conflict counts as a refusal,
+// because a change of this node has not arrived.
+void add_what_stays(const ApplyOptions& options, const GroupName& group, ReloadOutcome& sent) {
+    const auto status = status_when(options.run_dir, kComparedWithin, all_are_compared);
+    const GroupFilesState* const own = status ? own_files(*status).find(group) : nullptr;
+    const bool overrules = options.resolve || (options.force && !options.group.empty());
+    if (own == nullptr || !own->is_by_file || (options.dry_run && overrules)) return;
+    const std::string apply = "hactl apply --files " + shell_word(shown_name(*status, group));
+    for (const TreeDifference& found : own->differences) {
+        const NodeSummary& peer = status->nodes.at(rank(found.node));
+        const GroupFilesState* const there = peer.record.group_files.find(group);
+        if (there == nullptr || there->digest != found.digest) continue;
+        if (found.conflicts == 0) {
+            if (found.count > found.own_changes)
+                sent.text +=
+                    fmt::format("; {} keeps its own changes to {} (see 'hactl diff')", peer.name,
+                                counted(found.count - found.own_changes, "path"));
+            continue;
+        }
+        sent.ok = false;
+        const std::string paths =
+            found.conflicts == 1
+                ? found.text
+                : fmt::format("{} and {}", found.text, counted(found.conflicts - 1, "other path"));
+        const std::string remedy =
+            overrules
+                ? fmt::format("Its certificate is newer, so run '{} --resolve' there", apply)
+                : fmt::format(
+                      "Run 'hactl diff', then '{} --resolve' on the node whose change should stay",
+                      apply);
+        sent.findings.push_back({Severity::kError, peer.name,
+                                 fmt::format("both nodes have changed {}. {}", paths, remedy)});
+    }
+    if (!sent.ok) sent.text = "those in conflict stay as they are; the others: " + sent.text;
 }
 
 // certbot may have been installed after the line was written, and its files would stay behind.
@@ -204,6 +248,7 @@ control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
     for (const GroupName& group : groups) {
         auto sent = send_files(options, *status, group);
         if (!sent) return sent;
+        if (sent->ok) add_what_stays(options, group, *sent);
         std::ranges::move(sent->findings, std::back_inserter(outcome.findings));
         (sent->ok ? done : refused)
             .push_back(fmt::format("the files of {}: {}", shown_name(*status, group), sent->text));
@@ -215,10 +260,41 @@ control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
     return outcome;
 }
 
+bool group_files_have_changed(const ApplyOptions& options, const ClusterStatus& before) {
+    if (!options.names.empty() || !options.texts.files.empty()) return false;
+    const ClusterStatus now = control::present_status(options.run_dir).value_or(before);
+    const auto named = control::find_group(now, options.group);
+    for (const GroupFilesState& own : own_files(now).groups) {
+        if (!options.group.empty() && (!named || (*named)->name != own.group)) continue;
+        const auto would_travel = [&](const TreeDifference& found) {
+            return !own.is_by_file || found.own_changes > 0 ||
+                   (options.force && !options.group.empty()) ||
+                   (options.resolve && found.conflicts > 0);
+        };
+        if (options.dry_run && std::ranges::any_of(own.differences, would_travel)) return true;
+        for (std::size_t r = 0; r < std::min(now.nodes.size(), before.nodes.size()); ++r) {
+            const GroupFilesState* const was = before.nodes[r].record.group_files.find(own.group);
+            const GroupFilesState* const is = now.nodes[r].record.group_files.find(own.group);
+            if (was == nullptr || is == nullptr || options.dry_run) continue;
+            // With no other node up, only the applied version changes.
+            const bool is_alone = std::ranges::count_if(now.nodes, &NodeSummary::in_view) == 1;
+            if (is == &own ? is_alone && was->agreed != is->agreed : was->digest != is->digest)
+                return true;
+        }
+    }
+    return false;
+}
+
+void name_missing_paths(const ClusterStatus& status) {
+    for (const std::string& sentence : paths_that_no_node_has(status))
+        fmt::print(stderr, "warning: {}\n", sentence);
+}
+
 GroupDifferences compare_group_files(const DiffOptions& options) {
     GroupDifferences all;
     const auto status = status_when(options.run_dir, kComparedWithin, all_are_compared);
     if (!status) return all;
+    name_missing_paths(*status);
     const std::string& here = status->nodes.at(rank(status->self)).name;
     for (const GroupFilesState& own : own_files(*status).groups)
         for (std::size_t r = 0; r < status->nodes.size(); ++r) {

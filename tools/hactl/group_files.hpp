@@ -23,6 +23,13 @@ namespace hb::hactl {
 [[nodiscard]] control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
                                                                 ReloadOutcome outcome);
 
+// Whether that apply has changed the files of a group, or would.
+[[nodiscard]] bool group_files_have_changed(const ApplyOptions& options,
+                                            const ClusterStatus& before);
+
+// Prints a warning for each path of a `files` line that exists nowhere.
+void name_missing_paths(const ClusterStatus& status);
+
 // Waits until the nodes have tested the edits that they have noticed.
 void await_tests_of_files(const std::string& run_dir);
 

@@ -310,7 +310,7 @@ std::string fence_history_json(const ClusterStatus& status,
     return Json{{"history", all}}.dump(2);
 }
 
-std::string reload_json(const ReloadOutcome& outcome, bool dry_run, bool have_differed) {
+std::string reload_json(const ReloadOutcome& outcome, bool dry_run, bool has_copied) {
     const auto text = [](const std::string& t) { return t.empty() ? Json(nullptr) : Json(t); };
     Json changes = Json::array(), findings = Json::array();
     for (const ReloadChange& c : outcome.changes)
@@ -329,7 +329,7 @@ std::string reload_json(const ReloadOutcome& outcome, bool dry_run, bool have_di
                 {"changes", changes},
                 {"findings", findings},
                 {"more", outcome.more},
-                {"changed", outcome.ok && (have_differed || !outcome.changes.empty())}}
+                {"changed", has_copied || (outcome.ok && !outcome.changes.empty())}}
         .dump(2, ' ', false, Json::error_handler_t::replace);
 }
 

@@ -25,9 +25,9 @@ namespace hb::hactl {
                                              const std::vector<FenceRecord>& history);
 
 // ok, dry_run, text, changes (at, what, before, after, refused, note), findings (at, severity,
-// text), changed. `have_differed`: a peer ran with other settings than this node.
+// text), changed. `has_copied`: a node has taken settings or files of this one.
 [[nodiscard]] std::string reload_json(const ReloadOutcome& outcome, bool dry_run,
-                                      bool have_differed = false);
+                                      bool has_copied = false);
 
 // For `hactl health`: each node with its checks.
 [[nodiscard]] std::string health_json(const ClusterStatus& status, bool all_pass);

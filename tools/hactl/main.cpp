@@ -15,6 +15,7 @@
 #include "tools/hactl/notify.hpp"
 #include "tools/hactl/request_commands.hpp"
 #include "tools/hactl/set_up.hpp"
+#include "tools/hactl/terminal.hpp"
 #include "tools/hactl/timeline.hpp"
 #include "tools/hactl/upgrade.hpp"
 #include "tools/hactl/usage.hpp"
@@ -129,6 +130,12 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
     join->add_flag(
         "--keep-data", j.keeps_data,
         "join even if this host's database already contains user data; the data is left untouched");
+    join->add_flag("--keep-files", j.keeps_files,
+                   "keep the files of services that were made on this host, and join even if that "
+                   "stops a site");
+    join->add_flag("--replace-files", j.replaces_files,
+                   "replace or remove the files of services that were made on this host")
+        ->excludes("--keep-files");
     j.state_dir = kStateDir;
     join->add_option("--state-dir", j.state_dir,
                      "the directory where ha-suite saves its state (as for hb-master --state-dir)")
@@ -291,6 +298,12 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
         ->excludes("file")
         ->excludes(restart)
         ->excludes("--cancel");
+    apply
+        ->add_flag(
+            "--resolve", arguments.apply.resolve,
+            "with --files: where another node has changed the same file, use the file of this node")
+        ->needs("--files")
+        ->excludes("--force");
     apply->add_flag("--yes", arguments.apply.is_sure, "do not ask for confirmation");
     CLI::App* edit = app.add_subcommand(
         "edit", "edit a copy of a configuration file, and apply it to all nodes");
@@ -672,6 +685,7 @@ int run(int argc, char** argv) {
 
 int hb::hactl_main(int argc, char** argv) {
     try {
+        hactl::filter_standard_streams();
         return hactl::run(argc, argv);
     } catch (const std::exception& e) {
         std::fprintf(stderr, "hactl: %s\n", e.what());

@@ -9,6 +9,7 @@
 #include "tools/hactl/apply.hpp"
 #include "tools/hactl/change_run.hpp"
 #include "tools/hactl/commands.hpp"
+#include "tools/hactl/group_files.hpp"
 #include "tools/hactl/json.hpp"
 
 namespace hb::hactl {
@@ -117,7 +118,14 @@ ExitCode run_apply(const ApplyOptions& options) {
     if (outcome->ok && outcome->changes.empty() && !have_differed && options.group.empty())
         text += "no setting has changed\n";
     text += (outcome->ok ? "" : "refused: ") + outcome->text + "\n";
-    print(options.json ? reload_json(*outcome, options.dry_run, have_differed) + "\n" : text,
+    if (outcome->ok && !options.json) {
+        if (std::ranges::count(outcome->changes, "files", &ReloadChange::what) > 0)
+            await_tests_of_files(options.run_dir);
+        name_missing_paths(control::present_status(options.run_dir).value_or(*status));
+    }
+    const bool has_copied = (outcome->ok && have_differed) ||
+                            (options.json && group_files_have_changed(options, *status));
+    print(options.json ? reload_json(*outcome, options.dry_run, has_copied) + "\n" : text,
           outcome->ok || options.json);
     const bool is_everywhere = !has(*outcome, Severity::kWarning);
     return outcome->ok && !is_everywhere ? ExitCode::kNotYet : code_of(*outcome);

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "common/status/data_problems.hpp"
+#include "common/status/files_problems.hpp"
 
 namespace hb::hactl {
 
@@ -248,6 +249,8 @@ std::string show(const ClusterStatus& status, const Look& look) {
 
     const Problems problems = find_problems(status);
     std::string text = show_verdict(status, problems, look) + "\n";
+    for (const std::string& sentence : paths_that_no_node_has(status))
+        text += row("Warning: ", sentence + ".", look);
     text += row("", view_line(status), look);
     if (status.quorum) text += row("", quorum_line(status, *status.quorum), look);
     text += readiness_line(status, look);

@@ -28,6 +28,7 @@ void ConnectionsCore::configure(const ipc::ConnectionsSetup& setup, MonoTime now
     }
     follow_holders(now, out);
     std::erase_if(orphans_, [&](const auto& each) { return !all.contains(each.first); });
+    std::erase_if(last_held_here_, [&](const IpAddress& one) { return !all.contains(one); });
 }
 
 void ConnectionsCore::holders_are(const ipc::GroupHolders& holders, MonoTime now, Out& out) {
@@ -65,7 +66,23 @@ void ConnectionsCore::follow_holders(MonoTime now, Out& out) {
     }
     own_addresses_ = std::move(own);
     place_orphans(now);
+    look_at_what_is_left(out);
     on_deadline(now, out);
+}
+
+// K2: some clients could not be reset, and have come too late for the list.
+void ConnectionsCore::look_at_what_is_left(Out& out) {
+    last_held_here_.insert(own_addresses_.begin(), own_addresses_.end());
+    LastLook look;
+    for (const auto& [address, node] : holders_)
+        if (node != self_ && last_held_here_.erase(address) > 0) look.addresses.insert(address);
+    if (!look.addresses.empty()) out.emplace_back(std::move(look));
+}
+
+void ConnectionsCore::hand_over(const std::vector<TcpConnection>& left, MonoTime now, Out& out) {
+    for (const TcpConnection& connection : left)
+        if (to_hand_back_.size() < limits::kConnections) to_hand_back_.push_back(connection);
+    send_pages(now, out);
 }
 
 void ConnectionsCore::collect_orphans(const std::map<IpAddress, NodeId>& holders) {

@@ -25,13 +25,16 @@ namespace hb::connections {
 struct Look {  // answered by ConnectionsCore::looked()
     std::set<IpAddress> addresses;
 };
+struct LastLook {  // at addresses that have moved away; answered by ConnectionsCore::hand_over()
+    std::set<IpAddress> addresses;
+};
 struct SendPages {
     std::vector<Page> pages;
 };
 struct Wake {  // answered by ConnectionsCore::woke(); without clients, it only tries the socket
     std::vector<TcpConnection> clients;
 };
-using ConnectionsAction = std::variant<Look, SendPages, Wake, Event>;
+using ConnectionsAction = std::variant<Look, LastLook, SendPages, Wake, Event>;
 
 class ConnectionsCore {
   public:
@@ -49,6 +52,7 @@ class ConnectionsCore {
     // `seen` is none if nothing has changed. `cost` is the processor time that the look took.
     void looked(const std::optional<std::vector<TcpConnection>>& seen, Duration cost, MonoTime now,
                 Out& out);
+    void hand_over(const std::vector<TcpConnection>& left, MonoTime now, Out& out);
     void woke(std::vector<TcpConnection> clients, const Result<void>& sent, MonoTime now) {
         failures_.note(std::move(clients), sent, now);
     }
@@ -64,6 +68,7 @@ class ConnectionsCore {
 
     void follow_holders(MonoTime now, Out& out);
     void collect_orphans(const std::map<IpAddress, NodeId>& holders);
+    void look_at_what_is_left(Out& out);
     void place_orphans(MonoTime now);
     void wake(std::vector<TcpConnection> clients, MonoTime now);
     void keep_waiting(std::vector<TcpConnection>& clients) const;
@@ -77,6 +82,7 @@ class ConnectionsCore {
     ipc::GroupHolders told_;
     std::map<IpAddress, NodeId> holders_;
     std::set<IpAddress> own_addresses_;
+    std::set<IpAddress> last_held_here_;
     OwnList own_;
     std::map<NodeId, PeerList> peers_;
     std::map<IpAddress, Orphans> orphans_;

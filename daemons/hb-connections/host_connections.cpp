@@ -3,6 +3,7 @@
 #include <netinet/tcp.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -15,6 +16,8 @@ namespace {
 
 // A client that has closed its own side may still wait for the answer.
 constexpr std::uint32_t kClientMayWait = (1U << TCP_ESTABLISHED) | (1U << TCP_CLOSE_WAIT);
+constexpr std::uint32_t kUnfinished =
+    (1U << TCP_SYN_RECV) | (1U << TCP_FIN_WAIT1) | (1U << TCP_LAST_ACK);
 
 std::string text_in_proc(const std::string& path) {
     return runtime::read_state_file("/proc/" + path).value_or("").value_or("");
@@ -47,8 +50,18 @@ bool tracks_connections() {
     return !count.empty() && !count.starts_with('0');
 }
 
+Result<void> add_sockets(const std::set<IpAddress>& addresses, std::uint32_t states,
+                         std::vector<TcpConnection>& seen) {
+    return for_each_tcp_socket(states, [&](const inet_diag_msg& socket, nlmsghdr&) {
+        const TcpConnection connection = connection_of(socket);
+        if (addresses.contains(connection.address) && connection.client != connection.address)
+            seen.push_back(connection);
+    });
+}
+
 Result<void> add_redirected(const std::set<IpAddress>& addresses,
                             std::vector<TcpConnection>& seen) {
+    if (!tracks_connections()) return {};
     std::optional<InnerNetworks> inner;
     return for_each_redirected([&](const TcpConnection& connection, const IpAddress& to) {
         if (!addresses.contains(connection.address)) return;
@@ -59,24 +72,31 @@ Result<void> add_redirected(const std::set<IpAddress>& addresses,
 
 }  // namespace
 
-Result<std::optional<std::vector<TcpConnection>>> HostConnections::look(
+std::optional<std::vector<TcpConnection>> HostConnections::look(
     const std::set<IpAddress>& addresses) {
     std::string counters =
         addresses.empty() ? "" : connection_counters(!addresses.rbegin()->is_v4());
     if (!counters.empty() && counters == counters_ && addresses == addresses_) return std::nullopt;
     counters_.clear();
+    trouble_.clear();
     std::vector<TcpConnection> seen;
     if (addresses.empty()) return seen;
-    Result<void> done =
-        for_each_tcp_socket(kClientMayWait, [&](const inet_diag_msg& socket, nlmsghdr&) {
-            const TcpConnection connection = connection_of(socket);
-            if (addresses.contains(connection.address) && connection.client != connection.address)
-                seen.push_back(connection);
-        });
-    if (done && tracks_connections()) done = add_redirected(addresses, seen);
-    if (!done) return std::unexpected(done.error());
+    const Result<void> sockets = add_sockets(addresses, kClientMayWait, seen);
+    const Result<void> all = sockets ? add_redirected(addresses, seen) : sockets;
     addresses_ = addresses;
-    counters_ = std::move(counters);
+    if (all)
+        counters_ = std::move(counters);
+    else
+        trouble_ = "cannot read " + all.error().text;
+    if (!sockets) return std::nullopt;
+    return seen;
+}
+
+std::vector<TcpConnection> HostConnections::left_behind(const std::set<IpAddress>& addresses) {
+    std::vector<TcpConnection> seen;
+    // look() has reported any table that cannot be read.
+    std::ignore = add_sockets(addresses, kClientMayWait | kUnfinished, seen);
+    std::ignore = add_redirected(addresses, seen);
     return seen;
 }
 

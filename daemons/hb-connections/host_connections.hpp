@@ -8,18 +8,24 @@
 #include <string>
 #include <vector>
 
-#include "common/base/result.hpp"
 #include "common/base/tcp_connection.hpp"
 
 namespace hb::connections {
 
 class HostConnections {
   public:
-    // Returns nothing if the kernel's counters show that nothing has changed since the last look.
-    [[nodiscard]] Result<std::optional<std::vector<TcpConnection>>> look(
+    // Returns nothing if the kernel's counters show that nothing has changed since the last look,
+    // or if the sockets cannot be read.
+    [[nodiscard]] std::optional<std::vector<TcpConnection>> look(
         const std::set<IpAddress>& addresses);
+    // The addresses are gone, so this includes connections that were being opened or closed.
+    [[nodiscard]] static std::vector<TcpConnection> left_behind(
+        const std::set<IpAddress>& addresses);
+    // What the last look could not read, for people.
+    [[nodiscard]] const std::string& trouble() const { return trouble_; }
 
   private:
+    std::string trouble_;
     std::set<IpAddress> addresses_;
     std::string counters_;
 };

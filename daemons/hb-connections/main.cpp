@@ -72,8 +72,10 @@ class ConnectionsDaemon {
     void carry_out(const Look& look) {
         const Duration before = processor_time();
         const auto seen = host_.look(look.addresses);
-        core_.looked(seen.value_or(std::nullopt), processor_time() - before, loop_.now(), actions_);
-        look_trouble_ = seen ? "" : "cannot read " + seen.error().text;
+        core_.looked(seen, processor_time() - before, loop_.now(), actions_);
+    }
+    void carry_out(const LastLook& look) {
+        core_.hand_over(HostConnections::left_behind(look.addresses), loop_.now(), actions_);
     }
     void carry_out(const SendPages& batch) {
         ipc::ConnectionPages sealed{.sender = self_};
@@ -87,7 +89,7 @@ class ConnectionsDaemon {
     void carry_out(const Event& event) { tell(ipc::ConnectionsEvent{event}); }
 
     void tell_trouble() {
-        const std::string& text = look_trouble_.empty() ? core_.wake_trouble() : look_trouble_;
+        const std::string& text = host_.trouble().empty() ? core_.wake_trouble() : host_.trouble();
         if (std::exchange(told_trouble_, text) != text) tell(ipc::ConnectionsTrouble{text});
     }
     void tell(const ipc::ConnectionsToResource& message) { channel_.send(proto::encode(message)); }
@@ -98,7 +100,6 @@ class ConnectionsDaemon {
     ConnectionsCore core_;
     ConnectionsCore::Out actions_;
     HostConnections host_;
-    std::string look_trouble_;
     std::string told_trouble_;
     runtime::Channel channel_;
     runtime::Timer timer_;

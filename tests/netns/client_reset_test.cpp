@@ -2,11 +2,13 @@
 #include "daemons/hb-resource/addresses/client_reset.hpp"
 
 #include <arpa/inet.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 
 #include <cerrno>
 #include <cstring>
+#include <optional>
 #include <string>
 
 #include "common/runtime/unique_fd.hpp"
@@ -76,7 +78,7 @@ class Clients : public testing::Test {
     // Long after the call before.
     auto reset_clients(const std::set<IpAddress>& leaving) {
         now_ += 1s;
-        return clients_.reset(leaving, now_);
+        return clients_.reset(leaving, now_, [] {});
     }
 
     ClientReset clients_;
@@ -105,7 +107,7 @@ TEST_F(Clients, OfALaterBatchAreToldToo) {
     const Service second("::ffff:10.0.0.6", 80);
     if (reset_clients({*IpAddress::parse("10.0.0.5")}).empty())
         GTEST_SKIP() << "this kernel cannot close sockets";
-    EXPECT_EQ(clients_.reset({*IpAddress::parse("10.0.0.6")}, now_).size(), 1U);
+    EXPECT_EQ(clients_.reset({*IpAddress::parse("10.0.0.6")}, now_, [] {}).size(), 1U);
     EXPECT_EQ(second.client_hears(), ECONNRESET);
 }
 
@@ -115,8 +117,43 @@ TEST_F(Clients, AnAddressWithoutAnyIsLookedAtAgainAMomentLater) {
         GTEST_SKIP() << "this kernel cannot close sockets";
     const Service late("::ffff:10.0.0.6", 80);
     const IpAddress address = *IpAddress::parse("10.0.0.6");
-    EXPECT_TRUE(clients_.reset({address}, now_ + ClientReset::kLookHolds - 1ns).empty());
-    EXPECT_EQ(clients_.reset({address}, now_ + ClientReset::kLookHolds).size(), 1U);
+    EXPECT_TRUE(clients_.reset({address}, now_ + ClientReset::kLookHolds - 1ns, [] {}).empty());
+    EXPECT_EQ(clients_.reset({address}, now_ + ClientReset::kLookHolds, [] {}).size(), 1U);
+}
+
+TEST_F(Clients, OnThisHostAreToldAlsoIfTheyConnectAgainAtOnce) {
+    const Service first("2001:db8::9", 80);
+    std::optional<Service> again;
+    const auto closed =
+        clients_.reset({IpAddress::parse("2001:db8::9").value_or(IpAddress())}, now_, [&] {
+            again.emplace("2001:db8::9", 81);
+            netns::must("ip addr del 2001:db8::9 dev lo");
+        });
+    if (closed.empty()) GTEST_SKIP() << "this kernel cannot close sockets";
+    EXPECT_TRUE(again && again->client_hears() > 0);
+}
+
+TEST_F(Clients, AreKeptOutOnlyUntilTheAddressIsGone) {
+    if (netns::shell("ip xfrm policy").code != 0)
+        GTEST_SKIP() << "this kernel has no IPsec policies";
+    netns::must(
+        "ip netns add far; ip link set peer0 netns far; ip -n far link set peer0 up; "
+        "ip addr add 10.9.0.1/24 dev eth0; ip addr add fd09::1/64 dev eth0 nodad; "
+        "ip -n far addr add 10.9.0.2/24 dev peer0; ip -n far addr add fd09::2/64 dev peer0 nodad");
+    for (const std::string address : {"10.9.0.1", "fd09::1"}) {
+        const Service service(address.contains(':') ? address : "::ffff:" + address, 80);
+        const auto connects_within = [&](const std::string& seconds) {
+            return netns::shell(
+                       fmt::format("ip netns exec far timeout {} bash -c ': </dev/tcp/{}/80'",
+                                   seconds, address))
+                       .code == 0;
+        };
+        EXPECT_TRUE(connects_within("20"));
+        now_ += 1s;
+        clients_.reset({IpAddress::parse(address).value_or(IpAddress())}, now_,
+                       [&] { EXPECT_FALSE(connects_within("0.3")); });
+        EXPECT_EQ(netns::must("ip xfrm policy"), "");
+    }
 }
 
 TEST_F(Clients, NothingLeavesNothingHappens) {

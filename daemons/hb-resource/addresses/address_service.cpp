@@ -151,10 +151,14 @@ void AddressService::answered(std::uint32_t request, int error) {
     agent_.answered(request, error, runtime::now(), actions_);
 }
 
-// Of addresses that this batch removes from their last place.
-void AddressService::reset_clients_of(const std::vector<AddressRequest>& batch) {
+// Also resets the clients of the addresses that this batch removes from their last place.
+void AddressService::send(const std::vector<AddressRequest>& batch) {
+    const auto send_all = [&] {
+        for (const auto& [request, error] : netlink_->send(batch))
+            answered(request, error);
+    };
     if (std::ranges::count(batch, AddressRequest::What::kDelete, &AddressRequest::what) == 0)
-        return;
+        return send_all();
     std::map<IpAddress, std::ptrdiff_t> changes;
     for (const AddressRequest& request : batch) {
         if (request.what == AddressRequest::What::kAdd) ++changes[request.address.address];
@@ -164,7 +168,7 @@ void AddressService::reset_clients_of(const std::vector<AddressRequest>& batch) 
     for (const auto& [address, change] : changes)
         if (change < 0 && std::ssize(agent_.kernel().find(address)) + change <= 0)
             leaving.insert(address);
-    for (const auto& [address, count] : clients_.reset(leaving, runtime::now()))
+    for (const auto& [address, count] : clients_.reset(leaving, runtime::now(), send_all))
         callbacks_.on_event({"clients-reset",
                              Level::kInfo,
                              fmt::format("Closed {} TCP connection{} on {} before releasing the "
@@ -180,9 +184,7 @@ void AddressService::end_turn() noexcept {
     announcer_->more_to_come(!batches_.idle());
     announcer_->send_due();
     for (auto batch = batches_.take(); !batch.empty(); batch = batches_.take()) {
-        reset_clients_of(batch);
-        for (const auto& [request, error] : netlink_->send(batch))
-            answered(request, error);
+        send(batch);
         if (!actions_.empty()) act();
     }
     announcer_->more_to_come(!batches_.idle());

@@ -71,7 +71,7 @@ class AddressService {
     void answered(std::uint32_t request, int error);
     void end_turn() noexcept;
     void announce_the_next() noexcept;
-    void reset_clients_of(const std::vector<AddressRequest>& batch);
+    void send(const std::vector<AddressRequest>& batch);
 
     Callbacks callbacks_;
     AddressAgent agent_;

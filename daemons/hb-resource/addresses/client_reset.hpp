@@ -3,11 +3,13 @@
 // connects again, to the next owner. The next owner does not know the old connection: without the
 // reset the client would wait for its own timeout, half a minute or for ever.
 //
-// To be called while the address is still here: a reset without it does not leave the host. Asks
-// the kernel (sock_diag) and never waits. Where that cannot close sockets, nothing happens.
+// A reset leaves the host only while the address is still here, so no client is let in between the
+// resets and the removal. Asks the kernel (sock_diag) and never waits. Where that cannot close
+// sockets, nothing happens.
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <set>
 
@@ -22,8 +24,10 @@ class ClientReset {
     // address that had no connection so short a time ago is taken to have none.
     static constexpr Duration kLookHolds = 10ms;
 
-    // Returns how many were closed of each address that had any.
-    std::map<IpAddress, std::size_t> reset(const std::set<IpAddress>& leaving, MonoTime now);
+    // Calls `remove` once, which takes the addresses away. Returns how many connections were closed
+    // of each address that had any.
+    std::map<IpAddress, std::size_t> reset(const std::set<IpAddress>& leaving, MonoTime now,
+                                           const std::function<void()>& remove);
 
   private:
     MonoTime looked_ = kNever;

@@ -97,6 +97,7 @@ class SharedConnections : public ::testing::Test {
             if (const auto* event = std::get_if<Event>(&action)) host.events.push_back(event->id);
             if (const auto* batch = std::get_if<SendPages>(&action)) send(n, batch->pages);
             if (const auto* look = std::get_if<Look>(&action)) answer(n, *look);
+            if (const auto* look = std::get_if<LastLook>(&action)) answer(n, *look);
             if (const auto* wake = std::get_if<Wake>(&action)) carry_out(host, *wake);
         }
     }
@@ -106,11 +107,20 @@ class SharedConnections : public ::testing::Test {
                 host.woken[connection]++;
         host.core.woke(wake.clients, host.sending, now_);
     }
-    void answer(std::size_t n, const Look& look) {
+    [[nodiscard]] std::vector<TcpConnection> open_on(std::size_t n,
+                                                     const std::set<IpAddress>& addresses) const {
         std::vector<TcpConnection> seen;
         std::ranges::copy_if(hosts_.at(n).open, std::back_inserter(seen),
-                             [&](const auto& c) { return look.addresses.contains(c.address); });
+                             [&](const auto& c) { return addresses.contains(c.address); });
+        return seen;
+    }
+    void answer(std::size_t n, const Look& look) {
+        const auto seen = open_on(n, look.addresses);
         act(n, [&](auto& core, auto& out) { core.looked(seen, cost_of_look_, now_, out); });
+    }
+    void answer(std::size_t n, const LastLook& look) {
+        const auto left = open_on(n, look.addresses);
+        act(n, [&](auto& core, auto& out) { core.hand_over(left, now_, out); });
     }
     void send(std::size_t n, const std::vector<Page>& pages) {
         EXPECT_LE(pages.size(), limits::kPagesAtOnce);
@@ -147,6 +157,22 @@ TEST_F(SharedConnections, OnlyTheNewOwnerWakesAndOnlyWhenTheGroupRuns) {
     EXPECT_EQ(hosts_[1].events, std::vector<std::string>{"clients-woken"});
 }
 
+TEST_F(SharedConnections, ClientsThatCameWhileTheGroupStoppedAreHandedOver) {
+    tell_holders({{"web", 0}, {"mail", 0}});
+    pass(1s);
+    tell_holders({{"mail", 0}});
+    pass(5s);
+    Connections late = clients_of(kWebAddress, 300);
+    late.merge(clients_of(kWebAddressV6, 3));
+    hosts_[0].open = late;
+    hosts_[0].open.merge(clients_of(kMailAddress, 10));
+    tell_holders({{"web", 1}, {"mail", 0}});
+    pass(1s);
+    EXPECT_TRUE(woken_by(1) == late);
+    EXPECT_THAT(woken_by(0), IsEmpty());
+    EXPECT_THAT(woken_by(2), IsEmpty());
+}
+
 TEST_F(SharedConnections, LostPagesAreMadeUpForAndClosedConnectionsForgotten) {
     lost_per_mille_ = 300;
     tell_holders({{"web", 0}});
@@ -156,6 +182,7 @@ TEST_F(SharedConnections, LostPagesAreMadeUpForAndClosedConnectionsForgotten) {
     }
     lost_per_mille_ = 0;
     pass(OwnList::kRepeatAfter + 2s);
+    hosts_[0].is_on = false;
     tell_holders({{"web", 1}});
     pass(1s);
     EXPECT_TRUE(woken_by(1) == hosts_[0].open);

@@ -98,7 +98,7 @@ daemon_sources += files(
   'hb-resource/main.cpp', 'hb-resource/make_daemon.cpp',
   'hb-resource/addresses/address_service.cpp', 'hb-resource/addresses/announcer.cpp',
   'hb-resource/addresses/client_reset.cpp', 'hb-resource/addresses/netlink_socket.cpp',
-  'hb-resource/addresses/tcp_block.cpp',
+  'hb-resource/addresses/tcp_block.cpp', 'hb-resource/host/route_lookup.cpp',
   'hb-resource/agents/agents.cpp', 'hb-resource/agents/announcing.cpp',
   'hb-resource/agents/filesystem_core.cpp', 'hb-resource/agents/filesystem_stop.cpp',
   'hb-resource/agents/filesystem_system.cpp', 'hb-resource/agents/holders.cpp',

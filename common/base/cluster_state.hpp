@@ -238,6 +238,7 @@ struct GroupReport {
     std::string unready;  // the copy of the data is in sync, but would not serve properly
     RunOrder order;
     bool is_restarting = false;  // O3
+    bool has_recovered = false;  // T10: a failure has ended by itself, so nothing fails back
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -250,7 +251,8 @@ struct GroupReport {
               HB_F(sick, Shared{}), HB_F(full_disk, Shared{}), HB_F(has_stepped_aside),
               HB_F(no_route), HB_F(is_unsteady), HB_F(ports, OrNone{}), HB_F(no_files, Shared{}),
               HB_F(failed_test, Shared{}), HB_F(old_files, Shared{}), HB_F(no_unit, Shared{}),
-              HB_F(unready, Shared{}), HB_F(order, OrNone{}), HB_F(is_restarting))
+              HB_F(unready, Shared{}), HB_F(order, OrNone{}), HB_F(is_restarting),
+              HB_F(has_recovered))
 };
 
 // Topic `report`, by hb-resource.
@@ -283,12 +285,14 @@ struct Report {
     NodeSet lost;                       // O5: off, by an admin's word
     std::optional<PassedRequest> asks;  // O4
     std::vector<PassedAnswer> answers;
+    std::optional<std::uint32_t> working_routes;  // H6; the releases before 0.4.0 do not tell
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
               HB_F(macs, Most{limits::kMacs}), HB_F(is_removing), HB_F(leftover, Shared{}),
               HB_F(no_ping_answers), HB_F(data, Most{limits::kDataSets}), HB_F(routing, OrNone{}),
               HB_F(tests_itself), HB_F(lost_routes), HB_F(takes_orders), HB_F(has_unsaved_orders),
               HB_F(standby_persists), HB_F(lost), HB_F(asks), HB_F(answers, Most{limits::kNodes}),
+              HB_F(working_routes),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

@@ -287,8 +287,15 @@ class Story {
                 add_remark(summary, fmt::format("the group will move back to {0} when the switch "
                                                 "port of {0} starts forwarding packets",
                                                 word.node->name));
-            if (r.is_unsteady && summary.state == GroupState::kRunning && row_ != nullptr &&
-                !row_->pinned)
+            const bool waits = r.is_unsteady && summary.state == GroupState::kRunning &&
+                               row_ != nullptr && !row_->pinned;
+            if (waits && r.has_recovered)
+                add_remark(
+                    summary,
+                    fmt::format(
+                        "the group once failed on {}, so only 'hactl move --back' moves it back",
+                        word.node->name));
+            else if (waits && !r.no_route)
                 add_remark(
                     summary,
                     fmt::format(

@@ -350,9 +350,7 @@ class GroupSearch {
                 "again");
         if (obstacle.kind == Obstacle::kFullDisk) add("disk-full", "make room on that disk");
         if (obstacle.kind == Obstacle::kNoRoute)
-            add("no-route",
-                "restore the route. If it was removed on purpose, run 'hactl cleanup' where it was "
-                "removed");
+            add("no-route", "restore the route. If it was removed on purpose, run 'hactl cleanup'");
     }
 
     // ---- would this node take it over?
@@ -409,8 +407,7 @@ class GroupSearch {
         const std::string why =
             detail_of(is_barred ? Obstacle::kStartFailed : Obstacle::kFailedBefore, group_, node);
         const auto check = std::ranges::find(group_.failing_checks, node, &FailingCheck::node);
-        std::string text = fmt::format("{} {} take over {}", name(node),
-                                       is_barred ? "will not" : "may fail to", shown_);
+        std::string text = fmt::format("{} may fail to take over {}", name(node), shown_);
         if (!is_retrying())  // `group-retrying` names the cause
             text += check == group_.failing_checks.end()
                         ? ", which failed there earlier: " + why

@@ -215,6 +215,23 @@ TEST_F(SickHosts, a_lost_route_moves_the_group_and_is_remembered) {
     wait_greeted_by(1);
 }
 
+TEST_F(SickHosts, a_route_counts_in_whichever_table_the_rules_choose) {
+    run_greeter({.groups = {{1, "web = 10.77.0.100/24/eth0 IPv6addr::fd77::100/64/eth0 greeter"}}});
+    // A route that came with the start would be the group's.
+    EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }, 2s));
+    for (const unsigned n : {1U, 2U})
+        shell(n,
+              "ip -6 route add default dev eth0 table 100; ip -6 rule add pref 40000 lookup 100; "
+              "ip -6 route flush exact default");
+    shell(1, fmt::format("ip route add default via {} table 100; ip rule add pref 40000 from "
+                         "10.77.0.0/24 lookup 100; ip route del default",
+                         kRouter));
+    EXPECT_TRUE(stays([&] { return lacks_problem(1, "no-route"); }, 5s));
+    wait_greeted_by(1);
+    shell(1, "ip -6 rule del pref 40000");
+    wait_greeted_by(2);
+}
+
 TEST_F(SickHosts, a_default_route_that_belongs_to_the_group_is_not_missed) {
     prepare({.groups = {{1, "web = 10.77.0.100/24/eth0 gateway"}}});
     cluster().write_script("/etc/ha.d/resource.d/gateway", R"(#!/bin/sh

@@ -73,6 +73,7 @@ pure_tests = files(
   'daemons/hb-resource/unit_rules_test.cpp', 'proto/codec_test.cpp', 'proto/refusal_test.cpp',
   'tools/control/local_interfaces_test.cpp', 'common/config/change_steps_test.cpp',
   'tools/hactl/lost_plan_test.cpp', 'daemons/hb-resource/ownership_orders_test.cpp',
+  'daemons/hb-resource/ownership_past_test.cpp',
   'tools/hactl/uninterrupted_test.cpp',
   'tools/hactl/log_file_test.cpp', 'tools/hactl/node_edits_test.cpp', 'tools/rehearsal/plan_test.cpp',
   'tools/ha-lab/chaos_judges_test.cpp', 'tools/ha-lab/chaos_plan_test.cpp',

@@ -32,8 +32,10 @@ struct GroupStanding {
     std::string failed_test = {};
     std::string old_files = {};
     bool is_unchecked = false;  // the files have not been tested and compared yet
+    std::uint64_t agreed =
+        0;  // the digest that the nodes agree on; 0 while the files differ from it
     HB_FIELDS(GroupStanding, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(is_held),
-              HB_F(no_files), HB_F(failed_test), HB_F(old_files), HB_F(is_unchecked))
+              HB_F(no_files), HB_F(failed_test), HB_F(old_files), HB_F(is_unchecked), HB_F(agreed))
 };
 
 // hb-master to hb-resource.

@@ -90,6 +90,7 @@ ipc::GroupStanding TreeKeeper::standing() const {
     if (lines_.empty()) return standing;
     if (is_new()) standing.no_files = "the host has just joined";
     standing.failed_test = state_.test_failure;
+    if (state_.digest == record_.agreed().digest) standing.agreed = state_.digest;
     standing.is_unchecked =
         (state_.digest == 0 && state_.unusable.empty()) || world_.peers.empty() || trial_;
     for (const ipc::PeerFiles& peer : world_.peers)

@@ -11,6 +11,7 @@
 #include "daemons/hb-resource/groups/restarts_file.hpp"
 #include "daemons/hb-resource/groups/run_files.hpp"
 #include "daemons/hb-resource/host/processes.hpp"
+#include "daemons/hb-resource/host/route_lookup.hpp"
 
 namespace hb::resource {
 
@@ -22,6 +23,8 @@ constexpr Duration kPlacesPause = 50ms;
 constexpr Duration kFaultsPause = 2s;
 // In this time systemd gets the order to stop, so that it does not restart what is killed.
 constexpr Duration kBeforeKill = 250ms;
+// Marks a file of routes that names none of a group. Release 0.3.0 ignores this bit.
+constexpr std::uint32_t kOnlyOfHost = 4;
 
 GroupPlaces places_of(const GroupName& name,
                       const std::vector<std::shared_ptr<ResourceKind>>& resources,
@@ -57,7 +60,13 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
              .settings = settings,
              .self = spec.self},
             callbacks_,
-            {.on_done = [this](OperationDone done) noexcept { answer(std::move(done)); },
+            {.on_done =
+                 [this](OperationDone done) noexcept {
+                     answer(std::move(done));
+                     // It may have changed a rule, or a route in any table.
+                     routes_timer_.arm(
+                         std::min(routes_timer_.armed(), runtime::now() + kPlacesPause));
+                 },
              .on_change = [this](const HostChange& change) noexcept { notice(change); }}),
       ping_ways_(settings.pings),
       places_timer_(loop, [this]() noexcept { look_at_places(); }),
@@ -65,7 +74,8 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
       bgp_(loop, std::move(callbacks_.on_bgp)),
       connections_(loop, {std::move(callbacks_.on_pages),
                           [this](const Event& event) noexcept { callbacks_.on_event(event); }}),
-      kill_timer_(loop, [this]() noexcept { go_on_killing(); }) {
+      kill_timer_(loop, [this]() noexcept { go_on_killing(); }),
+      routes_timer_(loop, [this]() noexcept { look_at_routes(); }) {
     bgp_.configure(settings);
     begin(settings, spec.retired);
     if (!spec.run_dir.empty()) recall_restarts(read_restarts(spec.run_dir));
@@ -175,6 +185,7 @@ void HostAgents::keep_restarts(const Restarts& all) {
 // ---- the processes of groups
 
 void HostAgents::plan_tests(const TestPlan& plan) {
+    pace_ = plan.pace;
     if (tests_) tests_->plan(plan);
 }
 
@@ -310,26 +321,33 @@ void HostAgents::look_at_carrier() {
     callbacks_.on_no_carrier(NoCarrier{std::move(missing)});
 }
 
-// VPN clients replace the default route with two halves.
-void HostAgents::look_at_routes() {
+// Only changes of the main table are reported to this process, so it also asks now and then.
+void HostAgents::look_at_routes() noexcept {
     if (!tests_) return;
-    DefaultRoutes routes;
-    host_.addresses().kernel().for_each_route([&](const KernelRoute& route) {
-        if (route.prefix <= 1) routes.present |= family_bit(route.destination);
-    });
-    if (!default_routes_) {
-        const auto text = runtime::read_state_file(state_path(spec_.run_dir, StateFile::kRoutes));
-        routes.remembered =
-            whole_number<std::uint32_t>(text.value_or("").value_or("")).value_or(routes.present) &
-            3U;
-        remember_routes(routes.remembered);
-    }
-    if (std::exchange(default_routes_, routes.present) != routes.present)
-        callbacks_.on_finding(routes);
+    routes_timer_.arm(runtime::now() + pace_.interval);
+    if (!host_.knows_kernel()) return;
+    std::set<std::string> interfaces{"lo"};  // which has the routed addresses
+    for (const auto& [name, group] : groups_)
+        interfaces.insert(group.lives_on.begin(), group.lives_on.end());
+    const auto present = routed_families(host_.addresses().kernel(), interfaces);
+    if (!present || present == default_routes_) return;
+    const bool is_first = !std::exchange(default_routes_, present);
+    callbacks_.on_finding(DefaultRoutes{*present, is_first ? recall_routes() : 0});
+}
+
+std::uint32_t HostAgents::recall_routes() const {
+    const auto text = runtime::read_state_file(state_path(spec_.run_dir, StateFile::kRoutes));
+    const auto stored = whole_number<std::uint32_t>(text.value_or("").value_or("")).value_or(0);
+    if ((stored & kOnlyOfHost) == 0)
+        for (const auto& [name, group] : groups_)
+            for (const auto& resource : group.resources)
+                if (resource->written().type == "VirtualRoute") return 0;
+    return stored & (kIpv4Bit | kIpv6Bit);
 }
 
 void HostAgents::remember_routes(std::uint32_t families) {
-    std::ignore = write_run_file(spec_.run_dir, StateFile::kRoutes, std::to_string(families));
+    std::ignore =
+        write_run_file(spec_.run_dir, StateFile::kRoutes, std::to_string(families | kOnlyOfHost));
 }
 
 }  // namespace hb::resource

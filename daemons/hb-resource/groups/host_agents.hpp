@@ -96,7 +96,8 @@ class HostAgents final : public GroupAgents {
     void look_at_places() noexcept;
     void tell_places();
     void look_at_carrier();
-    void look_at_routes();
+    void look_at_routes() noexcept;
+    [[nodiscard]] std::uint32_t recall_routes() const;
 
     Spec spec_;
     HostServices host_;
@@ -112,6 +113,8 @@ class HostAgents final : public GroupAgents {
     std::optional<std::uint32_t> default_routes_;  // as told
     std::map<std::uint64_t, std::string> kills_;   // by call, the control group
     runtime::Timer kill_timer_;
+    runtime::Timer routes_timer_;
+    TestPace pace_;
 };
 
 }  // namespace hb::resource

@@ -65,6 +65,7 @@ struct TestPlan {
     std::set<std::string> doubted;  // of these; the others are tested less often
     std::set<GroupName> suspects;   // whose processes may be stuck
     std::map<GroupName, ServicePlan> services;
+    std::map<GroupName, std::vector<IpAddress>> failed;  // whose ports may be taken
     bool operator==(const TestPlan&) const = default;
 };
 
@@ -86,11 +87,20 @@ struct PortsSeen {
     std::uint64_t run = 0;
     Ports good = {};  // the group's own processes listen on them, or they were reached
     Ports bad = {};   // of those in the plan
+    bool listens = false;  // the group's own processes accept connections on some port
     bool operator==(const PortsSeen&) const = default;
 };
 
+// Other programs listen on these ports, at the addresses of a group that has failed here.
+struct PortsTaken {
+    GroupName group;
+    Ports ports;
+};
+
+inline constexpr std::uint32_t kIpv4Bit = 1;
+inline constexpr std::uint32_t kIpv6Bit = 2;
 [[nodiscard]] inline std::uint32_t family_bit(const IpAddress& address) {
-    return address.is_v4() ? 1 : 2;
+    return address.is_v4() ? kIpv4Bit : kIpv6Bit;
 }
 
 struct DefaultRoutes {
@@ -98,6 +108,6 @@ struct DefaultRoutes {
     std::uint32_t remembered = 0;  // as the host's own; the first input has to name them
 };
 
-using HostFinding = std::variant<HostTested, GroupsStuck, PortsSeen, DefaultRoutes>;
+using HostFinding = std::variant<HostTested, GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes>;
 
 }  // namespace hb::resource

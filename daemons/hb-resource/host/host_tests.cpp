@@ -13,6 +13,10 @@ constexpr int kIntervalsPerPortLook = 2;
 constexpr int kKnockedAddresses = 2;      // of a group
 constexpr std::size_t kMostKnocks = 256;  // each takes a file descriptor
 
+bool listens_at(const TcpListener& one, const std::vector<IpAddress>& addresses) {
+    return !one.address || std::ranges::count(addresses, *one.address) > 0;
+}
+
 }  // namespace
 
 HostTests::HostTests(runtime::EventLoop& loop, const std::string& state_dir, Callbacks callbacks)
@@ -21,14 +25,17 @@ HostTests::HostTests(runtime::EventLoop& loop, const std::string& state_dir, Cal
       tell_(loop, [this]() noexcept { tell(); }),
       state_(loop, plan_, state_dir, /*is_volume=*/false, [this] { tell_.schedule(); }),
       suspects_timer_(loop, [this]() noexcept { look_at_suspects(); }),
-      ports_timer_(loop, [this]() noexcept { look_at_ports(); }) {}
+      ports_timer_(loop, [this]() noexcept { look_at_ports(); }),
+      taken_timer_(loop, [this]() noexcept { look_at_taken_ports(); }) {}
 
 void HostTests::plan(const TestPlan& plan) {
     if (plan.suspects != plan_.suspects) suspects_timer_.arm(runtime::now());
     if (plan_.services.empty() && !plan.services.empty())
         ports_timer_.arm(runtime::now() + plan.pace.interval / 3);
+    if (plan.failed != plan_.failed) taken_timer_.arm(runtime::now());
     plan_ = plan;
 
+    std::erase_if(taken_, [&](const auto& one) { return !plan.failed.contains(one.first); });
     std::erase_if(volumes_, [&](const auto& one) { return !plan.volumes.contains(one.first); });
     for (const std::string& path : plan.volumes)
         volumes_.try_emplace(path, loop_, plan_, path, /*is_volume=*/true,
@@ -50,7 +57,8 @@ void HostTests::tell() noexcept {
         if (test.finding().ailment != Ailment::kNone) tested.volumes[path] = test.finding();
     if (std::exchange(told_, tested) != tested) news.emplace_back(tested);
     for (auto& [group, service] : services_) {
-        const PortsSeen seen{group, service.told.run, service.record.good(), service.record.bad()};
+        const PortsSeen seen{group, service.told.run, service.record.good(), service.record.bad(),
+                             service.listens};
         if (std::exchange(service.told, seen) != seen) news.emplace_back(seen);
     }
     for (const HostFinding& finding : news)
@@ -91,6 +99,25 @@ void HostTests::look_at_ports() noexcept {
     tell();
 }
 
+void HostTests::look_at_taken_ports() noexcept {
+    if (plan_.failed.empty()) return;
+    taken_timer_.arm(runtime::now() + kIntervalsPerPortLook * plan_.pace.interval);
+    const auto listeners = tcp_listeners();
+    if (!listeners) return;
+    std::vector<PortsTaken> news;
+    for (const auto& [group, addresses] : plan_.failed) {
+        const GroupCgroups own = callbacks_.cgroups_of(group);
+        Ports ports;
+        for (const TcpListener& one : *listeners)
+            if (listens_at(one, addresses) && !own.of_sockets.contains(one.cgroup))
+                ports.insert(one.port);
+        const auto [told, is_first] = taken_.try_emplace(group);
+        if (std::exchange(told->second, ports) != ports || is_first) news.push_back({group, ports});
+    }
+    for (const PortsTaken& finding : news)
+        callbacks_.on_finding(finding);
+}
+
 void HostTests::look_at_listeners(const ServicePlan& plan,
                                   const std::vector<TcpListener>& listeners,
                                   Service& service) const {
@@ -106,12 +133,13 @@ void HostTests::look_at_listeners(const ServicePlan& plan,
     Ports own;
     Ports open;
     for (const TcpListener& one : listeners) {
-        if (one.address && std::ranges::count(plan.addresses, *one.address) == 0) continue;
+        if (!listens_at(one, plan.addresses)) continue;
         // The kernel completes connections also for a process that is stopped, or waits for a disk.
         if (stands_still && keeps_clients_waiting(one)) continue;
         open.insert(one.port);
         if (cgroups.of_sockets.contains(one.cgroup)) own.insert(one.port);
     }
+    service.listens = !own.empty() && !stands_still;
     service.record.see(plan, std::move(own), open);
 }
 

@@ -39,11 +39,13 @@ class HostTests {
         PortRecord record = {};
         std::list<Knock> knocks = {};
         std::set<std::string> waiting = {};  // its threads, at the last look
+        bool listens = false;
     };
 
     void tell() noexcept;
     void look_at_suspects() noexcept;
     void look_at_ports() noexcept;
+    void look_at_taken_ports() noexcept;
     void look_at_listeners(const ServicePlan& plan, const std::vector<TcpListener>& listeners,
                            Service& service) const;
 
@@ -58,6 +60,8 @@ class HostTests {
     std::set<GroupName> stuck_;
     runtime::Timer suspects_timer_;
     runtime::Timer ports_timer_;
+    std::map<GroupName, Ports> taken_;  // as told
+    runtime::Timer taken_timer_;
 };
 
 }  // namespace hb::resource

@@ -5,60 +5,160 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemons/hb-resource/ownership/soonest.hpp"
+
 namespace hb::resource {
 namespace {
 
-// The news of a route comes a moment after the answer of the script that has added it.
+// The news of a route comes a moment after the answer of the script that has changed it.
 constexpr Duration kRouteNewsLag = 1s;
+
+std::uint32_t families_of(const Group& g) {
+    std::uint32_t families = 0;
+    for (const PlacedAddress& place : g.addresses.places)
+        families |= family_bit(place.address);
+    for (const IpAddress& address : g.settings.routed)
+        families |= family_bit(address);
+    return families;
+}
+
+// Release 0.3.0 does not say which routes work. It reports `no_route` if it lacks one that any
+// member has lost, and takes a node that does not report that for one with a route.
+bool tells_only_of_losses(const Report* report) {
+    return report != nullptr && report->tests_itself && !report->working_routes;
+}
 
 }  // namespace
 
-void ClientRoutes::remember(std::uint32_t families) {
-    if (std::exchange(had_, families) != families) outbox_.after_publish(RememberRoutes{families});
+void ClientRoutes::routes_are(const DefaultRoutes& routes, MonoTime now) {
+    const std::uint32_t gone = present_ & ~routes.present;
+    const std::uint32_t appeared = routes.present & ~std::exchange(present_, routes.present);
+    had_ |= routes.remembered;
+    proven_ |= routes.remembered;
+    remembered_ |= routes.remembered;
+    // A route that comes or goes with a group is the group's own, as on a pair of routers. A link
+    // that fails also takes both away at once.
+    if (now >= starting_until_) had_ |= appeared;
+    if (now < stopping_until_ && !lacks_carrier_) had_ &= ~gone;
 }
 
-void ClientRoutes::routes_are(const DefaultRoutes& routes, MonoTime now) {
-    const std::uint32_t gone = had_ & present_ & ~routes.present;
-    const std::uint32_t appeared = routes.present & ~std::exchange(present_, routes.present);
-    // A route that comes with a group is the group's own, as on a pair of routers.
-    const bool is_of_group = is_changing_ || now < changing_until_;
-    remember(had_ | routes.remembered | (is_of_group ? 0 : appeared));
-    // A DHCP client or a network manager removes the route for a moment now and then.
-    if (gone != 0) counts_at_ = now + TestPace(known_.s.config.sick_timeout).lasting;
+void ClientRoutes::follow_groups(MonoTime now) {
+    const auto count = [this](GroupState state) {
+        return std::ranges::count_if(known_.groups,
+                                     [state](const auto& g) { return g.second.state() == state; });
+    };
+    const auto note = [now](MonoTime& until, bool goes_on) {
+        until = goes_on ? kForever : std::min(until, now + kRouteNewsLag);
+    };
+    const bool is_stopping = count(GroupState::kStopping) > 0 || !known_.retired.empty();
+    note(starting_until_, count(GroupState::kStarting) > 0);
+    note(stopping_until_, is_stopping);
+    proven_ &= had_;
+    if (count(GroupState::kStopped) == std::ssize(known_.groups) &&
+        now >= std::max(starting_until_, stopping_until_))
+        proven_ |= present_;
+    had_ |= proven_;
+    if (!is_stopping) return;
+    // A group's daemon may bring a route late, and lose it early. Then no standby has it either.
+    std::uint32_t of_hosts = proven_ | present_;
+    for (const auto& [id, peer] : known_.peers)
+        of_hosts |= working_on(id);
+    had_ &= of_hosts;
 }
 
 void ClientRoutes::judge(MonoTime now) {
-    if (is_changing_) changing_until_ = now + kRouteNewsLag;
-    is_changing_ = std::ranges::any_of(known_.groups, [](const auto& g) {
-        return g.second.state() == GroupState::kStarting ||
-               g.second.state() == GroupState::kStopping;
-    });
-
-    // A node that never had the route is no better off than the one that has lost it.
-    std::uint32_t needed = had_;
-    for (const auto& [id, peer] : known_.peers)
-        if (peer.report && known_.in_view(id)) needed |= peer.report->lost_routes;
-    const std::uint32_t before = lacking_;
-    lacking_ = needed & ~present_ & (now >= counts_at_ ? ~0U : before);
-    if (const std::uint32_t fresh = lacking_ & ~before & had_; fresh != 0)
-        outbox_.say(Level::kWarn, "route-lost",
-                    fmt::format("this host has lost its default route for {}",
-                                fresh == 1   ? "IPv4"
-                                : fresh == 2 ? "IPv6"
-                                             : "IPv4 and IPv6"));
+    follow_groups(now);
+    const std::uint32_t before = std::exchange(lacking_, 0);
+    for (const std::uint32_t family : {kIpv4Bit, kIpv6Bit}) {
+        if ((lost() & family) == 0) {
+            counts_at_.erase(family);
+            continue;
+        }
+        // A DHCP client or a network manager removes the route for a moment now and then.
+        counts_at_.try_emplace(family, now + TestPace(known_.s.config.sick_timeout).lasting);
+        if (now < counts_at_.at(family)) continue;
+        lacking_ |= family;
+        if ((before & family) == 0)
+            outbox_.say(Level::kWarn, "route-lost",
+                        fmt::format("this host has lost its default route for {}",
+                                    family == kIpv4Bit ? "IPv4" : "IPv6"));
+    }
+    // Any other route may yet go with a group while this process is not there to see it.
+    const std::uint32_t certain = proven_ | lacking_;
+    if (std::exchange(remembered_, certain) != certain)
+        outbox_.after_publish(RememberRoutes{certain});
 }
 
 bool ClientRoutes::forget(bool dry_run) {
     const bool has_lost = lost() != 0;
-    if (!dry_run) remember(had_ & present_);
+    if (!dry_run) had_ &= present_;
     return has_lost;
 }
 
+void ClientRoutes::describe(Report& report) const {
+    report.working_routes = working_on(known_.s.self);
+    report.lost_routes = missed_on(known_.s.self);
+}
+
+std::uint32_t ClientRoutes::working_on(NodeId node) const {
+    if (node == known_.s.self) return had_ & present_;
+    const Report* const report = known_.report_of(node);
+    if (report == nullptr) return 0;
+    if (!tells_only_of_losses(report)) return report->working_routes.value_or(0);
+    const bool lacks_one =
+        std::ranges::any_of(report->groups, [](const auto& g) { return g.second.no_route; });
+    return lacks_one ? 0 : ~report->lost_routes;
+}
+
+// Only an owner names its loss, so a node of 0.3.0 takes over no need from a standby.
+std::uint32_t ClientRoutes::missed_on(NodeId node) const {
+    if (node != known_.s.self) {
+        const Report* const report = known_.report_of(node);
+        return report == nullptr ? 0 : report->lost_routes;
+    }
+    if (lacking_ == 0) return 0;
+    std::uint32_t used = 0;
+    for (const auto& [name, g] : known_.groups)
+        if (g.is_active()) used |= families_of(g);
+    return lacking_ & used;
+}
+
+bool ClientRoutes::has_lost_route(const Group& g) const {
+    return lost() != 0 && (lost() & families_of(g)) != 0;
+}
+
 bool ClientRoutes::lacks_route(const Group& g) const {
-    const auto lacks = [this](const IpAddress& one) { return (lacking_ & family_bit(one)) != 0; };
-    return lacking_ != 0 && !known_.s.dropped.h6_route &&
-           (std::ranges::any_of(g.addresses.places, lacks, &PlacedAddress::address) ||
-            std::ranges::any_of(g.settings.routed, lacks));
+    std::uint32_t lacking = lacking_;
+    // Nothing else keeps a coordinator of 0.3.0 from moving the group to a host without the route.
+    const std::optional<Row>& row = g.row();
+    if (row && known_.view && !known_.i_coordinate() &&
+        tells_only_of_losses(known_.report_of(known_.view->id.coordinator)))
+        lacking |= missed_on(row->owner) & ~present_;
+    return lacking != 0 && !known_.s.dropped.h6_route && (lacking & families_of(g)) != 0;
+}
+
+bool ClientRoutes::is_better(NodeId node, NodeId than, const Group& g) const {
+    const std::uint32_t families = families_of(g);
+    const std::uint32_t has = working_on(node);
+    const std::uint32_t other_has = working_on(than) & families;
+    const std::uint32_t missed = missed_on(than) & families;
+    return (has & (missed != 0 ? missed : families & ~other_has)) != 0 && (other_has & ~has) == 0;
+}
+
+bool ClientRoutes::needs_answer() const {
+    const auto any_peer = [this](const auto& holds) {
+        return std::ranges::any_of(known_.peers, [&](const auto& p) { return holds(p.first); });
+    };
+    return any_peer([this](NodeId n) { return tells_only_of_losses(known_.report_of(n)); }) &&
+           (lacking_ != 0 || any_peer([this](NodeId n) { return missed_on(n) != 0; }));
+}
+
+MonoTime ClientRoutes::next_deadline(MonoTime from) const {
+    Soonest next(from);
+    for (const auto& [family, when] : counts_at_)
+        next.at(when);
+    if ((present_ & ~proven_) != 0) next.at(std::max(starting_until_, stopping_until_));
+    return next.get();
 }
 
 }  // namespace hb::resource

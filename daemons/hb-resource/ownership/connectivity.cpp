@@ -51,14 +51,15 @@ void Connectivity::describe(const Group& g, GroupReport& r) const {
 bool Connectivity::is_unsteady(NodeId n, const Group& g, MonoTime now) const {
     if (n != known_.s.self) {
         const GroupReport* const said = known_.said_by(n, g.settings.name);
-        return said != nullptr && said->is_unsteady;
+        return said != nullptr && (said->is_unsteady || said->no_route);
     }
     const bool is_disturbed = disturbed_at_ && !known_.s.dropped.h8_steady &&
                               now < *disturbed_at_ + known_.s.config.failback_delay;
     // A node that has just booted may have files with which the service cannot start.
-    const bool is_unproven = known_.files_of(g).is_unchecked || untried_.contains(g.settings.name);
-    return (is_disturbed || is_unproven) && known_.s.auto_failback() && g.settings.preferred == n &&
-           !g.is_ours();
+    const bool is_unproven = known_.files_of(g).is_unchecked ||
+                             untried_.contains(g.settings.name) || g.starts.has_recovered;
+    return (is_disturbed || is_unproven || routes_.has_lost_route(g)) && known_.s.auto_failback() &&
+           g.settings.preferred == n && !g.is_ours();
 }
 
 // A node reports it only of groups that would come back to it by failback.
@@ -128,6 +129,11 @@ Connection Connectivity::connection(NodeId n, const Group& g) const {
             c.obstacles =
                 Obstacles(said->second).without(Hindrance::kForbids).without(Hindrance::kIsShown);
     }
+    // H6: a route that no member has speaks against none of them.
+    const auto has_route = [&](const Member& m) { return routes_.is_better(m.node, n, g); };
+    if (c.obstacles.has(Obstacle::kNoRoute) && known_.view &&
+        std::ranges::none_of(known_.view->members, has_route))
+        c.obstacles = c.obstacles.without(Obstacle::kNoRoute);
     if (known_.s.dropped.t4_health)
         c.obstacles = c.obstacles.without(Obstacle::kIll).without(Obstacle::kUnchecked);
     const bool can_tell = has_ping_nodes(g) && (contact_.pings_count() || pings_answer_a_node_);
@@ -153,6 +159,7 @@ std::optional<CauseKind> Connectivity::better(const Connection& a, const Connect
 }
 
 Duration Connectivity::carrier_settles(const Group& g) const {
+    if (routes_.needs_answer()) return known_.s.config.deadtime;
     // When a router goes away, each node learns of that only with its next question.
     if (!g.settings.routed.empty()) return 2 * kBetweenBgpQuestions;
     return std::min<Duration>(10ms, known_.s.config.deadtime / 50);
@@ -179,7 +186,10 @@ void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) con
         g.reach.next_move_waits(now, shortest_hold()) > 0ns || as_it_was_wanted(g, has);
     for (Candidate& c : in.members) {
         if (c.node == owner) continue;
-        if (!stays) c.better_reach = better(c.connection, has, g, now);
+        Connection than = has;
+        if (has.obstacles.has(Obstacle::kNoRoute) && !routes_.is_better(c.node, owner, g))
+            than.obstacles = has.obstacles.without(Obstacle::kNoRoute);
+        if (!stays) c.better_reach = better(c.connection, than, g, now);
         if (c.node != in.preferred) continue;
         const bool awaited = opinion_is_awaited(c.connection, has, now);
         const bool lately = g.reach.preferred_was_worse(now, shortest_hold());

@@ -67,7 +67,7 @@ class Connectivity {
     // ---- of this node, for its report
     // Sets the fields of the obstacles that this class knows of.
     void describe(const Group& g, GroupReport& r) const;
-    [[nodiscard]] std::uint32_t lost_routes() const { return routes_.lost(); }
+    void describe(Report& r) const { routes_.describe(r); }
     [[nodiscard]] bool is_unsteady(NodeId n, const Group& g, MonoTime now) const;
     [[nodiscard]] const std::optional<BgpState>& bgp() const { return bgp_; }
     // Only of groups that would come back to this node by failback.

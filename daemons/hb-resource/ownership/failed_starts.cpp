@@ -7,6 +7,13 @@
 #include "daemons/hb-resource/ownership/soonest.hpp"
 
 namespace hb::resource {
+namespace {
+
+bool rests_after_failure(const Group& g) {
+    return g.state() == GroupState::kStopped && !g.starts.last_failure.empty();
+}
+
+}  // namespace
 
 Duration FailedStarts::pause_after(unsigned failures) const {
     if (failures >= kQuickTries)
@@ -17,6 +24,7 @@ Duration FailedStarts::pause_after(unsigned failures) const {
 
 void FailedStarts::started(const Group& g) {
     starts_[g].failed = false;
+    starts_[g].has_recovered = false;
     starts_[g].last_failure.clear();
 }
 
@@ -26,6 +34,8 @@ std::string FailedStarts::failed(const Group& g, const GroupDone& m, MonoTime no
     const std::optional<MonoTime>& running_since = g.status().running_since;
     if (running_since && now - *running_since >= kRanWell) starts.failures = 0;
     starts.failed = true;
+    starts.has_recovered = false;
+    starts_[g].causes = {};
     starts.failures++;
     if (m.worn_out) starts.failures = std::max(starts.failures, kQuickTries);
     const Duration pause = pause_after(starts.failures);
@@ -49,6 +59,7 @@ void FailedStarts::adopt(const Group& g, const GroupReport& r) {
     if (known_.s.dropped.t10_count) return;
     GroupStarts& starts = starts_[g];
     starts.failed = r.start_failed;
+    starts.has_recovered = r.has_recovered;
     starts.failures = std::max(r.failures, r.given_up ? kQuickTries : r.start_failed ? 1U : 0U);
     starts.last_failure = r.start_failed && r.failures > 0 ? r.reason : r.last_failure;
 }
@@ -63,6 +74,55 @@ void FailedStarts::retry(MonoTime now) {
         if (!known_.membership_there || !known_.view || known_.another_may_have(name)) continue;
         starts.failed = false;
         starts.retry_at.reset();
+    }
+}
+
+void FailedStarts::add_to(TestPlan& plan) const {
+    if (!known_.s.config.learn_ports) return;
+    for (const auto& [name, g] : known_.groups) {
+        if (!rests_after_failure(g)) continue;
+        std::vector<IpAddress>& addresses = plan.failed[name] = g.settings.routed;
+        for (const PlacedAddress& place : g.addresses.places)
+            addresses.push_back(place.address);
+    }
+}
+
+void FailedStarts::heard(const PortsTaken& taken) {
+    const auto found = known_.groups.find(taken.group);
+    if (found == known_.groups.end()) return;
+    Causes& causes = starts_[found->second].causes;
+    if (!causes.taken_then) causes.taken_then = taken.ports;
+    causes.taken_now = taken.ports;
+}
+
+bool FailedStarts::is_cause_gone(const Group& g, MonoTime now) {
+    Causes& causes = starts_[g].causes;
+    const ipc::GroupStanding& files = known_.files_of(g);
+    const bool is_unfit = !g.addresses.problem.empty() || !g.addresses.no_unit.empty() ||
+                          !files.failed_test.empty() || !files.old_files.empty();
+    if (!causes.sought_until) causes.sought_until = now + kCauseShows;
+    if (is_unfit && now < *causes.sought_until) causes.was_unfit = true;
+    const auto has_needed = [&](const Ports& ports) {
+        return std::ranges::any_of(g.ports.learned.listened,
+                                   [&](std::uint32_t port) { return ports.contains(port); });
+    };
+    const bool had_cause =
+        causes.was_unfit || (causes.taken_then && has_needed(*causes.taken_then));
+    return had_cause && !is_unfit && !files.is_unchecked && !has_needed(causes.taken_now);
+}
+
+// The count of failures stays, so the pauses go on growing if the cause was another one.
+void FailedStarts::follow_causes(MonoTime now) {
+    for (const auto& [name, g] : known_.groups) {
+        if (!rests_after_failure(g) || !is_cause_gone(g, now)) continue;
+        GroupStarts& starts = starts_[g];
+        if (now < starts.retry_at.value_or(now)) continue;
+        starts = {.failures = starts.failures, .has_recovered = starts.failed};
+        outbox_.say_group(
+            Level::kNotice, "failure-ended", g,
+            fmt::format(
+                "what made {} fail on this node is gone, so this node can take it over again",
+                g.settings.shown()));
     }
 }
 

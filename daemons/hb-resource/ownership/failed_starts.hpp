@@ -1,6 +1,8 @@
 // FailedStarts: a group that did not start here, or failed while it ran, is undone and left to the
 // other nodes (T10). Where none of them can have it, it is tried again here after a pause that
 // grows: what is missing may come, as storage that boots longer than the nodes does.
+//
+// A failure ends by itself if this node saw a cause for it, and sees that the cause is gone.
 #pragma once
 
 #include <string>
@@ -23,6 +25,9 @@ class FailedStarts {
     // The cause may be gone.
     void forget(const Group& g) { starts_[g] = {}; }
     void retry(MonoTime now);
+    void heard(const PortsTaken& taken);
+    void follow_causes(MonoTime now);
+    void add_to(TestPlan& plan) const;
     [[nodiscard]] static bool is_given_up(const Group& g) {
         return g.starts.failed && g.starts.failures >= kQuickTries;
     }
@@ -35,11 +40,26 @@ class FailedStarts {
     // What ran for so long started well: earlier failures count no more.
     static constexpr Duration kRanWell = 10min;
 
+    // The test of the files may need this long to find what has made the start fail.
+    static constexpr Duration kCauseShows = 30s;
+
+    struct Causes {
+        std::optional<MonoTime> sought_until;
+        bool was_unfit = false;
+        // Which of these ports are the group's may be learned only from its next owner.
+        std::optional<Ports> taken_then;
+        Ports taken_now;
+    };
+    struct Record : GroupStarts {
+        Causes causes;
+    };
+
+    [[nodiscard]] bool is_cause_gone(const Group& g, MonoTime now);
     [[nodiscard]] Duration pause_after(unsigned failures) const;
 
     const Situation& known_;
     Outbox& outbox_;
-    PerGroup<GroupStarts> starts_;
+    PerGroup<Record> starts_;
 };
 
 }  // namespace hb::resource

@@ -49,6 +49,7 @@ struct GroupStarts {
     unsigned failures = 0;     // in a row
     std::string last_failure;  // until a start succeeds
     std::optional<MonoTime> retry_at;
+    bool has_recovered = false;  // `failed` has ended with its cause; until a start or a cleanup
 };
 
 // Its addresses, by the kernel's routes.

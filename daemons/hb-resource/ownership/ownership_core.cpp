@@ -122,6 +122,7 @@ void Impl::plan_tests() {
     TestPlan plan{.pace = TestPace(known.s.config.sick_timeout)};
     sickness.add_to(plan);
     ports.add_to(plan);
+    failed_starts.add_to(plan);
     if (plan == planned_tests) return;
     planned_tests = plan;
     outbox.after_publish(std::move(plan));
@@ -164,7 +165,7 @@ Report Impl::conclude(MonoTime now) {
         replicas.act(now);
         leaving.go_on(now);
         maintenance.note_keeping(fencing.lost());
-        ports.judge();
+        ports.judge(now);
         routes.judge(now);
         Report after = publication.make(now);
         const bool is_at_rest = after == report && table.times_written() == written_before;
@@ -186,6 +187,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     connectivity.tell_of_silent_ports(now);
     for (const Group* excused : sickness.examine(now))
         forget_failures(*excused);
+    failed_starts.follow_causes(now);
     failed_starts.retry(now);
     orders.save_news();
     tell_agents();
@@ -232,7 +234,7 @@ MonoTime Impl::next_deadline() const {
     next.at(replicas.next_deadline(settled_at));
     next.at(groups_due);
     next.at(passed.next_deadline());
-    next.at(routes.next_deadline());
+    next.at(routes.next_deadline(settled_at));
     return next.get();
 }
 

@@ -159,17 +159,16 @@ struct MasterGone {};     // the same, and this process will not be respawned
 struct FenceHere {};
 struct FenceGone {};
 
-using OwnershipInput =
-    std::variant<ipc::MembershipReady, ipc::ViewChanged, ipc::PeerStatus, ipc::PeerReport,
-                 ipc::PeerTable, ipc::PeerPing, ipc::Lease, ipc::AdminRequest, ipc::WitnessStanding,
-                 ipc::WitnessLease, MembershipHere, MembershipGone, StoodStill, ipc::CommReady,
-                 ipc::Acknowledged, ipc::ProbeStatuses, ipc::AddressConflict, ipc::PingAnswered,
-                 ipc::CommStoodStill, ipc::OldHeartbeatHeard, CommGone, GroupDone, GroupsDone,
-                 GroupTrouble, FailbackAllowed, GroupPlaces, NoCarrier, PingPlaces, NewSettings,
-                 StopRequested, MasterGone, ipc::GroupsHealth, FenceHere, FenceGone,
-                 ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
-                 DataOperation, DataOperationCancelled, DriverDone, BgpState, HostTested,
-                 GroupsStuck, PortsSeen, DefaultRoutes, ipc::FilesStanding, ipc::OrdersKept>;
+using OwnershipInput = std::variant<
+    ipc::MembershipReady, ipc::ViewChanged, ipc::PeerStatus, ipc::PeerReport, ipc::PeerTable,
+    ipc::PeerPing, ipc::Lease, ipc::AdminRequest, ipc::WitnessStanding, ipc::WitnessLease,
+    MembershipHere, MembershipGone, StoodStill, ipc::CommReady, ipc::Acknowledged,
+    ipc::ProbeStatuses, ipc::AddressConflict, ipc::PingAnswered, ipc::CommStoodStill,
+    ipc::OldHeartbeatHeard, CommGone, GroupDone, GroupsDone, GroupTrouble, FailbackAllowed,
+    GroupPlaces, NoCarrier, PingPlaces, NewSettings, StopRequested, MasterGone, ipc::GroupsHealth,
+    FenceHere, FenceGone, ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer,
+    ipc::DataStanding, DataOperation, DataOperationCancelled, DriverDone, BgpState, HostTested,
+    GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding, ipc::OrdersKept>;
 
 // ---- actions
 

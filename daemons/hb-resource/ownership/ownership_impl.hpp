@@ -79,7 +79,10 @@ struct OwnershipCore::Impl {
     void on(const DataOperationCancelled& m, MonoTime) { replicas.take(m); }
     void on(const DriverDone& m, MonoTime now) { replicas.take(m, now); }
     void on(const GroupPlaces& m, MonoTime) { claims.places_are(m); }
-    void on(const NoCarrier& m, MonoTime now) { connectivity.carriers_are(m, now); }
+    void on(const NoCarrier& m, MonoTime now) {
+        connectivity.carriers_are(m, now);
+        routes.carriers_are(m);
+    }
     void on(const ipc::GroupsHealth& m, MonoTime) {
         connectivity.health_is(m);
         sickness.heard(m);
@@ -87,6 +90,7 @@ struct OwnershipCore::Impl {
     void on(const HostTested& m, MonoTime) { sickness.heard(m); }
     void on(const GroupsStuck& m, MonoTime) { sickness.heard(m); }
     void on(const PortsSeen& m, MonoTime) { ports.heard(m); }
+    void on(const PortsTaken& m, MonoTime) { failed_starts.heard(m); }
     void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
     void on(const BgpState& m, MonoTime) { connectivity.bgp_is(m); }
     void on(const ipc::FilesStanding& m, MonoTime) { known.files = m; }

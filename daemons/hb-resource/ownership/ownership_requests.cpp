@@ -131,7 +131,8 @@ void Impl::end_standby(const ipc::AdminRequest& r) {
 }
 
 void Impl::forget_failures(const Group& g) {
-    if (g.starts.failed || !g.starts.last_failure.empty()) failed_starts.forget(g);
+    if (g.starts.failed || g.starts.has_recovered || !g.starts.last_failure.empty())
+        failed_starts.forget(g);
     if (g.state() != GroupState::kFailed) return;
     groups.edit(g).enter(GroupState::kUnknown, StateCause::kCleanup);
     outbox.after_publish(AskGroup{g.settings.name});
@@ -140,8 +141,9 @@ void Impl::forget_failures(const Group& g) {
 // Returns whether there is anything to clean up.
 bool Impl::clean_up_group(const Group& g, bool dry_run) {
     const bool has_trouble = !g.status().trouble.empty();
-    const bool is_needed = has_trouble || g.starts.failed || !g.starts.last_failure.empty() ||
-                           g.state() == GroupState::kFailed || stop_times.longest(g) > 0ns;
+    const bool is_needed = has_trouble || g.starts.failed || g.starts.has_recovered ||
+                           !g.starts.last_failure.empty() || g.state() == GroupState::kFailed ||
+                           stop_times.longest(g) > 0ns;
     if (dry_run) return is_needed;
     if (has_trouble) {
         if (!outlasts_cleanup(g.status().trouble_kind)) groups.edit(g).clear_trouble();

@@ -113,7 +113,7 @@ Report Publication::make(MonoTime now) const {
     r.lost = fencing_.lost();
     orders_.describe(r);
     passed_.describe(r);
-    r.lost_routes = connectivity_.lost_routes();
+    connectivity_.describe(r);
     if (r.routing.serial != 0) r.routing.bgp = connectivity_.bgp();
     r.groups.reserve(known_.groups.size());
     const bool with_resources = names_resources();
@@ -141,6 +141,7 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.weak_evidence = g.status().weak_evidence;
     r.given_up = FailedStarts::is_given_up(g);
     r.failures = g.starts.failures;
+    r.has_recovered = g.starts.has_recovered;
     put_trouble(g, r);
     if (!g.starts.failed) r.last_failure = cut(g.starts.last_failure);
     r.no_arp = !addresses.places.empty() &&

@@ -6,6 +6,9 @@
 namespace hb::resource {
 namespace {
 
+// A tool such as Ansible reloads the service only at the end of its run.
+constexpr Duration kChangeTakesEffect = 10min;
+
 // All nodes keep the lowest ports, so they agree also when there are too many.
 void add_ports(Ports& all, const Ports& more) {
     all.insert(more.begin(), more.upper_bound(std::numeric_limits<std::uint16_t>::max()));
@@ -31,6 +34,7 @@ void ServicePorts::heard(const PortsSeen& seen) {
     if (found == known_.groups.end() || watches_[found->second].run != seen.run) return;
     Watch& watch = watches_[found->second];
     watch.failing = seen.bad;
+    watch.listens = seen.listens;
     if (watch.server == known_.s.self) return add_ports(watch.learned.listened, seen.good);
     add_ports(watch.learned.reached, seen.good);
     std::erase_if(watch.failing,
@@ -87,11 +91,35 @@ std::optional<NodeId> ServicePorts::server_of(const Group& g) const {
     return should_answer ? std::optional(row->owner) : std::nullopt;
 }
 
-void ServicePorts::judge() {
+void ServicePorts::follow_admin(const Group& g, MonoTime now) {
+    Watch& watch = watches_[g];
+    const ipc::GroupStanding& files = known_.files_of(g);
+    const bool is_at_work =
+        g.wishes.restart || g.order.is_stopped || (g.maintenance.on && g.maintenance.by_admin);
+    if (files.agreed != 0) {
+        const std::uint64_t before = std::exchange(watch.files, files.agreed);
+        if (before != 0 && before != files.agreed) watch.follows_until = kForever;
+    }
+    watch.follows_until =
+        is_at_work ? kForever : std::min(watch.follows_until, now + kChangeTakesEffect);
+    // An edit that has not been applied may be a mistake, and no admin wants a service without
+    // ports.
+    const bool is_edited = watch.files != 0 && files.agreed == 0;
+    if (now >= watch.follows_until || is_edited || !watch.listens || watch.failing.empty()) return;
+    ++watch.learned.resets;
+    for (const std::uint32_t port : watch.failing) {
+        watch.learned.listened.erase(port);
+        watch.learned.reached.erase(port);
+    }
+    begin_run(watch);
+}
+
+void ServicePorts::judge(MonoTime now) {
     for (const auto& [name, g] : known_.groups) {
         if (!known_.s.config.learn_ports) forget(g);
         const std::optional<NodeId> server = server_of(g);
         if (std::exchange(watches_[g].server, server) != server) begin_run(watches_[g]);
+        follow_admin(g, now);
     }
 }
 

@@ -20,8 +20,8 @@ class ServicePorts {
     void learn(const Report& report);
     // All nodes begin anew. Returns whether a port was failing.
     bool forget(const Group& g, bool dry_run = false);
-    // Notes where each group runs.
-    void judge();
+    // Notes where each group runs, and drops the ports that an admin's change has closed.
+    void judge(MonoTime now);
     void add_to(TestPlan& plan) const;
 
     const GroupPorts& add_group(GroupSlot slot) { return watches_.add(slot); }
@@ -30,10 +30,14 @@ class ServicePorts {
     struct Watch : GroupPorts {
         std::optional<NodeId> server;
         std::uint64_t run = 0;
+        bool listens = false;
+        std::uint64_t files = 0;          // the digest that was last agreed on
+        MonoTime follows_until = kNever;  // kForever while the admin is at work
     };
 
     [[nodiscard]] std::optional<NodeId> server_of(const Group& g) const;
     void begin_run(Watch& watch);
+    void follow_admin(const Group& g, MonoTime now);
 
     const Situation& known_;
     const Connectivity& connectivity_;

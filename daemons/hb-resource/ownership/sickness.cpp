@@ -41,7 +41,7 @@ void Sickness::heard(const ipc::GroupsHealth& health) {
 }
 
 void Sickness::adopt(const Group& g, const GroupReport& published, MonoTime now) {
-    if (published.is_unsteady) connectivity_.was_disturbed(now);
+    if (published.is_unsteady && !published.has_recovered) connectivity_.was_disturbed(now);
     cases_[g].has_stepped_aside = published.has_stepped_aside;
     if (published.has_stepped_aside || !published.sick.empty()) cases_[g].worst = Ailment::kHangs;
 }

@@ -151,7 +151,7 @@ TEST(Verdict, NamesEachProblem) {
          },
          "web.service"},
         {"no-takeover", [](auto& s) { s.groups[0].cannot_run[kB] = "nginx failed"; },
-         "node2 will not take over 10.0.0.5, which failed there earlier: nginx failed"},
+         "node2 may fail to take over 10.0.0.5, which failed there earlier: nginx failed"},
         {"health-fails", [](auto& s) { s.groups[0].ill[kB] = "tcp 127.0.0.1:80: refused"; },
          "10.0.0.5 cannot fail over to node2, because its health check fails on node2: tcp "
          "127.0.0.1:80: "

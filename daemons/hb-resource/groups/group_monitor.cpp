@@ -149,10 +149,13 @@ GroupMonitor::Verdict GroupMonitor::does_not_show(Resource& r, Health health, Mo
 }
 
 GroupMonitor::Verdict GroupMonitor::does_not_run(Resource& r, Health health, MonoTime now) {
-    if (health == Health::kEndedInOrder) {
+    if (health == Health::kEndedInOrder || health == Health::kMadeRoom) {
         r.ended_at = r.ended_at.value_or(now);
-        r.due = std::exchange(r.again, false) ? now : *r.ended_at + kSecondLook;
-        if (now < *r.ended_at + kSecondLook) return Verdict::kUndecided;
+        // A start would fail now, and move the group away from the program that needs its address.
+        if (health == Health::kMadeRoom && now < *r.ended_at + kLongestLoan) r.lent_at = now;
+        const MonoTime limit = std::max(*r.ended_at + kSecondLook, r.lent_at + 2 * kSecondLook);
+        r.due = std::exchange(r.again, false) ? now : std::min(limit, now + kSecondLook);
+        if (now < limit) return Verdict::kUndecided;
     }
     if (++r.doubts < 2 && health == Health::kNoAnswer) {
         r.due = now + std::min(r.settings.interval, kSecondLook);

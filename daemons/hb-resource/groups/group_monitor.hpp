@@ -41,6 +41,7 @@ enum class Health : std::uint8_t {
     kNotRunning,
     kSaidStopped,   // by a script, outright
     kEndedInOrder,  // a unit that was stopped, and has not failed
+    kMadeRoom,      // ... and another program has its port, as for the renewal of a certificate
     kFailed,
     kNoAnswer,
     kNotAsked,
@@ -53,6 +54,7 @@ class GroupMonitor {
     static constexpr Duration kSecondLook = 2s;
     // A restart of a unit, or of systemd, is over by then.
     static constexpr Duration kTooOld = 30s;
+    static constexpr Duration kLongestLoan = 60s;  // of a port to another program
 
     GroupMonitor(std::vector<MonitorSettings> resources, unsigned restarts,
                  Duration restart_window);
@@ -112,6 +114,7 @@ class GroupMonitor {
         MonitorSettings settings;
         Stage stage = Stage::kUp;
         std::optional<MonoTime> ended_at;  // in order
+        MonoTime lent_at = kNever;         // when another program was last seen to have its port
         std::optional<MonoTime> unasked_since = {};
         bool died_young = false;  // after its last start
         MonoTime due = kForever;

@@ -27,6 +27,7 @@ Health health_of(const OperationDone& done) {
         case kNotRunning:
             if (done.hint == OperationDone::Hint::kSaidStopped) return Health::kSaidStopped;
             if (done.hint == OperationDone::Hint::kEndedInOrder) return Health::kEndedInOrder;
+            if (done.hint == OperationDone::Hint::kMadeRoom) return Health::kMadeRoom;
             return Health::kNotRunning;
         case kFailed:
             return Health::kFailed;
@@ -437,6 +438,8 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
                 return ails(resource, done.ocf_reason, out);
             return well_again(resource, out);
         case GroupMonitor::Verdict::kUndecided:
+            if (done.hint == OperationDone::Hint::kMadeRoom && !left_alone_)
+                ails(resource, "it was stopped, and another program has its port for now", out);
             return;
         case GroupMonitor::Verdict::kNotAsked:
             return cannot_monitor(resource,

@@ -98,6 +98,7 @@ struct OperationDone {
         kCannotStart,   // not running, to a probe: the next one should come soon
         kAiling,        // running, but its agent is trying to bring a part of it back
         kBeyondRepair,  // failed, and its agent has already tried all that a restart would do
+        kMadeRoom,      // as kEndedInOrder, and another program now has a port of the group
     } hint{};
     int ocf_code = 0;  // of the status of an OCF agent, with its reason
     std::string ocf_reason = {};

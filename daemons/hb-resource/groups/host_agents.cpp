@@ -60,13 +60,7 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
              .settings = settings,
              .self = spec.self},
             callbacks_,
-            {.on_done =
-                 [this](OperationDone done) noexcept {
-                     answer(std::move(done));
-                     // It may have changed a rule, or a route in any table.
-                     routes_timer_.arm(
-                         std::min(routes_timer_.armed(), runtime::now() + kPlacesPause));
-                 },
+            {.on_done = [this](OperationDone done) noexcept { call_ended(std::move(done)); },
              .on_change = [this](const HostChange& change) noexcept { notice(change); }}),
       ping_ways_(settings.pings),
       places_timer_(loop, [this]() noexcept { look_at_places(); }),
@@ -155,8 +149,20 @@ void HostAgents::configure(const config::Settings& settings, bool other_ping_nod
 // ---- calls
 
 void HostAgents::run(std::uint64_t id, const RunOperation& operation) {
-    const Group& group = groups_.at(operation.group);
+    Group& group = groups_.at(operation.group);
+    group.last_calls[operation.resource] = id;
     group.resources[operation.resource]->run(id, operation, group.line);
+}
+
+void HostAgents::call_ended(OperationDone done) noexcept {
+    if (done.hint == OperationDone::Hint::kEndedInOrder && tests_)
+        for (const auto& [name, group] : groups_)
+            for (const auto& [resource, id] : group.last_calls)
+                if (id == done.id && tests_->has_lent_port(name))
+                    done.hint = OperationDone::Hint::kMadeRoom;
+    answer(std::move(done));
+    // The call may have changed a rule, or a route in any table.
+    routes_timer_.arm(std::min(routes_timer_.armed(), runtime::now() + kPlacesPause));
 }
 
 void HostAgents::announce(const GroupName& group) {

@@ -68,6 +68,7 @@ class HostAgents final : public GroupAgents {
         std::set<std::string> lives_on;  // interfaces; of an address without a place the last known
         // By resource, the control groups in which it was seen with all its processes.
         std::map<std::size_t, std::string> cgroups;
+        std::map<std::size_t, std::uint64_t> last_calls;  // by resource
     };
 
     HostAgents(runtime::EventLoop& loop, const config::Settings& settings, const Spec& spec,
@@ -86,6 +87,7 @@ class HostAgents final : public GroupAgents {
     [[nodiscard]] bool can_kill(const GroupName& group, std::size_t resource) override;
     void kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) override;
 
+    void call_ended(OperationDone done) noexcept;
     void find_processes(const GroupName& name);
     [[nodiscard]] GroupCgroups cgroups_of(const GroupName& name);
     void go_on_killing() noexcept;

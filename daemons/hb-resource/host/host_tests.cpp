@@ -99,6 +99,26 @@ void HostTests::look_at_ports() noexcept {
     tell();
 }
 
+Ports HostTests::ports_of_others(const GroupName& group, const std::vector<IpAddress>& addresses,
+                                 const std::vector<TcpListener>& listeners) const {
+    const GroupCgroups own = callbacks_.cgroups_of(group);
+    Ports ports;
+    for (const TcpListener& one : listeners)
+        if (listens_at(one, addresses) && !own.of_sockets.contains(one.cgroup))
+            ports.insert(one.port);
+    return ports;
+}
+
+bool HostTests::has_lent_port(const GroupName& group) const {
+    const auto served = last_served_.find(group);
+    if (served == last_served_.end()) return false;
+    const auto listeners = tcp_listeners();
+    return listeners &&
+           std::ranges::any_of(
+               ports_of_others(group, served->second.addresses, *listeners),
+               [&](std::uint32_t port) { return served->second.ports.contains(port); });
+}
+
 void HostTests::look_at_taken_ports() noexcept {
     if (plan_.failed.empty()) return;
     taken_timer_.arm(runtime::now() + kIntervalsPerPortLook * plan_.pace.interval);
@@ -106,11 +126,7 @@ void HostTests::look_at_taken_ports() noexcept {
     if (!listeners) return;
     std::vector<PortsTaken> news;
     for (const auto& [group, addresses] : plan_.failed) {
-        const GroupCgroups own = callbacks_.cgroups_of(group);
-        Ports ports;
-        for (const TcpListener& one : *listeners)
-            if (listens_at(one, addresses) && !own.of_sockets.contains(one.cgroup))
-                ports.insert(one.port);
+        const Ports ports = ports_of_others(group, addresses, *listeners);
         const auto [told, is_first] = taken_.try_emplace(group);
         if (std::exchange(told->second, ports) != ports || is_first) news.push_back({group, ports});
     }
@@ -119,8 +135,7 @@ void HostTests::look_at_taken_ports() noexcept {
 }
 
 void HostTests::look_at_listeners(const ServicePlan& plan,
-                                  const std::vector<TcpListener>& listeners,
-                                  Service& service) const {
+                                  const std::vector<TcpListener>& listeners, Service& service) {
     const GroupCgroups cgroups = callbacks_.cgroups_of(service.told.group);
     const auto keeps_clients_waiting = [&](const TcpListener& one) {
         return one.has_queue && plan.ports.contains(one.port);
@@ -138,6 +153,10 @@ void HostTests::look_at_listeners(const ServicePlan& plan,
         if (stands_still && keeps_clients_waiting(one)) continue;
         open.insert(one.port);
         if (cgroups.of_sockets.contains(one.cgroup)) own.insert(one.port);
+    }
+    if (!own.empty()) {
+        ServicePlan& served = last_served_[service.told.group] = plan;
+        served.ports.insert(own.begin(), own.end());
     }
     service.listens = !own.empty() && !stands_still;
     service.record.see(plan, std::move(own), open);

@@ -32,6 +32,8 @@ class HostTests {
     HostTests(runtime::EventLoop& loop, const std::string& state_dir, Callbacks callbacks);
 
     void plan(const TestPlan& plan);
+    // Whether another program listens on a port that the group has had on this host.
+    [[nodiscard]] bool has_lent_port(const GroupName& group) const;
 
   private:
     struct Service {
@@ -47,7 +49,10 @@ class HostTests {
     void look_at_ports() noexcept;
     void look_at_taken_ports() noexcept;
     void look_at_listeners(const ServicePlan& plan, const std::vector<TcpListener>& listeners,
-                           Service& service) const;
+                           Service& service);
+    [[nodiscard]] Ports ports_of_others(const GroupName& group,
+                                        const std::vector<IpAddress>& addresses,
+                                        const std::vector<TcpListener>& listeners) const;
 
     runtime::EventLoop& loop_;
     Callbacks callbacks_;
@@ -56,6 +61,7 @@ class HostTests {
     DiskTrial state_;
     std::map<std::string, DiskTrial> volumes_;
     std::map<GroupName, Service> services_;
+    std::map<GroupName, ServicePlan> last_served_;  // also while a service is down
     HostTested told_;
     std::set<GroupName> stuck_;
     runtime::Timer suspects_timer_;

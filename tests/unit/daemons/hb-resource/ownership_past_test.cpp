@@ -1,6 +1,7 @@
 // What one core concludes from the routes, ports and failures that it has seen (H6, H7, T10).
 #include <gtest/gtest.h>
 
+#include "daemons/hb-resource/groups/group_monitor.hpp"
 #include "tests/unit/daemons/hb-resource/ownership_scene.hpp"
 
 namespace hb::resource {
@@ -210,6 +211,23 @@ TEST_F(Past, AFailedStopStays) {
     agree_on(1);
     pass(1min);
     EXPECT_EQ(a_.mine().state, GroupState::kFailed);
+}
+
+TEST(LentPort, IsWaitedForButNotForEver) {
+    const auto fails_after = [](Duration loan) {
+        GroupMonitor monitor({{.interval = 10s}}, 3, 10min);
+        monitor.begin(MonoTime{}, /*seen=*/true);
+        const MonoTime stopped = monitor.next_deadline();
+        MonoTime now = stopped;
+        while (now < stopped + 10min && !monitor.take_due(now).empty() &&
+               monitor.answered(0, now < stopped + loan ? Health::kMadeRoom : Health::kEndedInOrder,
+                                now) == GroupMonitor::Verdict::kUndecided)
+            now = monitor.next_deadline();
+        return now - stopped;
+    };
+    EXPECT_EQ(fails_after(0s), 2s);
+    EXPECT_EQ(fails_after(8s), 10s);
+    EXPECT_EQ(fails_after(1h), 62s);
 }
 
 }  // namespace

@@ -103,8 +103,7 @@ Profile force_waits_for_a_volume() {
         primary.power_off();
         pass(cluster, 3);
         replica.set_illness(Illness::kVolume);
-        cluster.ask(kReplicaNode,
-                    {.kind = ipc::RequestKind::kDataForce, .group = "g1", .force = true});
+        cluster.wish(kReplicaNode, ipc::RequestKind::kDataForce, ipc::Scope::kGroup, "g1");
         pass(cluster, 1);
         if (!cluster.was_granted(cluster.requests())) cluster.violated("script", "no force");
         primary.boot();

@@ -292,6 +292,7 @@ def wait_ends_only_when_commits_wait():
     pair()
     b.do('follow')
     commit = a.waiting_commit('insert into t values (2)')
+    a.shows(committing='yes')
     a.do('wait', 'another')
     b.do('follow', a.address, 'b_t1')
     probe = a.begin('probe')
@@ -299,6 +300,7 @@ def wait_ends_only_when_commits_wait():
     same((commit.poll(), probe.returncode), (None, -signal.SIGKILL))
     a.do('wait', 'none')
     same(commit.wait(), 0)
+    until(lambda: 'committing' not in a.status())
 
     checkpointer = a.pid_of('checkpointer')
     send(checkpointer, signal.SIGSTOP)

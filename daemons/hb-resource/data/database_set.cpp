@@ -119,7 +119,8 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
                 out);
         primary_->see(status, facts.now);
         commits_.see(status.acknowledged, facts.pace, facts.now);
-        if (!shows_trouble(facts)) commits_.see_calm(facts.pace, facts.now);
+        if ((writes_nothing_ || !status.acknowledged) && !shows_trouble(facts))
+            commits_.see_calm(facts.pace, facts.now);
         return operations_.answer(Operation::kStatus, kRunning, "", out);
     }
     if (!is_owner_) return;

@@ -116,6 +116,23 @@ def a_unit_that_is_started_on_the_standby_is_stopped(cluster):
 
 
 @case
+def a_unit_loses_only_the_links_that_a_boot_follows(cluster):
+    standby = cluster.nodes[cluster.other(cluster.settle())]
+    links = {unit: f'/etc/systemd/system/{unit}.wants/{c.DAEMON}'
+             for unit in ('network-online.target', 'sleep.target', 'test-network.service')}
+    for unit in links:
+        standby.run('systemctl', 'add-wants', unit, c.DAEMON)
+    began = time.monotonic()
+    standby.run('hactl', 'reload')
+    cluster.journal(standby.name, 'unit-disabled', began)
+    said = standby.run('hactl', 'check')
+    check([unit for unit in links if unit in said] == ['test-network.service'], said)
+    check(standby.call('test', '-L', links.pop('network-online.target'))[0] != 0, 'the unit still starts at boot')
+    standby.run('rm', *links.values())
+    standby.run('systemctl', 'daemon-reload')
+
+
+@case
 def a_unit_that_cannot_start_is_a_problem_until_it_is_repaired(cluster):
     owner = cluster.nodes[cluster.settle()]
     standby = cluster.nodes[cluster.other(owner.name)]

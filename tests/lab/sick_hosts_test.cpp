@@ -314,7 +314,6 @@ TEST_F(SickHosts, the_hanging_volume_of_an_idle_database_is_found_on_either_node
     freeze(2, kSickVolume);
     wait_problem(1, "host-sick");
     thaw();
-    db_->wait_whole();
     wait_all_well();
     freeze(1, kSickVolume);
     db_->wait("node2 has taken over", [&] { return node(2).holds(kVip); });

@@ -379,7 +379,12 @@ bool TreeKeeper::agree(MonoTime now) {
     std::size_t equal = 1;
     for (const ipc::PeerFiles& peer : world_.peers) {
         const GroupFilesState* const there = settled_state(peer);
-        if (there == nullptr || there->digest != state_.digest) continue;
+        if (there == nullptr) continue;
+        // That host has joined, and has taken these files beside its own.
+        if (state_.is_by_file && newest.serial == 0 && !record_.is_new &&
+            there->agreed == TreeVersion{1, state_.digest} && record_.versions.empty())
+            newest = there->agreed;
+        if (there->digest != state_.digest) continue;
         ++equal;
         if (there->agreed.digest == state_.digest && there->agreed.serial > newest.serial)
             newest = there->agreed;
@@ -391,7 +396,7 @@ bool TreeKeeper::agree(MonoTime now) {
     }
     const bool is_news = newest.serial > record_.agreed().serial ||
                          (newest.serial == record_.agreed().serial && newest != record_.agreed());
-    if (equal == 1 || !(is_news || record_.is_new) || now < agreeing_.at) return false;
+    if (!(is_news || (record_.is_new && equal > 1)) || now < agreeing_.at) return false;
     agreeing_.attempt(now);
     keep(agreeing(newest), [this](const Result<void>& kept) {
         if (!kept) state_.not_copied = kept.error().text;

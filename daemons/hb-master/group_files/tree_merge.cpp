@@ -313,7 +313,7 @@ Result<TreeChange> merge_trees(const TwoTrees& both, const Taking& taking, const
     if (change.from != both.answer.digest) {
         std::string why = why_not_replaced(both.record, change.from, both.answer, taking);
         if (why.empty()) why = why_not_a_tree(merged, lines);
-        if (!why.empty()) return failure(why + ". 'hactl diff' shows the difference");
+        if (!why.empty()) return failure(why + ". See 'hactl diff' and 'hactl status'");
         why = why_emptied(roots_of(both.own, lines), roots, taking.urge);
         if (!why.empty())
             return failure(fmt::format("{}. If that is intended, run '{} --force'", why, apply));
@@ -324,6 +324,10 @@ Result<TreeChange> merge_trees(const TwoTrees& both, const Taking& taking, const
     // A new host may get files that were never applied. The nodes then agree on them as equals.
     TreeVersion version = taking.is_offer ? taking.version : theirs.agreed();
     if (version.digest != both.answer.digest) version = {};
+    // Beside the files that it has kept, the nodes would never agree, and `auto=on` never begin.
+    if (both.answer.is_by_file && theirs.versions.empty() && version.serial == 0 &&
+        change.to.digest != both.answer.digest)
+        version = {1, both.answer.digest};
     change.record = with_version(theirs, version, std::move(roots), unix_ns);
     const std::uint64_t serial = change.record.agreed().serial;
     change.record.is_by_file = both.answer.is_by_file;

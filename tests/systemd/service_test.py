@@ -730,6 +730,31 @@ def init_names_the_files_of_nginx_and_join_marks_its_own_as_new(cluster):
 
 
 @case
+def join_does_not_stop_a_site_that_only_its_host_has(cluster):
+    first, second = cluster.nodes.values()
+    site = '/etc/nginx/conf.d/shop.conf'
+    recipes.forget_pair(cluster)
+    recipes.append(second, site, 'server { listen 8080; return 200 shop; }')
+    second.run('systemctl', 'restart', 'nginx')
+
+    def join(*options):
+        first.run('sh', '-c', 'systemctl stop first-host; rm -f /run/first-host')
+        first.run('systemd-run', '--quiet', '--collect', '--unit=first-host',
+                  '--property=StandardOutput=file:/run/first-host', 'hactl', 'init', '--address', f'{c.ADDRESS}/24',
+                  'nginx.service')
+        return second.call(*invitation(first), *options)
+
+    code, said = join()
+    check(code == 6 and site in said and 'mime.types' not in said, f'{code}: {said}')
+    check(second.show('nginx', 'ActiveState') == 'active', 'the site was stopped')
+    second.run('test', '-e', site, '-a', '!', '-e', '/etc/ha.d/ha.cf')
+    code, said = join('--replace-files')
+    check(code == 0, f'{code}: {said}')
+    first.run(*everyday.WAIT_UNTIL_WELL)
+    second.run('test', '!', '-e', site)
+
+
+@case
 def haproxy_is_set_up_as_its_recipe_says(cluster):
     recipes.play_haproxy(cluster)
 

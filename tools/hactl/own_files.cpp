@@ -165,11 +165,11 @@ void drop_settings_of_empty_databases(FilesByPath& all, const config::Settings& 
 // link may also lead to a site that is kept elsewhere.
 bool is_lone_site(const std::string& path, const FileOfGroup& file, const FilesByPath& all,
                   const std::set<std::uint64_t>& shared) {
-    if (!file.target.empty()) return path.contains("/sites-enabled/");
+    if (file.sites == 0) return path.contains("/sites-enabled/");
     const auto leads_here = [&](const FilesByPath::value_type& one) {
         return one.second.target == path;
     };
-    return file.sites != 0 && !shared.contains(file.sites) &&
+    return !shared.contains(file.sites) &&
            (!path.contains("-available/") || std::ranges::any_of(all, leads_here));
 }
 

@@ -190,6 +190,7 @@ void Stage::accept_invitation(unsigned n) {
     const std::string invitation = invitation_since(lab_.log(), invitations_from_);
     if (invitation.empty()) return;
     next_join_ = clock_.now() + kDeadtime;
+    node(n).remove_file(kSitePage);  // or the host would keep the page of its earlier membership
     host.joining = node(n).spawn({"sh", "-c", invitation}, "hactl");
 }
 

@@ -300,7 +300,8 @@ TEST_F(TreeOnDisk, a_user_changes_read_only_directories_and_keeps_the_owners_tha
     lines_[0].user = "daemon";
     const TreeChange change = change_to(
         R"(mkdir -p site/stays site/new; cd site; echo 2 | tee stays/a new/a key shared
-        chown -R daemon: .; chmod 555 stays new; chmod 640 key shared; chown root key; chgrp bin shared)",
+        chown -R daemon: .; chmod 555 stays new; chmod 640 key shared
+        chown root key; chgrp bin shared)",
         R"(mkdir -p site/stays site/gone; cd site; echo own | tee stays/a gone/a local
         chown -R daemon: .; chmod 555 stays gone)");
     ASSERT_TRUE(store_.stage(change, lines_, true) && store_.switch_over());
@@ -308,14 +309,15 @@ TEST_F(TreeOnDisk, a_user_changes_read_only_directories_and_keeps_the_owners_tha
     play(change);
     EXPECT_EQ(digest(), change.to.digest);
     shell(
-        R"sh(cd etc/site; test "$(stat --printf %U:%G:%a, key shared)" = root:daemon:640,daemon:bin:640,)sh");
+        R"sh(cd etc/site
+        test "$(stat --printf %U:%G:%a, key shared)" = root:daemon:640,daemon:bin:640,)sh");
 }
 
 TEST_F(TreeOnDisk, a_directory_is_removed_from_the_lower_layer_of_an_overlay) {
     if (!has_own_mounts()) GTEST_SKIP() << "no mounts of our own here";
     const TreeChange change = change_to(kNewTree);
-    shell(R"(mount -t tmpfs none state; cd state; cp -a ../etc lower; mkdir -m 755 upper work
-        mount -t overlay -o lowerdir=lower,upperdir=upper,workdir=work,redirect_dir=off none ../etc)");
+    shell(R"(mount -t tmpfs none state; cd state; cp -a ../etc lower; mkdir -m 755 up work
+        mount -t overlay -o lowerdir=lower,upperdir=up,workdir=work,redirect_dir=off none ../etc)");
     ASSERT_TRUE(store_.stage(change, lines_, true) && store_.switch_over());
     EXPECT_EQ(digest(), change.to.digest);
     expect_old_or_new(change, 0);

@@ -146,11 +146,19 @@ class ChangeRules {
                                             : fmt::format("{}", fmt::join(missing, " and ")))};
     }
 
+    // N3. Its state directory was lost or restored, so it cannot roll back any more.
+    [[nodiscard]] bool has_forgotten(const NodeSummary& node) const {
+        return node.in_view && facts_.view_age >= facts_.patience && !has_change(phase_of(node)) &&
+               !node.config_differs.any();
+    }
+
     // N3, N5
     [[nodiscard]] ChangeStep when_arrived() const {
         // A new node that goes back only stops, so the others need not wait for it.
         std::vector<std::string> missing = lacking(has_arrived);
         std::erase(missing, notice_.joining);
+        for (const NodeSummary& node : status_.nodes)
+            if (has_forgotten(node)) std::erase(missing, node.name);
         if (any_stays(goes_on) || missing.empty() || facts_.dropped.n3_all)
             return {kFinishing, "all nodes run with the new configuration"};
         if (!has_waited(4)) return {};

@@ -29,6 +29,7 @@ struct ChangeFacts {
     // This node has asked for maintenance long enough ago that its peers have seen it ready.
     bool has_signalled = true;
     ChangeRulesDropped dropped = {};
+    Duration view_age{};
 };
 
 struct ChangeStep {

@@ -38,6 +38,7 @@ void ChangeCourse::look() noexcept {
     host_.drain(ipc::Program::kResource);  // N8: it has reported its stops before hb-master spoke
     const ClusterStatus status = compose_();
     if (phase_ == ChangePhase::kPrepared && config::is_making_way(status)) since_ = now;
+    if (std::exchange(view_, status.view) != status.view) view_since_ = now;
     const config::ChangeStep step =
         config::next_change_step({.notice = notice_,
                                   .phase = phase_,
@@ -45,7 +46,8 @@ void ChangeCourse::look() noexcept {
                                   .status = &status,
                                   .waited = now - since_,
                                   .patience = config::change_patience(setup_.settings.deadtime),
-                                  .has_signalled = now >= signalled_from_});
+                                  .has_signalled = now >= signalled_from_,
+                                  .view_age = view_ ? now - view_since_ : Duration{}});
     if (step.next) host_.tell_master(ipc::NextPhase{notice_.id, phase_, *step.next, step.why});
     if (!step.maintenance) return;
     signalled_from_ = std::min(signalled_from_, now + 10 * kLookAtChange);

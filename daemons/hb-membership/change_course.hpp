@@ -29,6 +29,8 @@ class ChangeCourse {
     ChangePhase phase_{};
     MonoTime since_{};
     MonoTime signalled_from_ = kForever;
+    std::optional<ViewId> view_;
+    MonoTime view_since_{};
     runtime::Timer timer_;
 };
 

@@ -184,6 +184,22 @@ TEST(ChangeSteps, AnAdminsMaintenanceIsNoSignalWhileAMemberLacksTheChange) {
     EXPECT_EQ(next_change_step(facts).next, kSwitched);
 }
 
+TEST(ChangeSteps, AMemberWithTheNewFilesAndNoRecordHoldsNothingUpForEver) {
+    const ChangeNotice notice{.id = 1, .author = "a"};
+    ClusterStatus status;
+    status.nodes = {{.name = "a", .in_view = true}, {.name = "b", .in_view = true}};
+    ChangeFacts facts{.notice = notice,
+                      .phase = kArrived,
+                      .self = notice.author,
+                      .status = &status,
+                      .patience = kModelPatience};
+    EXPECT_EQ(next_change_step(facts).next, std::nullopt) << "its phase may be on its way";
+    facts.view_age = kModelPatience;
+    EXPECT_EQ(next_change_step(facts).next, kFinishing);
+    status.nodes[1].config_differs.ha_cf = true;
+    EXPECT_EQ(next_change_step(facts).next, std::nullopt);
+}
+
 TEST(ChangeRecord, KeepsAllTextsUntilItHasEnded) {
     FileSet running;
     running.put({.name = "ha.cf", .text = "node a b\n"});

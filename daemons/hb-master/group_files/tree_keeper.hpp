@@ -141,7 +141,7 @@ class TreeKeeper {
 
     GroupFilesState state_;
     TreeRecord record_;
-    TreeResult found_;  // by the last look
+    TreeResult found_;             // by the last look
     std::uint64_t completed_ = 0;  // the digest of files that the record's history is known to have
     bool is_recovered_ = false;
     std::string not_recovered_;

@@ -38,7 +38,7 @@ constexpr AgentParameter kComposeParameters[] = {
     kEngineParameter,
     {.name = "jobs",
      .brief = "services that may end",
-     .text = "The services that do a job and exit with the code 0, separated by commas."},
+     .text = "The services that do a job and then exit, separated by commas."},
     {.name = "project",
      .brief = "name of the project",
      .text = "The value of compose's option -p."},

@@ -24,6 +24,15 @@ std::string declared_policy(const nlohmann::json& service) {
     return condition == "none" ? "" : "always";
 }
 
+bool has_dependant(const nlohmann::json& services, const std::string& name) {
+    return std::any_of(services.begin(), services.end(), [&](const nlohmann::json& other) {
+        const auto needs = other.find("depends_on");  // a list or a map
+        return needs != other.end() &&
+               (needs->contains(name) ||
+                std::count(needs->begin(), needs->end(), nlohmann::json(name)) > 0);
+    });
+}
+
 }  // namespace
 
 Compose::Compose(const Call& call, std::string engine)
@@ -87,9 +96,13 @@ Result<StackServices> Compose::ask_services() {
         if (!hashes) hashes = run({"config", "--hash=*"});
         return ("\n" + hashes->text()).contains("\n" + name + " ");
     };
-    for (const auto& [name, service] : stack["services"].items())
+    for (const auto& [name, service] : stack["services"].items()) {
+        if (json_text(service, "/scale") == "0" || json_text(service, "/deploy/replicas") == "0")
+            continue;
         if (said.ok() || !service.contains("profiles") || is_on(name, service["profiles"]))
-            all[name] = {json_text(service, "/image"), declared_policy(service)};
+            all[name] = {json_text(service, "/image"), declared_policy(service),
+                         has_dependant(stack["services"], name)};
+    }
     return hashes && !hashes->ok() ? StackServices() : all;
 }
 

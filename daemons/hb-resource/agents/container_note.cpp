@@ -24,9 +24,9 @@ struct nlohmann::adl_serializer<hb::MonoTime> {
 namespace hb::agent {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NotedContainer, id, service, project, is_wanted,
-                                                policy, started_at, alive_since, down_since, ending,
-                                                is_done, crashing_since, tried_at, retries,
-                                                short_runs)
+                                                is_needed, policy, started_at, alive_since,
+                                                down_since, ending, is_done, crashing_since,
+                                                tried_at, retries, short_runs)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ContainerNote, containers, deploying_since,
                                                 knows_services, is_starting)
 

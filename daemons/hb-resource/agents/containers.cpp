@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <thread>
 #include <tuple>
@@ -16,6 +17,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-resource/agents/container_note.hpp"
 #include "daemons/hb-resource/agents/engine.hpp"
+#include "daemons/hb-resource/agents/json_text.hpp"
 
 namespace hb::agent {
 namespace {
@@ -213,6 +215,25 @@ Answer stop_containers(const Call& call) {
     return {};
 }
 
+// Whether the cluster's status shows that no other node could take this resource's group.
+bool has_no_spare() {
+    const char* const name = std::getenv("OCF_RESKEY_CRM_meta_group");
+    const auto status =
+        nlohmann::json::parse(run_command({"hactl", "status", "--json"}).text(), nullptr, false);
+    if (name == nullptr || !status.contains("groups") || !status.contains("nodes")) return false;
+    for (const nlohmann::json& group : status["groups"]) {
+        if (json_text(group, "/name") != name) continue;
+        const auto is_spare = [&](const nlohmann::json& node) {
+            const std::string its_name = json_text(node, "/name");
+            return its_name != json_text(status, "/node") && node.value("in_view", false) &&
+                   !node.value("standby", false) &&
+                   json_text(group, "/cannot_run/" + its_name).empty();
+        };
+        return std::none_of(status["nodes"].begin(), status["nodes"].end(), is_spare);
+    }
+    return false;
+}
+
 Answer monitor_containers(const Call& call) {
     Engine engine(call);
     ContainerNote note = read_container_note(call);
@@ -230,6 +251,10 @@ Answer monitor_containers(const Call& call) {
     rules.is_deploying = engine.stack() != nullptr && engine.stack()->is_at_work();
     note.is_starting = false;
     const CarePlan plan = care_for(engine, *all, note, rules, call);
+    // A failure would stop the healthy containers too, only to start them here again.
+    if (const std::string& fault = plan.failure.empty() ? plan.repaired : plan.failure;
+        !fault.empty() && call.may_repair && is_any_active && has_no_spare())
+        return {Code::kDegraded, fault};
     if (!plan.failure.empty()) return {Code::kGenericError, plan.failure};
     if (!plan.repaired.empty()) return {Code::kRepaired, plan.repaired};
     return plan.ailing.empty() ? Answer{} : Answer{Code::kDegraded, plan.ailing};

@@ -15,6 +15,7 @@ constexpr Duration kBetweenContainerStarts = 5s;
 constexpr unsigned kShortRunsWithoutPause = 5;
 constexpr Duration kLongestUnlistedJob = 10min;
 constexpr Duration kLongestDeployment = 10min;  // `compose up` without -d never ends
+constexpr int kPatienceForBackup = 15;          // times the usual
 
 bool has_lasted(MonoTime since, Duration time, MonoTime now) {
     return since <= now - time;
@@ -55,7 +56,22 @@ class CarePlanner {
     void decide(NotedContainer& noted, CarePlan& plan) const {
         if (noted.is_done) return;
         const EngineContainer* const container = find(noted);
-        if (noted.is_wanted && !rules_.is_deploying) judge(noted, container, plan);
+        if (container != nullptr && may_be_failed_job(noted, *container)) {
+            plan.ailing = fmt::format("{}. If it is meant to, add jobs={}",
+                                      what_is_wrong(noted, container), noted.service);
+            return;
+        }
+        if (may_be_in_backup(noted) && !rules_.is_deploying &&
+            has_lasted(noted.down_since, rules_.patience / 2, now_))
+            plan.ailing = what_is_wrong(noted, container);
+        // The services that need a stopped database are stopped too, or crash.
+        const bool waits_for_admin =
+            rules_.is_deploying ||
+            std::ranges::any_of(note_.containers, [this](const NotedContainer& each) {
+                return may_be_in_backup(each);
+            });
+        if (waits_for_admin && !rules_.is_deploying) noted.crashing_since = kForever;
+        if (noted.is_wanted && !waits_for_admin) judge(noted, container, plan);
         if (noted.down_since == kForever) return;
         const bool has_ended = container != nullptr && container->has_ended() &&
                                noted.ending != RunEnding::kUnknown &&
@@ -69,13 +85,16 @@ class CarePlanner {
             plan.start.insert(noted.id);
             return;
         }
-        if (!noted.is_wanted || rules_.is_deploying) return;
+        if (!noted.is_wanted || waits_for_admin) return;
         if (!rules_.may_repair) {
             plan.failure = what_is_wrong(noted, container);
             return;
         }
         if (!has_paused || (!has_ended && !has_lasted(noted.down_since, rules_.patience / 2, now_)))
             return;
+        // However long it has waited for the admin, its start gets some time.
+        if (noted.tried_at < noted.down_since)
+            noted.down_since = std::max(noted.down_since, now_ - rules_.patience / 2);
         noted.tried_at = now_;
         const bool has_failed = has_ended && noted.ending != RunEnding::kUnlogged;
         if (has_failed) plan.repaired = what_is_wrong(noted, container);
@@ -95,13 +114,35 @@ class CarePlanner {
         return found == all_.end() ? nullptr : &*found;
     }
 
+    // A start in the middle of a cold backup or a restore would damage the copy or the data.
+    [[nodiscard]] bool may_be_in_backup(const NotedContainer& noted) const {
+        const EngineContainer* const container = find(noted);
+        return rules_.may_repair && noted.is_wanted && !noted.is_done &&
+               noted.ending == RunEnding::kStopped && noted.tried_at < noted.down_since &&
+               container != nullptr && container->has_data && !container->publishes_ports &&
+               all_.size() > 1 &&
+               !has_lasted(noted.down_since, kPatienceForBackup * rules_.patience, now_);
+    }
+
+    // Many stacks work with a helper that fails at each start, such as one whose bucket exists.
+    [[nodiscard]] bool may_be_failed_job(const NotedContainer& noted,
+                                         const EngineContainer& container) const {
+        return noted.is_wanted && !noted.is_needed && noted.ending == RunEnding::kByItself &&
+               noted.tried_at == kNever && !policy_restarts(noted, container.exit_code) &&
+               !container.publishes_ports && container.lasted < steady() / 3 &&
+               std::ranges::any_of(
+                   all_,
+                   [](const EngineContainer& other) {
+                       return other.publishes_ports || other.is_alive();
+                   });
+    }
+
     void take_ending(NotedContainer& noted, const EngineContainer& container) const {
         noted.ending = container.ending;
         // The log is short, so it says nothing of a run that may have ended long ago.
         if (noted.ending == RunEnding::kUnlogged && noted.alive_since == kForever)
             noted.ending = noted.is_wanted ? RunEnding::kByItself : RunEnding::kStopped;
-        noted.is_done =
-            container.exit_code == 0 && !policy_restarts(noted, 0) && is_job(noted, container);
+        noted.is_done = !policy_restarts(noted, container.exit_code) && is_job(noted, container);
         const bool is_bad = container.exit_code != 0 || container.publishes_ports ||
                             (all_.size() == 1 && container.lasted <= 1s);
         const bool has_crashed =
@@ -116,8 +157,9 @@ class CarePlanner {
         const auto awaits = [&](const EngineContainer& other) {
             return ("," + other.depends_on).contains(awaited);
         };
-        if (rules_.jobs.contains(container.service) || std::ranges::any_of(all_, awaits))
-            return true;
+        const bool is_listed = rules_.jobs.contains(container.service);
+        if (container.exit_code != 0) return is_listed && noted.ending == RunEnding::kByItself;
+        if (is_listed || std::ranges::any_of(all_, awaits)) return true;
         return noted.ending == RunEnding::kByItself && note_.containers.size() > 1 &&
                !container.publishes_ports &&
                (container.lasted < kLongestUnlistedJob || noted.policy.starts_with("on-failure"));
@@ -208,6 +250,7 @@ void note_services(ContainerNote& note, const Containers& all, const StackServic
         const auto service = services.find(noted.service);
         noted.is_wanted =
             service != services.end() && (container == all.end() || !container->is_one_off);
+        noted.is_needed = noted.is_wanted && service->second.is_needed;
         if (noted.is_wanted && noted.policy.empty()) noted.policy = service->second.restart_policy;
     }
 }

@@ -33,6 +33,7 @@ struct EngineContainer {
     Duration lasted{};           // of a run that has ended
     std::string restart_policy;  // as in `--restart`; empty if it has none
     bool publishes_ports = false;
+    bool has_data = false;   // it may write to a volume
     std::string depends_on;  // the labels of compose
     std::string project;
     std::string directory;
@@ -54,6 +55,7 @@ using Containers = std::vector<EngineContainer>;
 struct StackService {
     std::string image;  // empty if compose builds it and chooses its name
     std::string restart_policy;
+    bool is_needed = false;  // another service depends on it
 };
 using StackServices = std::map<std::string, StackService>;  // those that `compose up` starts
 
@@ -62,6 +64,7 @@ struct NotedContainer {
     std::string service;
     std::string project;
     bool is_wanted = true;  // otherwise it stops with the stack, but is not missed
+    bool is_needed = false;
     std::string policy;
     // These describe its latest run.
     std::string started_at;

@@ -55,6 +55,9 @@ EngineContainer inspected_container(const nlohmann::json& said) {
         .directory = compose_label(said, "project.working_dir"),
         .definition = compose_label(said, "config-hash"),
         .is_one_off = compose_label(said, "oneoff") == "True"};
+    if (said.contains("Mounts"))
+        for (const nlohmann::json& mount : said["Mounts"])
+            if (mount.contains("RW") && mount["RW"] == true) container.has_data = true;
     if (container.name.starts_with('/')) container.name.erase(0, 1);
     if (container.service.empty()) container.service = container.name;
     if (container.definition.empty()) container.definition = container.id;

@@ -541,7 +541,7 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
 void GroupRunner::ails(std::size_t resource, const std::string& problem,
                        std::vector<RunnerAction>& out) {
     const std::string how =
-        fmt::format("{} is being repaired, because {}", word(resource), problem);
+        fmt::format("{} runs only in part, because {}", word(resource), problem);
     if (std::exchange(ill_[resource], how) != how)
         out.emplace_back(GroupTrouble{settings_.group, how, TroubleKind::kRestarting});
 }

@@ -88,6 +88,7 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     void adjust(ScriptOperation& call) const override {
         if (!call.ocf || call.interval == Duration{} || !may_repair()) return;
         call.ocf->parameters.emplace_back("CRM_meta_repair", "1");
+        call.ocf->parameters.emplace_back("CRM_meta_group", call.group);
         call.timeout = std::max(call.timeout, kForRepair);
     }
 

@@ -113,6 +113,28 @@ TEST_F(ContainerCare, AStopByHandIsRespectedForAWhile) {
     EXPECT_EQ(after(1s), "failure");
 }
 
+TEST_F(ContainerCare, AColdBackupIsReportedButNotDisturbed) {
+    begin("always");
+    worker().has_data = true;
+    EXPECT_EQ(ends(0, 5s, RunEnding::kStopped), "");
+    EXPECT_EQ(after(29min), " ailing");
+    EXPECT_EQ(after(1min), "up");
+    EXPECT_EQ(after(10s), "up ailing");
+    EXPECT_EQ(after(50s), "failure");
+}
+
+TEST_F(ContainerCare, AHelperThatFailsAtOnceIsOnlyReportedUnlessItIsNeeded) {
+    begin("");
+    EXPECT_EQ(ends(1, 2s), " ailing");
+    EXPECT_EQ(after(1h), " ailing");
+    begin("");
+    note_.containers[1].is_needed = true;
+    EXPECT_EQ(ends(1, 2s), "start counted");
+    begin("");
+    rules_.jobs = {"worker"};
+    EXPECT_EQ(ends(1, 2s), "");
+}
+
 TEST_F(ContainerCare, ADeploymentMayTakeLongButNotForEver) {
     begin("always");
     rules_.is_deploying = true;

@@ -25,8 +25,8 @@ namespace hb::agent {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NotedContainer, id, service, project, is_wanted,
                                                 is_needed, policy, started_at, alive_since,
-                                                down_since, ending, is_done, crashing_since,
-                                                tried_at, retries, short_runs)
+                                                down_since, ending, is_done, is_overdue,
+                                                crashing_since, tried_at, retries, short_runs)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ContainerNote, containers, deploying_since,
                                                 knows_services, is_starting)
 

@@ -47,7 +47,10 @@ class CarePlanner {
             container->ending != RunEnding::kUnknown)
             take_ending(noted, *container);
         if (container == nullptr) noted.crashing_since = kForever;
-        if (!rules_.may_repair) noted.down_since = now_;
+        if (!rules_.may_repair) {
+            noted.down_since = now_;
+            noted.is_overdue = true;
+        }
         // A script gets some time between two of its commands.
         if (rules_.is_deploying && noted.tried_at < noted.down_since)
             noted.down_since = std::max(noted.down_since, now_ - steady());
@@ -90,7 +93,8 @@ class CarePlanner {
             plan.failure = what_is_wrong(noted, container);
             return;
         }
-        if (!has_paused || (!has_ended && !has_lasted(noted.down_since, rules_.patience / 2, now_)))
+        if (!has_paused || (!has_ended && !noted.is_overdue &&
+                            !has_lasted(noted.down_since, rules_.patience / 2, now_)))
             return;
         // However long it has waited for the admin, its start gets some time.
         if (noted.tried_at < noted.down_since)
@@ -117,7 +121,7 @@ class CarePlanner {
     // A start in the middle of a cold backup or a restore would damage the copy or the data.
     [[nodiscard]] bool may_be_in_backup(const NotedContainer& noted) const {
         const EngineContainer* const container = find(noted);
-        return rules_.may_repair && noted.is_wanted && !noted.is_done &&
+        return !noted.is_overdue && noted.is_wanted && !noted.is_done &&
                noted.ending == RunEnding::kStopped && noted.tried_at < noted.down_since &&
                container != nullptr && container->has_data && !container->publishes_ports &&
                all_.size() > 1 &&
@@ -228,7 +232,7 @@ void note_containers(ContainerNote& note, const Containers& all) {
             continue;
         noted->alive_since = noted->down_since = kForever;
         noted->ending = RunEnding::kUnknown;
-        noted->is_done = false;
+        noted->is_done = noted->is_overdue = false;
     }
     std::erase_if(note.containers, [&](const NotedContainer& noted) {
         const bool is_gone = std::ranges::count(all, noted.id, &EngineContainer::id) == 0;

@@ -72,6 +72,8 @@ struct NotedContainer {
     MonoTime down_since = kForever;
     RunEnding ending{};
     bool is_done = false;
+    bool is_overdue =
+        false;  // it was down in maintenance, whose end is the end of the admin's work
     // These outlast a run.
     MonoTime crashing_since = kForever;
     MonoTime tried_at = kNever;  // our latest start

@@ -164,6 +164,15 @@ TEST_F(ContainerCare, InMaintenanceOnlyWhatEndsByItselfIsStarted) {
     EXPECT_EQ(ends(0, 1h), "start");
 }
 
+TEST_F(ContainerCare, TheEndOfMaintenanceStartsWhatWasStopped) {
+    begin("always");
+    worker().has_data = true;
+    rules_.may_repair = false;
+    EXPECT_EQ(ends(0, 1h, RunEnding::kStopped), "failure");
+    rules_.may_repair = true;
+    EXPECT_EQ(after(1s), "up");
+}
+
 TEST_F(ContainerCare, WithoutTheEngineOnlyMissingProcessesFail) {
     begin("always");
     EXPECT_FALSE(has_failed_unseen(note_, {"web", "worker"}, rules_, now_));

@@ -79,7 +79,9 @@ Result<StackServices> Compose::ask_services() {
     // Compose would go on to look in the directories above.
     if (place_.first_file.empty()) return failure("there is no compose file at " + call_["path"]);
     const CommandResult said = run({"config", "--format", "json"});
-    const Result<std::string> text = said.ok() ? said.text() : converted_configuration();
+    // Compose 1.29 refuses the option, but exits with 0.
+    const bool is_json = said.ok() && said.text().starts_with('{');
+    const Result<std::string> text = is_json ? said.text() : converted_configuration();
     if (!text) return std::unexpected(text.error());
     const auto stack = nlohmann::json::parse(*text, nullptr, false);
     StackServices all;
@@ -99,7 +101,7 @@ Result<StackServices> Compose::ask_services() {
     for (const auto& [name, service] : stack["services"].items()) {
         if (json_text(service, "/scale") == "0" || json_text(service, "/deploy/replicas") == "0")
             continue;
-        if (said.ok() || !service.contains("profiles") || is_on(name, service["profiles"]))
+        if (is_json || !service.contains("profiles") || is_on(name, service["profiles"]))
             all[name] = {json_text(service, "/image"), declared_policy(service),
                          has_dependant(stack["services"], name)};
     }

@@ -67,6 +67,19 @@ void leaves_group(Cluster& cluster) {
     expect_owner(cluster, kReplicaNode);
 }
 
+// The standby's loss is too young to count when the owner's does, but it has no route to offer.
+void follows_the_route(Cluster& cluster) {
+    const resource::TestPace pace(sick_timeout_of(cluster.config()));
+    cluster.node(kPrimaryNode).set_illness(Illness::kNoRoute);
+    expect_no_move(cluster, kPrimaryNode, pace.interval);
+    cluster.node(kReplicaNode).set_illness(Illness::kNoRoute);
+    expect_no_move(cluster, kPrimaryNode, 3 * pace.lasting);
+    cluster.node(kReplicaNode).set_illness(Illness::kNone);
+    expect_owner(cluster, kReplicaNode);
+    cluster.node(kReplicaNode).set_illness(Illness::kNoRoute);
+    expect_no_move(cluster, kReplicaNode, 6 * pace.lasting);
+}
+
 template <Illness Which>
 void keeps_group(Cluster& cluster) {
     cluster.node(kPrimaryNode).set_illness(Which);
@@ -150,7 +163,7 @@ Profile sick_during_a_start() {
 }
 
 Profile owner_loses_its_route() {
-    return plain_service(Arbiter::kNone, leaves_group<Illness::kNoRoute>);
+    return plain_service(Arbiter::kNone, follows_the_route);
 }
 
 Profile owner_pauses() {

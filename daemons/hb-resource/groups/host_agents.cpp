@@ -257,6 +257,10 @@ Result<void> HostAgents::watch_host() {
 }
 
 void HostAgents::notice(const HostChange& change) noexcept {
+    if (change.kind == HostChange::Kind::kForeignJob) {
+        if (tests_) tests_->was_reloaded(change.group);
+        return;
+    }
     if (change.kind == HostChange::Kind::kAgentFault)
         return faults_timer_.arm(std::min(faults_timer_.armed(), runtime::now() + kPlacesPause));
     for (const auto& [name, group] : groups_) {

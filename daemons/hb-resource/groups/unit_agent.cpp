@@ -399,7 +399,7 @@ int UnitAgent::on_signal(sd_bus_message* message, void* data, void*) noexcept {
     const char* unit = nullptr;
     const char* result = nullptr;
     if (sd_bus_message_read(message, "uoss", &number, &job, &unit, &result) < 0) return 0;
-    static_cast<UnitAgent*>(data)->job_removed(job, result);
+    static_cast<UnitAgent*>(data)->job_removed(job, unit, result);
     return 0;
 }
 
@@ -413,10 +413,14 @@ int UnitAgent::on_reloading(sd_bus_message* message, void* data, void*) noexcept
 }
 
 // Several operations may have been given the same job.
-void UnitAgent::job_removed(const std::string& job, const std::string& result) {
+void UnitAgent::job_removed(const std::string& job, const std::string& unit,
+                            const std::string& result) {
     std::vector<std::uint64_t> ids;
     for (const auto& [id, call] : calls_)
         if (call->job == job && !call->is_answered()) ids.push_back(id);
+    if (ids.empty() && result == "done" && watched_.contains(unit) && callbacks_.on_foreign_job)
+        for (const auto& [group, word] : watched_.at(unit)->resources)
+            callbacks_.on_foreign_job(group);
     for (const std::uint64_t id : ids) {
         Call& call = *calls_.at(id);
         const bool is_stop = call.operation.operation == Operation::kStop;

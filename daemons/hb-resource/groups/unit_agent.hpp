@@ -53,6 +53,8 @@ class UnitAgent {
             on_change = {};
         // The answer of fault_of() has changed for some unit.
         std::move_only_function<void() noexcept> on_fault = {};
+        // systemd has done a job of somebody else for a unit of this group, such as a reload.
+        std::move_only_function<void(const GroupName& group) noexcept> on_foreign_job = {};
     };
     UnitAgent(runtime::EventLoop& loop, Callbacks callbacks);
     ~UnitAgent();
@@ -82,7 +84,7 @@ class UnitAgent {
     void watch_unit(const Call& call);
     void ask_property(Call& call);
     void answer(Call& call);
-    void job_removed(const std::string& job, const std::string& result);
+    void job_removed(const std::string& job, const std::string& unit, const std::string& result);
     void finish(std::uint64_t id, OperationDone::Outcome outcome, std::string detail,
                 OperationDone::Hint hint = {});
     void process() noexcept;

@@ -49,6 +49,10 @@ void HostTests::plan(const TestPlan& plan) {
     tell_.schedule();
 }
 
+void HostTests::was_reloaded(const GroupName& group) {
+    reloaded_at_[group] = runtime::now();
+}
+
 // Each finding may be answered with another plan, so all are collected first.
 void HostTests::tell() noexcept {
     std::vector<HostFinding> news;
@@ -57,8 +61,12 @@ void HostTests::tell() noexcept {
         if (test.finding().ailment != Ailment::kNone) tested.volumes[path] = test.finding();
     if (std::exchange(told_, tested) != tested) news.emplace_back(tested);
     for (auto& [group, service] : services_) {
-        const PortsSeen seen{group, service.told.run, service.record.good(), service.record.bad(),
-                             service.listens};
+        const PortsSeen seen{group,
+                             service.told.run,
+                             service.record.good(),
+                             service.record.bad(),
+                             service.listens,
+                             reloaded_at_.contains(group) ? reloaded_at_.at(group) : kNever};
         if (std::exchange(service.told, seen) != seen) news.emplace_back(seen);
     }
     for (const HostFinding& finding : news)

@@ -32,6 +32,7 @@ class HostTests {
     HostTests(runtime::EventLoop& loop, const std::string& state_dir, Callbacks callbacks);
 
     void plan(const TestPlan& plan);
+    void was_reloaded(const GroupName& group);
     // Whether another program listens on a port that the group has had on this host.
     [[nodiscard]] bool has_lent_port(const GroupName& group) const;
 
@@ -62,6 +63,7 @@ class HostTests {
     std::map<std::string, DiskTrial> volumes_;
     std::map<GroupName, Service> services_;
     std::map<GroupName, ServicePlan> last_served_;  // also while a service is down
+    std::map<GroupName, MonoTime> reloaded_at_;
     HostTested told_;
     std::set<GroupName> stuck_;
     runtime::Timer suspects_timer_;

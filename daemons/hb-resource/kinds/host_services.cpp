@@ -38,7 +38,11 @@ HostServices::HostServices(runtime::EventLoop& loop, Spec spec, GroupAgents::Cal
                         [this](const GroupName& group, const std::string& word) noexcept {
                             callbacks_.on_change({HostChange::Kind::kUnit, word, group});
                         },
-                    .on_fault = [this]() noexcept { suspect_agent(); }}) {}
+                    .on_fault = [this]() noexcept { suspect_agent(); },
+                    .on_foreign_job =
+                        [this](const GroupName& group) noexcept {
+                            callbacks_.on_change({HostChange::Kind::kForeignJob, {}, group});
+                        }}) {}
 
 Result<void> HostServices::open_addresses(AddressService::Callbacks callbacks) {
     callbacks.on_done = [this](const AddressDone& done) noexcept {

@@ -33,6 +33,7 @@ struct HostChange {
         kRoutingLoss,  // a route or a rule of any table may be gone
         kKernelTable,  // links, addresses or routes have changed
         kAgentFault,   // ResourceKind::agent_fault() may have another answer
+        kForeignJob,   // somebody else has reloaded or restarted a unit of the group
     } kind{};
     std::string name = {};
     GroupName group = {};  // empty if the change may concern any group

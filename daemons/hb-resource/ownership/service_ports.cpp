@@ -35,6 +35,7 @@ void ServicePorts::heard(const PortsSeen& seen) {
     Watch& watch = watches_[found->second];
     watch.failing = seen.bad;
     watch.listens = seen.listens;
+    watch.reloaded_at = seen.reloaded_at;
     if (watch.server == known_.s.self) return add_ports(watch.learned.listened, seen.good);
     add_ports(watch.learned.reached, seen.good);
     std::erase_if(watch.failing,
@@ -105,7 +106,11 @@ void ServicePorts::follow_admin(const Group& g, MonoTime now) {
     // An edit that has not been applied may be a mistake, and no admin wants a service without
     // ports.
     const bool is_edited = watch.files != 0 && files.agreed == 0;
-    if (now >= watch.follows_until || is_edited || !watch.listens || watch.failing.empty()) return;
+    if (is_edited || !watch.listens || watch.failing.empty()) return;
+    // A mere reload does not show that the admin meant to give up all ports that clients know.
+    const bool is_reloaded =
+        now < watch.reloaded_at + kChangeTakesEffect && watch.failing != watch.learned.listened;
+    if (now >= watch.follows_until && !is_reloaded) return;
     ++watch.learned.resets;
     for (const std::uint32_t port : watch.failing) {
         watch.learned.listened.erase(port);

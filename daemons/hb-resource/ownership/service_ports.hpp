@@ -31,6 +31,7 @@ class ServicePorts {
         std::optional<NodeId> server;
         std::uint64_t run = 0;
         bool listens = false;
+        MonoTime reloaded_at = kNever;
         std::uint64_t files = 0;          // the digest that was last agreed on
         MonoTime follows_until = kNever;  // kForever while the admin is at work
     };

@@ -153,6 +153,15 @@ TEST_F(Past, AClosedPortIsAProblemUntilTheChangeIsApplied) {
     EXPECT_EQ(a_.mine().ports, (LearnedPorts{1, {80}, {}}));
 }
 
+TEST_F(Past, AReloadMayCloseSomePortsButNotAll) {
+    learn_two_ports();
+    const std::uint64_t run = a_.newest<TestPlan>().services.at("g").run;
+    a_.tell(PortsSeen{"g", run, {80, 8080}, {80, 8080}, true, a_.now()});
+    EXPECT_EQ(a_.mine().trouble_kind, TroubleKind::kPortClosed);
+    a_.tell(PortsSeen{"g", run, {80, 8080}, {8080}, true, a_.now()});
+    EXPECT_EQ(a_.mine().ports, (LearnedPorts{1, {80}, {}}));
+}
+
 TEST_F(Past, AChangeExcusesNeitherADeafServiceNorAnotherEditNorALateLoss) {
     learn_two_ports();
     agree_on(2);

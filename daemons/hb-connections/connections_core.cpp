@@ -125,10 +125,8 @@ void ConnectionsCore::keep_waiting(std::vector<TcpConnection>& clients) const {
 
 void ConnectionsCore::wake(std::vector<TcpConnection> clients, MonoTime now) {
     keep_waiting(clients);
-    if (clients.empty()) return;
-    untold_wakes_ += clients.size();
-    tell_at_ = std::min(tell_at_, now + kGathering);
-    wakes_.add(std::move(clients), now);
+    untold_wakes_ += wakes_.add(std::move(clients), now);
+    if (untold_wakes_ > 0) tell_at_ = std::min(tell_at_, now + kGathering);
 }
 
 void ConnectionsCore::heard(NodeId peer, Page page, MonoTime now, Out& out) {

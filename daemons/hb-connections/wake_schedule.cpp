@@ -7,12 +7,13 @@
 
 namespace hb::connections {
 
-void WakeSchedule::add(std::vector<TcpConnection> clients, MonoTime now) {
-    std::size_t room = limits::kConnections;
-    for (const Wave& wave : waves_)
-        room -= wave.clients.size();
-    clients.resize(std::min(clients.size(), room));
-    if (!clients.empty()) waves_.push_back({std::move(clients), now});
+std::size_t WakeSchedule::add(std::vector<TcpConnection> clients, MonoTime now) {
+    std::erase_if(clients, [this](const TcpConnection& client) {
+        return scheduled_.size() == limits::kConnections || !scheduled_.insert(client).second;
+    });
+    const std::size_t added = clients.size();
+    if (added > 0) waves_.push_back({std::move(clients), now});
+    return added;
 }
 
 std::vector<TcpConnection> WakeSchedule::take_due(MonoTime now) {
@@ -26,7 +27,10 @@ std::vector<TcpConnection> WakeSchedule::take_due(MonoTime now) {
             due.push_back(wave->clients[wave->next++]);
         if (wave->next < wave->clients.size()) break;
         wave->next = 0;
-        if (++wave->round == kRounds.size()) waves_.erase(wave);
+        if (++wave->round < kRounds.size()) continue;
+        for (const TcpConnection& client : wave->clients)
+            scheduled_.erase(client);
+        waves_.erase(wave);
     }
     if (!due.empty()) not_before_ = now + kPause;
     return due;

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <list>
+#include <set>
 #include <vector>
 
 #include "common/base/tcp_connection.hpp"
@@ -20,9 +21,10 @@ class WakeSchedule {
     static constexpr std::size_t kAtOnce = 100;
     static constexpr Duration kPause = 5ms;
 
-    // What does not fit into a full list is dropped.
-    void add(std::vector<TcpConnection> clients, MonoTime now);
+    // Returns how many clients were new. What does not fit into a full list is dropped.
+    std::size_t add(std::vector<TcpConnection> clients, MonoTime now);
     void remove_if(const auto& is_unwanted) {
+        std::erase_if(scheduled_, is_unwanted);
         for (Wave& wave : waves_)
             if (std::erase_if(wave.clients, is_unwanted) > 0) wave.next = 0;
         waves_.remove_if([](const Wave& wave) { return wave.clients.empty(); });
@@ -41,6 +43,7 @@ class WakeSchedule {
     };
 
     std::list<Wave> waves_;
+    std::set<TcpConnection> scheduled_;  // in any wave
     MonoTime not_before_ = kNever;
 };
 

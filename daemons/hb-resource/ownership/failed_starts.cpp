@@ -10,7 +10,7 @@ namespace hb::resource {
 namespace {
 
 bool rests_after_failure(const Group& g) {
-    return g.state() == GroupState::kStopped && !g.starts.last_failure.empty();
+    return g.state() == GroupState::kStopped && (g.starts.failed || !g.starts.last_failure.empty());
 }
 
 }  // namespace

@@ -178,19 +178,8 @@ std::vector<BootStart> starts_of_unit(const UnitFile& unit, const Resource& reso
     return all;
 }
 
-// The suite stops a copy of such a script on a standby, so no host can rely on its start at boot.
-bool is_kept_to_its_owner(const FoundAgent& script, const Resource& resource,
-                          const Monitoring& monitoring) {
-    const auto turns_off = [&](const MonitorOverride& line) {
-        return line.resource == resource.word && line.interval == Duration{};
-    };
-    return resource.args.empty() && monitoring.interval > Duration{} &&
-           std::ranges::none_of(monitoring.overrides, turns_off) &&
-           knows_status(script_text(script.path));
-}
-
 // For an init script without a unit, systemd itself goes by the links of the runlevels.
-std::vector<BootStart> starts_of_script(const Resource& resource, const Monitoring& monitoring,
+std::vector<BootStart> starts_of_script(const Resource& resource,
                                         const AgentDirectories& directories) {
     namespace fs = std::filesystem;
     const auto script = find_agent(resource, directories);
@@ -204,21 +193,15 @@ std::vector<BootStart> starts_of_script(const Resource& resource, const Monitori
              fs::directory_iterator(etc / fmt::format("rc{}.d", level), absent))
             if (::fnmatch(pattern.c_str(), link.filename().c_str(), 0) == 0) links.push_back(link);
     if (links.empty()) return {};
-    const bool is_ours =
-        has_systemd(directories) && is_kept_to_its_owner(*script, resource, monitoring);
+    // Only the admin knows whether the host needs what the script does at boot.
     return {enabled_start(script->path, std::move(links),
-                          is_ours ? "" : fmt::format("update-rc.d {} disable", resource.type))};
+                          fmt::format("update-rc.d {} disable", resource.type))};
 }
 
 Event disable_start(const BootStart& start) {
     for (const std::filesystem::path link : start.links) {
         std::error_code error;
-        // As by `update-rc.d disable`. The script's package would make a missing link again.
-        if (start.service.starts_with('/'))
-            std::filesystem::rename(
-                link, link.parent_path() / link.filename().string().replace(0, 1, 1, 'K'), error);
-        else
-            std::filesystem::remove(link, error);
+        std::filesystem::remove(link, error);
         if (error && error != std::errc::no_such_file_or_directory)
             return {"unit-not-disabled",
                     Level::kWarn,
@@ -269,9 +252,8 @@ std::vector<BootStart> boot_starts(const Settings& settings, const AgentDirector
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources) {
             const auto unit = unit_behind(resource, directories);
-            for (BootStart& start :
-                 unit ? starts_of_unit(*unit, resource, boot, directories)
-                      : starts_of_script(resource, settings.monitoring, directories)) {
+            for (BootStart& start : unit ? starts_of_unit(*unit, resource, boot, directories)
+                                         : starts_of_script(resource, directories)) {
                 start.group = group.name;
                 start.at = resource.position;
                 all.push_back(std::move(start));

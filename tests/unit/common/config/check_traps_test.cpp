@@ -192,16 +192,13 @@ Wants=part.service
     EXPECT_TRUE(has("sleep.target.wants/part.service"));
 }
 
-TEST_F(TrapsOnDisk, AnInitScriptIsDisabledOnlyIfNoStandbyCanNeedIt) {
-    for (const std::string name : {"billing", "once", "vpn", "rules"}) {
-        root_.write("init/" + name, name == "rules" ? "#!/bin/sh\nx\n" : "#!/bin/sh\nstatus\n",
-                    0755);
-        root_.write("rc2.d/S01" + name, "x");
-    }
-    const Parsed given = files("monitor off once", "billing once vpn::one rules");
-    EXPECT_EQ(boot_starts(given.settings, in_).size(), 4U);
-    EXPECT_EQ(disable(given), "once vpn rules ");
-    EXPECT_TRUE(has("rc2.d/K01billing"));
+TEST_F(TrapsOnDisk, AnEnabledInitScriptIsReportedAndStaysEnabled) {
+    for (const char* name : {"init/billing", "init/vpn"})
+        root_.write(name, "#!/bin/sh\nstatus\n", 0755);
+    root_.write("rc2.d/S01billing", "x");
+    root_.write("rc2.d/K01vpn", "x");
+    EXPECT_EQ(disable(files("", "billing vpn")), "billing ");
+    EXPECT_TRUE(has("rc2.d/S01billing"));
 }
 
 TEST_F(TrapsOnDisk, WhateverRootRunsOrObeysMustHaveNoOtherWriter) {

@@ -128,6 +128,32 @@ Profile record_of_another_past() {
     });
 }
 
+// a boots and waits for c, so b stays the coordinator of a view in which c is dead.
+Profile dead_member_looks_better() {
+    Profile p = scripted([](Cluster& cluster, Faults& /*faults*/) {
+        const auto [a, b, c] = std::array{node_id(0), node_id(1), node_id(2)};
+        pass(cluster, 10);
+        cluster.node(a).power_off();
+        pass(cluster, 3);
+        cluster.wish(b, ipc::RequestKind::kTakeover);
+        await_owner(cluster, b);
+        pass(cluster, 3);
+        cluster.node(c).power_off();
+        cluster.node(a).boot();
+        pass(cluster, 2);
+        cluster.set_service_cable(b, false, false, true);
+        pass(cluster, 1);
+        if (!cluster.node(b).kernel().all_up(0))
+            cluster.violated("T4 nothing moves to a dead node", "b has let the group go");
+    });
+    p.nodes_low = p.nodes_high = 3;
+    p.adjust = [](ClusterConfig& c) {
+        c.link_on_service = false;
+        c.initdead = c.deadtime * 5;
+    };
+    return p;
+}
+
 constexpr NamedProfile kRegressions[] = {
     {"equal-branches", data_branches_end_at_one_position},
     {"fork-and-renewal", data_fork_meets_a_renewal},
@@ -137,6 +163,7 @@ constexpr NamedProfile kRegressions[] = {
     {"standby-reboots-in-maintenance", standby_reboots_in_maintenance},
     {"force-waits-for-a-volume", force_waits_for_a_volume},
     {"record-of-another-past", record_of_another_past},
+    {"dead-member-looks-better", dead_member_looks_better},
 };
 
 }  // namespace

@@ -186,6 +186,12 @@ void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) con
         g.reach.next_move_waits(now, shortest_hold()) > 0ns || as_it_was_wanted(g, has);
     for (Candidate& c : in.members) {
         if (c.node == owner) continue;
+        // A dead node stays in the view while this one waits for a booting coordinator.
+        if (c.node != known_.s.self &&
+            known_.peers.at(c.node).status.hearing == ipc::Hearing::kSilent) {
+            c.no_worse_reach = false;
+            continue;
+        }
         Connection than = has;
         if (has.obstacles.has(Obstacle::kNoRoute) && !routes_.is_better(c.node, owner, g))
             than.obstacles = has.obstacles.without(Obstacle::kNoRoute);

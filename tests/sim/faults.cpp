@@ -543,6 +543,10 @@ void Faults::end(bool keep_start_failures) {
                 cluster_.wish(node_id(r), ipc::RequestKind::kCleanup, ipc::Scope::kGroup, g.name);
     };
     clean_up();
+    // DRBD may take longer to notice a broken connection than the shortened limit of a stop.
+    if (cluster_.config().has_mirrors)
+        cluster_.world().after(cluster_.config().deadtime * 12,
+                               [this] { clean_up_mirrors(cluster_); });
     cluster_.world().after(cluster_.config().agents.timeout * 2, [this, clean_up] {
         // With slow agents, VerdictTrial may have broken one by now. A cleanup says that it works.
         for (std::size_t r = 0; r < cluster_.size(); r++)

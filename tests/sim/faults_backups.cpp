@@ -75,6 +75,7 @@ void Faults::go_back(FaultKind kind) {
     const std::size_t r = rank(node.id());
     const bool is_whole = kind == FaultKind::kOldNode;
     node.power_off();
+    is_played();  // also if the node was off already
     if (is_whole || kind == FaultKind::kOldFiles) node.restore_files(backup.files[r]);
     if (is_whole || kind == FaultKind::kOldState) restore_state(node, backup.states[r]);
     for (std::size_t set = 0; set < cluster_.data().size(); set++) {

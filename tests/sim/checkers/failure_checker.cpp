@@ -74,8 +74,9 @@ void FailureChecker::called(NodeId node, const resource::RunOperation& operation
     const ResourceProcess* process = cluster_.node(node).resource();
     if (process == nullptr || process->state(operation.group) != GroupState::kRunning) return;
     const ClusterConfig& c = cluster_.config();
-    const auto resources =
-        static_cast<unsigned>(c.groups.at(c.group_index(operation.group)).resources);
+    const GroupSpec& spec = c.groups.at(c.group_index(operation.group));
+    const auto resources = static_cast<unsigned>(spec.resources);
+    const unsigned may_fail = resources + (spec.data ? 1U : 0U);
     std::deque<WorldTime>& past = tries_[{node, operation.group}].restarts;
     const WorldTime now = cluster_.world().now();
     past.push_back(now);
@@ -83,7 +84,7 @@ void FailureChecker::called(NodeId node, const resource::RunOperation& operation
     while (now - past.front() >= c.agents.restart_window * 95 / 100)
         past.pop_front();
     // A whole start counts as running, too, when it repairs what was found in part.
-    const unsigned most = resources * (1 + c.agents.restarts * resources);
+    const unsigned most = resources * (1 + c.agents.restarts * may_fail);
     if (past.size() > most)
         cluster_.violated("restarts are bounded",
                           fmt::format("{} starts resources of {} {} times while it runs",

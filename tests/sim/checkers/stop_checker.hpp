@@ -30,12 +30,14 @@ class StopChecker final : public Checker {
             }
             if (said.order == book.newest && !report.has_unsaved_orders) book.saved.insert(node);
             const bool stops = said.is_restarting && said.state == GroupState::kStopping;
+            const bool was_starting =
+                std::exchange(book.is_starting[node], said.state == GroupState::kStarting);
             if (!said.is_restarting) book.has_stopped[node] = false;
             if (std::exchange(book.is_stopping[node], stops) || !stops) continue;
             // The start of a restart may be aborted, and that stop is no second restart.
             const bool is_up =
                 cluster_.node(node).kernel().all_up(cluster_.config().group_index(name));
-            if (std::exchange(book.has_stopped[node], true) && !is_up) continue;
+            if (std::exchange(book.has_stopped[node], true) && (was_starting || !is_up)) continue;
             if (--book.restarts_left < 0)
                 cluster_.violated("O4 at most once", name + " is restarted once too often");
         }
@@ -54,6 +56,7 @@ class StopChecker final : public Checker {
         RunOrder newest;
         NodeSet saved;
         int restarts_left = 0;
+        std::map<NodeId, bool> is_starting;
         std::map<NodeId, bool> is_stopping;
         std::map<NodeId, bool> has_stopped;  // in the restart that is under way
     };

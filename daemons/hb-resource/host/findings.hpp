@@ -85,8 +85,8 @@ struct GroupsStuck {
 struct PortsSeen {
     GroupName group;
     std::uint64_t run = 0;
-    Ports good = {};  // the group's own processes listen on them, or they were reached
-    Ports bad = {};   // of those in the plan
+    Ports good = {};       // the group's own processes listen on them, or they were reached
+    Ports bad = {};        // of those in the plan
     bool listens = false;  // the group's own processes accept connections on some port
     MonoTime reloaded_at = kNever;  // or restarted, through systemd and not by the suite
     bool operator==(const PortsSeen&) const = default;

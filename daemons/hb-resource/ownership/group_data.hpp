@@ -95,7 +95,7 @@ struct GroupCopies {
     bool waits_for_replica = false;
     std::set<std::string> tested_volumes = {};
     std::set<std::string> doubted_volumes = {};  // of these
-    std::optional<NodeSet> successors = {};  // the nodes whose copies could all serve
+    std::optional<NodeSet> successors = {};      // the nodes whose copies could all serve
     bool has_mirror = false;
     bool owes_promise = false;  // the other copy is waiting for it
     Proof proof{};

@@ -497,6 +497,18 @@ void Faults::end_maintenance() {
 
 // ---- the end
 
+namespace {
+
+void clean_up_mirrors(Cluster& cluster) {
+    for (const GroupSpec& g : cluster.config().groups)
+        for (std::size_t r = 0; g.data && r < cluster.size(); r++)
+            if (Node& n = cluster.node(r); n.all_work() && !n.kernel().any_fault() &&
+                                           n.resource()->state(g.name) == GroupState::kFailed)
+                cluster.wish(n.id(), ipc::RequestKind::kCleanup, ipc::Scope::kGroup, g.name);
+}
+
+}  // namespace
+
 void Faults::end(bool keep_start_failures) {
     count_played();
     for (std::size_t r = 0; r < cluster_.size(); r++) {

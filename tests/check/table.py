@@ -67,6 +67,11 @@ JOBS = [
     *(Row(f'mariadb-{suite}', 10, "the manual's recipe for Galera", HOSTS, [on_hosts('mariadb_test', suite)])
       for suite in ('bookworm', 'trixie')),
     Row('services', 15, 'the recipes for containers and providers', HOSTS, [on_hosts('services_test')]),
+    Row('no-harm', 20, 'an ordinary year of a web pair, beside a host without the suite', HOSTS,
+        [on_hosts('no_harm_test')]),
+    *(Row(f'upgraded-{release}', 15, 'four kinds of pairs behave after the upgrade as before it',
+          [*HOSTS, b.old_releases], [on_hosts('upgraded_test', f'{BUILD}/releases/{release}.deb')])
+      for release in ('aea21af0', '942283ed')),
 
     in_vm('watchdog', 3, "the kernel's software watchdog"),
     in_vm('serial', 3, 'heartbeats on a serial line'),

@@ -15,17 +15,21 @@ import machine  # noqa: E402
 PACKAGES = '/srv/ha-suite'  # as in docs/guide/installing.md
 
 
-def prepare_root(root, suite, debs, others):
+def prepare_root(root, suite, debs, others, installed=()):
     """A root is kept for the next run. This needs the machine's own network."""
     if os.environ.get(machine.ENTERED):
         return
+    stamp = root / 'etc/test-installed'
+    if stamp.exists() and stamp.read_text().split() != list(installed):
+        shutil.rmtree(root)
     if not root.exists():
         draft = root.with_suffix('.new')
         shutil.rmtree(draft, ignore_errors=True)
         draft.mkdir(parents=True)
         machine.run(TREE / 'tools/packaging/make-root', draft, suite, architecture(),
-                    'systemd', 'systemd-sysv', 'dbus', 'iproute2', 'curl')
+                    'systemd', 'systemd-sysv', 'dbus', 'iproute2', 'curl', *installed)
         draft.rename(root)
+    stamp.write_text(' '.join(installed))
     for deb in debs:
         shutil.copy(deb, root / 'tmp')
     machine.run(TREE / 'tools/packaging/in-root', root, 'sh', '-ec',
@@ -51,5 +55,9 @@ class CleanHosts(c.Cluster):
         image.write('/etc/resolv.conf', '')
         c.give_network(image)
         image.chroot('systemctl', 'add-wants', 'multi-user.target', 'test-network.service')
+        self.furnish(image)
         image.freeze()
         return image
+
+    def furnish(self, image):
+        """A test may add what all of its hosts have."""

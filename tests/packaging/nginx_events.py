@@ -1,0 +1,276 @@
+"""The year of a site with nginx and certbot. pebble is its certificate authority."""
+import json
+import time
+
+from admin_hosts import AFTERMATH, OUTSIDE, PLAIN, c, check, shell
+from site_events import STARTS, Site
+
+import recipes
+
+REINSTALLED = ['nginx', 'nginx-common', 'libpcre2-8-0']
+PEBBLE = {'listenAddress': f'{OUTSIDE}:14000', 'certificate': '/srv/test/ca.pem', 'privateKey': '/root/ca.key',
+          'httpPort': 80, 'tlsPort': 443}
+CERTBOT = f'''server = https://{OUTSIDE}:14000/dir
+no-verify-ssl = true
+non-interactive = true
+agree-tos = true
+register-unsafely-without-email = true'''
+ISSUE = 'certbot certonly --webroot -w /var/www/html -d'
+RENEW = 'certbot -q renew --force-renewal --no-random-sleep-on-renew --cert-name www.example.test'
+LIVE = '/etc/letsencrypt/live/www.example.test'
+TLS = f'server {{ listen 443 ssl; ssl_certificate {LIVE}/fullchain.pem; ssl_certificate_key {LIVE}/privkey.pem; }}\n'
+NEXT_PACKAGES = r'''cd /srv/test
+for name in nginx nginx-common; do
+    dpkg-deb -R "$(ls -v /var/cache/apt/archives/${name}_* | tail -1)" $name
+    sed -i '/^Version:/s/$/+next/; s/\(nginx[a-z-]* ([<>=]* [^)]*\)\(\.1~\)/\1+next\2/g
+            s/\(nginx[a-z-]* (= [^)]*\)/\1+next/g' $name/DEBIAN/control
+done
+sed -i 's|^types {|&\n    text/x-next next;|' nginx-common/etc/nginx/mime.types
+for name in nginx nginx-common; do dpkg-deb -Znone -b $name; done'''
+PLAYBOOK = '''- hosts: all
+  gather_facts: false
+  vars: {ansible_python_interpreter: /usr/bin/python3, ansible_pipelining: true}
+  serial: 1
+  tasks:
+    - ansible.builtin.lineinfile: {path: /etc/nginx/nginx.conf, line: "# Ansible manages this file.", backup: true}
+      notify: reload
+    - ansible.builtin.systemd: {name: nginx, state: started, enabled: true}
+  handlers:
+    - name: reload
+      ansible.builtin.systemd: {name: nginx, state: reloaded}
+'''
+# pebble validates at once. certbot is held up while it has the port, for as long as a real authority takes.
+STANDALONE = '''certbot certonly --standalone -d {name} \
+    --pre-hook 'systemctl stop nginx' --post-hook 'systemctl start nginx' &
+while kill -0 $!; do
+    if ss -Hltnp sport = 80 | grep -q certbot; then kill -STOP $!; sleep 6; kill -CONT $!; break; fi
+    sleep 0.2
+done
+wait $!
+certbot delete --cert-name {name}'''
+
+
+class Nginx(Site):
+    cases = []
+
+    def set_up_plain(self, host):
+        host.write('/etc/systemd/system/nginx.service.d/count.conf',
+                   f'[Service]\nExecStartPost=sh -c "echo nginx >>{STARTS}"\n')
+        recipes.append(host, '/etc/letsencrypt/cli.ini', CERTBOT)
+        host.run('systemctl', 'enable', '--now', 'nginx')
+
+    def set_up_pair(self):
+        self.outside.write('/root/pebble.json', json.dumps({'pebble': PEBBLE}))
+        self.point_names_to('10.77.0.1')
+        shell(self.outside, 'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=ca '
+                            '-keyout /root/ca.key -out /srv/test/ca.pem; systemd-run -E PEBBLE_VA_NOSLEEP=1 '
+                            '-E PEBBLE_WFE_NONCEREJECT=0 -E PEBBLE_AUTHZREUSE=0 pebble -config /root/pebble.json')
+        for node in self.owner, self.standby:
+            self.set_up_plain(node)
+        self.hosts.wait(lambda: self.outside.run('ss', '-Hltn', 'sport = 14000'), 'pebble listens')
+        shell(self.owner, f'{ISSUE} www.example.test')
+        self.owner.write('/etc/nginx/sites-enabled/tls', TLS)
+        self.owner.run('systemctl', 'reload', 'nginx')
+        self.point_names_to(c.ADDRESS)
+        self.hosts.create_pair('nginx.service')
+        self.wait_well()
+        shell(self.owner, recipes.Recipe('Renewing certificates', 'docs/guide/files.md').shows('printf'))
+        self.owner.run('hactl', 'apply')
+
+    def point_names_to(self, address):
+        self.outside.write('/etc/hosts', f'{address} www.example.test shop.example.test node1.example.test\n'
+                                         f'10.77.0.2 node2.example.test\n{PLAIN} plain.example.test\n')
+
+    def wait_whole(self, host):
+        self.hosts.wait(lambda: host.show('nginx', 'ActiveState') == 'active', f'nginx runs on {host.name}')
+
+    def wait_well(self):
+        """A difference becomes a problem only after a minute, but `hactl diff` knows it at once."""
+        super().wait_well()
+        self.owner.run('hactl', 'diff')
+
+    def check_standby_is_idle(self):
+        self.hosts.wait(lambda: self.standby.call('pidof', 'nginx')[0] != 0, 'the standby runs no nginx')
+
+    def served_certificate(self):
+        return shell(self.outside, f'openssl s_client -connect {c.ADDRESS}:443 2>/dev/null | openssl x509')
+
+    def renew(self):
+        """Returns the new certificate, which clients must get, and which the standby must have with its key."""
+        old = self.owner.run('cat', f'{LIVE}/cert.pem')
+        said = shell(self.owner, RENEW)
+        new = self.owner.run('cat', f'{LIVE}/cert.pem')
+        check(new != old, f'certbot has not renewed: {said}')
+        self.hosts.wait(lambda: self.served_certificate() == new, 'clients get the new certificate')
+        check(len(set(self.hosts.on_both(f'cat {LIVE}/*.pem'))) == 1, f'the standby lacks the new certificate: {said}')
+        return new
+
+    def open_ssh(self):
+        self.outside.write('/root/.ssh/config', 'StrictHostKeyChecking accept-new\n')
+        key = shell(self.outside, 'cd ~/.ssh; [ -e id_ed25519 ] || ssh-keygen -qN "" -f id_ed25519; cat id_ed25519.pub')
+        self.hosts.on_both(f'mkdir -p ~/.ssh; echo "{key}" >~/.ssh/authorized_keys; systemctl start ssh')
+
+
+@Nginx.event
+def logs_are_rotated_with_many_reloads(site):
+    site.hosts.on_both('logrotate --force /etc/logrotate.conf')
+    shell(site.owner, 'for i in $(seq 11); do systemctl reload nginx; done; nginx -s reload')
+
+
+@Nginx.event
+def nginx_is_restarted(site):
+    site.disturb('systemctl restart nginx; sleep 3; systemctl stop nginx; sleep 1; systemctl start nginx')
+
+
+@Nginx.event
+def apt_upgrades_nginx_on_the_standby_first(site):
+    shell(site.outside, NEXT_PACKAGES)
+    upgrade = 'apt-get install /srv/test/nginx*.deb; grep x-next /etc/nginx/mime.types'
+    shell(site.standby, upgrade)
+    site.renew()
+    site.standby.run('grep', 'x-next', '/etc/nginx/mime.types')
+    site.disturb(upgrade)
+    site.renew()
+
+
+@Nginx.event
+def needrestart_follows_a_new_library(site):
+    upgrade = 'NEEDRESTART_MODE=a apt-get install --reinstall libpcre2-8-0'
+    shell(site.standby, upgrade)
+    site.disturb(upgrade)
+    check(site.due_starts, 'needrestart has restarted nothing on the plain host')
+
+
+@Nginx.event
+def a_typo_is_refused_and_corrected_over_ssh(site):
+    site.open_ssh()
+    apply = ['ssh', c.ADDRESS, 'hactl', 'apply']
+    site.owner.write('/etc/nginx/conf.d/size.conf', 'client_max_body_sise 8m;\n')
+    check(site.outside.call(*apply)[0] != 0, 'the typo is accepted')
+    site.standby.run('nginx', '-t')
+    site.owner.write('/etc/nginx/conf.d/size.conf', 'client_max_body_size 8m;\n')
+    site.outside.run(*apply)
+
+
+@Nginx.event
+def editors_leave_backups_on_the_standby(site):
+    names = "nginx.conf~ .nginx.conf.swp '#nginx.conf#' nginx.conf.save nginx.conf.dpkg-old"
+    shell(site.standby, f'cd /etc/nginx; for name in {names}; do cp nginx.conf $name; done')
+    site.renew()
+    shell(site.standby, f'cd /etc/nginx; ls {names}')
+
+
+@Nginx.event
+def both_hosts_keep_the_files_in_git(site):
+    site.hosts.on_both('cd /etc/nginx; git init; git add .; '
+                       'git -c user.name=$(uname -n) -c user.email=root@example.test commit -m First')
+    shell(site.standby, 'cd /etc/nginx; touch nginx.conf; git status')
+    site.renew()
+    check('node2' in site.standby.run('git', '-C', '/etc/nginx', 'log'), 'the standby has lost its history')
+
+
+@Nginx.event
+def ansible_runs_a_role_that_knows_no_cluster(site):
+    site.open_ssh()
+    site.outside.write('/root/play.yml', PLAYBOOK)
+    site.outside.run('ansible-playbook', '--inventory=10.77.0.2,10.77.0.1', '/root/play.yml')
+    site.renew()
+
+
+@Nginx.event
+def a_file_of_passwords_is_added(site):
+    shell(site.owner, 'install -g www-data -m 640 /etc/hostname /etc/nginx/.htpasswd; hactl apply')
+    site.standby.run('runuser', '-u', 'www-data', 'cat', '/etc/nginx/.htpasswd')
+
+
+@Nginx.event
+def ports_are_removed_with_apply_and_by_hand(site):
+    for port in 8080, 8081:
+        site.owner.write(f'/etc/nginx/sites-enabled/{port}', f'server {{ listen {port}; }}\n')
+    site.owner.run('hactl', 'apply')
+    time.sleep(AFTERMATH)
+    shell(site.owner, 'rm /etc/nginx/sites-enabled/8080; hactl apply')
+    time.sleep(AFTERMATH)
+    site.wait_well()
+    site.hosts.on_both('rm /etc/nginx/sites-enabled/8081; systemctl try-reload-or-restart nginx')
+    time.sleep(2 * AFTERMATH)
+
+
+@Nginx.event
+def certbot_adds_a_site_with_its_nginx_plugin(site):
+    site.owner.write('/etc/nginx/sites-enabled/work', 'server { listen 80; server_name shop.example.test; }\n')
+    shell(site.owner, 'certbot --nginx -d shop.example.test; hactl apply')
+    shell(site.standby, 'nginx -T | grep live/shop.example.test')
+
+
+@Nginx.event
+def certbot_tries_to_renew_on_the_standby(site):
+    check(site.standby.call(*RENEW.split())[0] != 0, 'the challenge has reached the standby')
+    site.renew()
+
+
+@Nginx.event
+def the_standby_has_a_certificate_of_its_own_for_a_while(site):
+    shell(site.standby, 'certbot certonly --standalone --no-directory-hooks -d node2.example.test')
+    site.renew()
+    shell(site.standby, 'test -s /etc/letsencrypt/live/node2.example.test/privkey.pem; '
+                        'certbot delete --cert-name node2.example.test')
+
+
+@Nginx.event
+def certbot_stops_nginx_to_use_its_port(site):
+    site.disturb(lambda host: shell(host, STANDALONE.format(name=f'{host.name}.example.test')))
+    site.owner.run('hactl', 'apply')
+
+
+@Nginx.event
+def the_gateway_changes(site):
+    shell(site.outside, 'ip address add 10.77.0.254/24 dev eth0')
+    site.hosts.on_both(f'ip route replace default nexthop via {OUTSIDE} nexthop via 10.77.0.254; sleep 3; '
+                       'ip route replace default via 10.77.0.254')
+    site.disturb(f'ip route del default; sleep 4; ip route add default via {OUTSIDE}')
+
+
+@Nginx.event
+def a_vpn_comes_and_goes(site):
+    routes = 'for to in 0.0.0.0/1 128.0.0.0/1; do ip route {0} $to via 10.77.1.3; done'
+    shell(site.owner, f'{routes.format("add")}; sleep {AFTERMATH}; {routes.format("del")}')
+
+
+@Nginx.event
+def the_default_route_goes_to_a_table_of_its_own(site):
+    shell(site.owner, f'ip route add default via {OUTSIDE} table 100; ip rule add pref 40000 lookup 100; '
+                      f'ip route del default; sleep {AFTERMATH + 5}')
+    site.wait_well()
+    shell(site.owner, f'ip route add default via {OUTSIDE}; ip rule del pref 40000')
+
+
+@Nginx.event
+def a_firewall_and_fail2ban_are_turned_on(site):
+    commands = 'ufw allow 22,80,443/tcp; ufw allow 694/udp; ufw --force enable; ufw reload'
+    shell(site.standby, commands)
+    site.disturb(commands)
+    site.owner.write('/etc/fail2ban/jail.local', '[nginx-bad-request]\nenabled = true\nmaxretry = 1\nbackend = auto\n'
+                                                 'banaction = ufw\n')
+    shell(site.owner, f'systemctl start fail2ban; sleep {2 * AFTERMATH}')
+    banned = shell(site.owner, 'fail2ban-client get nginx-bad-request banip; systemctl stop fail2ban').strip()
+    check(not banned, f'fail2ban has banned {banned}')
+
+
+@Nginx.event
+def a_snapshot_freezes_each_disk(site):
+    site.hosts.freeze_disk(site.standby, 3)
+    site.hosts.freeze_disk(site.owner, 15)
+
+
+@Nginx.event
+def nothing_happens_for_a_minute(_site):
+    time.sleep(60 - AFTERMATH)
+
+
+@Nginx.ending
+def the_standby_serves_the_newest_certificate_when_the_lease_ends(site):
+    newest = site.renew()
+    shell(site.owner, 'ip route del default; ip address del 10.77.0.1/24 dev eth0')
+    site.client.wait_served(site.standby)
+    check(site.served_certificate() == newest, 'clients get an old certificate')

@@ -1,0 +1,143 @@
+"""The year of a site that is a compose stack."""
+import time
+
+from admin_hosts import AFTERMATH, at_once, build_image, c, check, give_stack, shell
+from site_events import Site, starts
+
+# The web server and the migration crash until the database is up. The worker takes Docker's 10 s to stop.
+STACK = '''x-service: &service
+  image: localhost/web
+  volumes: [/srv/runs:/runs]
+  restart: unless-stopped
+  stop_signal: SIGKILL
+services:
+  db:
+    <<: *service
+    command: sh -c 'sleep 4; echo db >>/runs/starts; httpd -f -h /'
+  migration:
+    <<: *service
+    command: sh -ec 'sleep 1; wget -qO- db/name; echo migration >>/runs/starts'
+    depends_on: [db]
+    restart: on-failure
+  web:
+    <<: *service
+    command: sh -ec 'sleep 1; wget -qO- db/name; echo web >>/runs/starts; httpd -f -h /'
+    depends_on: [db]
+    ports: ["80:80"]
+  worker:
+    <<: *service
+    command: sh -c 'echo worker >>/runs/starts; until mv /runs/exit / 2>&-; do sleep 1; done; exit $$(cat /exit)'
+    restart: always
+    stop_signal: SIGTERM
+'''
+EXTRAS = '''services:
+  tool: {image: localhost/web, volumes: [/srv/runs:/runs], command: sh -c 'echo tool >>/runs/starts; false'}
+  spare: {image: localhost/web, command: busybox sleep 1000, stop_signal: SIGKILL, restart: always, scale: REPLICAS}
+'''
+COMPOSE = 'env -C /srv/app docker compose'
+
+
+class Stack(Site):
+    cases = []
+
+    def set_up_plain(self, host):
+        give_stack(host, STACK)
+        shell(host, f'{COMPOSE} up -d')
+
+    def set_up_pair(self):
+        at_once([self.owner, self.standby], lambda node: give_stack(node, STACK))
+        self.hosts.create_pair('Compose::/srv/app')
+
+    def wait_whole(self, host):
+        def is_whole():
+            time.sleep(1)  # Docker's client is costly
+            listed = host.run('docker', 'ps', '--all', '--format={{.Names}} {{.Status}}')
+            return all(each in listed for each in ('db-1 Up', 'web-1 Up', 'worker-1 Up', 'migration-1 Exited (0)'))
+        self.hosts.wait(is_whole, f'the whole stack runs on {host.name}')
+
+    def check_standby_is_idle(self):
+        check(not starts(self.standby), f'the standby has started {dict(starts(self.standby))}')
+
+    def expect_start(self, service, script):
+        before = starts(self.owner)[service]
+        shell(self.owner, script)
+        self.hosts.wait(lambda: starts(self.owner)[service] > before, f'{service} starts')
+        self.due_starts[service] += 1
+
+    def end_worker(self, code):
+        self.expect_start('worker', f'cd /srv/runs; echo {code} >code; mv code exit')
+
+
+@Stack.event
+def a_worker_ends_again_and_again(site):
+    for code in 0, 0, 0, 1, 0, 0:
+        site.end_worker(code)
+        time.sleep(4)
+
+
+@Stack.event
+def a_release_is_deployed(site):
+    def deploy(host):
+        build_image(host, 'second')
+        shell(host, f'{COMPOSE} up -d')
+    build_image(site.standby, 'second')
+    site.disturb(deploy)
+    check('second' in site.outside.run('curl', '-s', f'{c.ADDRESS}/release'), 'clients get the old release')
+    site.end_worker(0)
+
+
+@Stack.event
+def the_stack_is_taken_down_and_up(site):
+    site.disturb(f'{COMPOSE} down; {COMPOSE} up -d')
+
+
+@Stack.event
+def a_backup_stops_the_database(site):
+    shell(site.owner, f'{COMPOSE} stop db; sleep 45')
+    check(not shell(site.owner, f'{COMPOSE} ps --quiet db'), 'the database runs during its backup')
+    site.expect_start('db', f'{COMPOSE} start db')
+
+
+@Stack.event
+def the_admin_runs_commands_and_prunes(site):
+    shell(site.owner, f'{COMPOSE} exec -T web sh -c true; ! {COMPOSE} run --no-deps -T worker sh -c "sleep 3; false"')
+    site.expect_start('worker', f'{COMPOSE} restart worker')
+    site.hosts.on_both('docker image prune --force')
+
+
+@Stack.event
+def a_tool_fails_and_a_service_is_scaled_to_nothing(site):
+    """Many files have such a tool for `compose run`. certbot, for example, fails at each `up`."""
+    for replicas in 1, 0:
+        site.owner.write('/srv/app/compose.override.yaml', EXTRAS.replace('REPLICAS', str(replicas)))
+        shell(site.owner, f'{COMPOSE} up -d spare {"tool" if replicas else ""}')
+        time.sleep(AFTERMATH)
+    site.due_starts['tool'] += 1
+    time.sleep(60)  # the suite waits so long before it misses a container
+    shell(site.owner, f'{COMPOSE} rm --force tool')  # until now, the status may say that it has failed
+    site.wait_well()
+    site.owner.run('rm', '/srv/app/compose.override.yaml')
+
+
+@Stack.event
+def dockerd_is_restarted(site):
+    site.standby.run('systemctl', 'restart', 'docker')
+    site.disturb('systemctl restart docker')
+
+
+@Stack.event
+def dockerd_does_not_answer_for_a_while(site):
+    shell(site.owner, 'kill -STOP $(pidof dockerd); sleep 25; kill -CONT $(pidof dockerd)')
+
+
+@Stack.ending
+def the_stack_does_not_run_twice_after_a_power_failure(site):
+    site.expect_start('worker', f'{COMPOSE} up -d --no-deps --force-recreate --timeout 0 worker')
+    time.sleep(AFTERMATH)
+    site.owner.run('systemctl', 'disable', c.UNIT)  # only the engine can start anything at the next boot
+    before = starts(site.owner)
+    site.owner.power_off()
+    site.client.wait_served(site.standby)
+    site.hosts.switch_on(site.owner)
+    check(not site.owner.run('docker', 'ps', '--quiet') and starts(site.owner) == before,
+          'the engine has revived a container')

@@ -97,6 +97,7 @@ void ServicePorts::follow_admin(const Group& g, MonoTime now) {
     const ipc::GroupStanding& files = known_.files_of(g);
     const bool is_at_work =
         g.wishes.restart || g.order.is_stopped || (g.maintenance.on && g.maintenance.by_admin);
+    if (files.group.empty()) watch.files = 0;  // it has no `files` line, or none any more
     if (files.agreed != 0) {
         const std::uint64_t before = std::exchange(watch.files, files.agreed);
         if (before != 0 && before != files.agreed) watch.follows_until = kForever;

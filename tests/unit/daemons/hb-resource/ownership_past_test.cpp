@@ -155,6 +155,7 @@ TEST_F(Past, AClosedPortIsAProblemUntilTheChangeIsApplied) {
 
 TEST_F(Past, AReloadMayCloseSomePortsButNotAll) {
     learn_two_ports();
+    a_.tell(ipc::FilesStanding{2});
     const std::uint64_t run = a_.newest<TestPlan>().services.at("g").run;
     a_.tell(PortsSeen{"g", run, {80, 8080}, {80, 8080}, true, a_.now()});
     EXPECT_EQ(a_.mine().trouble_kind, TroubleKind::kPortClosed);

@@ -24,6 +24,7 @@ void EngineEvents::changed() noexcept {
 
 void EngineEvents::follow(Duration pause) {
     static constexpr Duration kHasWorked = 5s;
+    static constexpr Duration kForRestart = 1min;
     static constexpr const char* kLine = "changed";
     pause_ = pause;
     if (program_) return;
@@ -46,7 +47,9 @@ void EngineEvents::follow(Duration pause) {
          .on_exit =
              [this, began = loop_.now()](const runtime::ExitStatus&) noexcept {
                  // The engine has gone, and has probably taken the containers along.
-                 if (loop_.now() >= began + kHasWorked) changed();
+                 // It is expected back soon, and they must not wait for the next regular call.
+                 if (loop_.now() >= began + kHasWorked) expected_until_ = loop_.now() + kForRestart;
+                 if (loop_.now() < expected_until_) changed();
                  program_.reset();
              }});
     if (started) program_ = std::move(*started);

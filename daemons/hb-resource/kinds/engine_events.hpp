@@ -27,6 +27,7 @@ class EngineEvents {
     std::move_only_function<void() noexcept> on_change_;
     Duration pause_{};
     MonoTime told_at_ = kNever;
+    MonoTime expected_until_ = kNever;
     runtime::Timer tell_;
     std::unique_ptr<runtime::ChildProcess> program_;
 };

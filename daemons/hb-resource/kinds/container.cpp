@@ -86,6 +86,8 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     [[nodiscard]] bool may_repair() const { return is_kept_ && is_monitored(); }
 
     void adjust(ScriptOperation& call) const override {
+        // A probe on the standby runs compose 1 up to four times, which is slow on a busy host.
+        if (call.is_quiet) call.timeout = std::max(call.timeout, kForRepair);
         if (!call.ocf || call.interval == Duration{} || !may_repair()) return;
         call.ocf->parameters.emplace_back("CRM_meta_repair", "1");
         call.ocf->parameters.emplace_back("CRM_meta_group", call.group);

@@ -156,9 +156,9 @@ struct TreeResult {
     std::vector<TreeRoot> roots = {};
     std::optional<std::string> test_failure = {};  // empty: the test passes; none: it did not run
     TreeRecord record = {};
-    std::string letter = {};  // sealed
-    std::uint32_t count = 0;  // of the paths that differ
-    std::string path = {};    // the one that matters most
+    std::string letter = {};      // sealed
+    std::uint32_t count = 0;      // of the paths that differ
+    std::string path = {};        // the one that matters most
     std::uint32_t conflicts = 0;  // these two as in TreeDifference
     std::uint32_t own_changes = 0;
     std::vector<PathState> states = {};  // of all entries, without serials

@@ -75,7 +75,10 @@ std::optional<Parameters> parameters_of_command(const UnitWords& words) {
                                  : option == "--env-file"                    ? "env_file"
                                  : option == "--profile"                     ? "profiles"
                                                                              : "";
-        if (option == *word && ++word != up) value = *word;
+        if (option == *word) {
+            ++word;
+            if (word != up) value = *word;
+        }
         if (name.empty() || value.empty() || value.starts_with('-') ||
             value.find_first_of(",:") != std::string_view::npos)
             return {};

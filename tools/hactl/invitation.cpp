@@ -20,7 +20,7 @@ namespace {
 
 constexpr Duration kOpenFor = 15min;
 constexpr Duration kAdminAnswersWithin = 5min;  // the joining host may ask about its own files
-constexpr int kWaitingCallers = 128;  // in the kernel
+constexpr int kWaitingCallers = 128;            // in the kernel
 constexpr unsigned kMostStrangersNamed = 20;
 
 // Both families on one socket; IPv4 alone where there is no IPv6.

@@ -39,9 +39,10 @@ PLAYBOOK = '''- hosts: all
     - name: reload
       ansible.builtin.systemd: {name: nginx, state: reloaded}
 '''
-# pebble validates at once. certbot is held up while it has the port, for as long as a real authority takes.
+# pebble answers at once, so certbot is held up before and while it has the port, as by a slow authority. A shorter
+# pause could fall between two of the suite's looks at nginx.
 STANDALONE = '''certbot certonly --standalone -d {name} \
-    --pre-hook 'systemctl stop nginx' --post-hook 'systemctl start nginx' &
+    --pre-hook 'systemctl stop nginx; sleep 7' --post-hook 'systemctl start nginx' &
 while kill -0 $!; do
     if ss -Hltnp sport = 80 | grep -q certbot; then kill -STOP $!; sleep 6; kill -CONT $!; break; fi
     sleep 0.2

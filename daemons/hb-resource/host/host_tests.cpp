@@ -1,9 +1,12 @@
 #include "daemons/hb-resource/host/host_tests.hpp"
 
+#include <fcntl.h>
+
 #include <algorithm>
 #include <ranges>
 #include <utility>
 
+#include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-resource/host/processes.hpp"
 
 namespace hb::resource {
@@ -15,6 +18,13 @@ constexpr std::size_t kMostKnocks = 256;  // each takes a file descriptor
 
 bool listens_at(const TcpListener& one, const std::vector<IpAddress>& addresses) {
     return !one.address || std::ranges::count(addresses, *one.address) > 0;
+}
+
+bool is_certbot_running() {
+    const runtime::UniqueFd file(
+        ::open("/etc/letsencrypt/.certbot.lock", O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+    struct flock lock = {.l_type = F_RDLCK, .l_whence = SEEK_SET};
+    return file && ::fcntl(file.get(), F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 }
 
 }  // namespace
@@ -120,6 +130,9 @@ Ports HostTests::ports_of_others(const GroupName& group, const std::vector<IpAdd
 bool HostTests::has_lent_port(const GroupName& group) const {
     const auto served = last_served_.find(group);
     if (served == last_served_.end()) return false;
+    // After its hook has stopped the server, certbot talks to the CA before it takes the port.
+    constexpr std::uint32_t kChallengePort = 80;
+    if (served->second.ports.contains(kChallengePort) && is_certbot_running()) return true;
     const auto listeners = tcp_listeners();
     return listeners &&
            std::ranges::any_of(

@@ -92,7 +92,9 @@ TEST_F(Ipv6, TheAddressComesBackWithItsInterface) {
     run_cluster(both_families());
     node(1).network().ip("link set eth0 down\n");
     cluster().wait_log(1, "eth0 was brought down and lost its IPv6 addresses");
-    node(1).network().ip("link set eth0 up\n");
+    // The route went with the interface, and nothing fails back to a host without it.
+    node(1).network().ip(
+        fmt::format("link set eth0 up\nroute add default via {}\n", Lab::kRouterAddress));
     cluster().wait("somebody has it again",
                    [&] { return lab().addresses().holders(kVipV6).size() == 1; });
     cluster().wait_settled();

@@ -1,4 +1,6 @@
 // A compose stack as the service, with a script in the place of the engine.
+#include <fmt/format.h>
+
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/engine_stand_in.hpp"
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/frame.hpp"
+#include "common/model/frame.hpp"
 #include "node.pb.h"
 #include "proto/tables.hpp"
 

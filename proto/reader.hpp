@@ -9,8 +9,8 @@
 #include <string_view>
 #include <utility>
 
-#include "common/base/ids.hpp"
 #include "common/base/result.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::proto {
 

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/group_map.hpp"
+#include "common/model/group_map.hpp"
 #include "proto/types.hpp"
 
 namespace hb::proto {

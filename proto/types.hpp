@@ -12,11 +12,11 @@
 #include <utility>
 
 #include "common/base/fields.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
-#include "common/base/node_set.hpp"
 #include "common/base/text.hpp"
 #include "common/base/time.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/node_set.hpp"
 #include "proto/reader.hpp"
 
 namespace hb::proto {

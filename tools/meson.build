@@ -3,18 +3,18 @@ tool_sources += files(
   'control/names.cpp', 'control/private_line.cpp',
   'control/line_cipher.cpp', 'control/line_door.cpp', 'control/subscription.cpp',
   'control/wish.cpp',
-  'hactl/lost.cpp', 'hactl/lost_plan.cpp', 'hactl/request_commands.cpp', 'hactl/sign_of_life.cpp',
+  'hactl/operate/lost.cpp', 'hactl/operate/lost_plan.cpp', 'hactl/operate/request_commands.cpp', 'hactl/operate/sign_of_life.cpp',
 )
 tool_sources += files(
-  'hactl/check.cpp', 'hactl/check_agents.cpp', 'hactl/check_pings.cpp', 'hactl/commands.cpp',
-  'hactl/ask_driver.cpp', 'hactl/data.cpp', 'hactl/diff.cpp', 'hactl/group_files.cpp', 'hactl/wanted_data.cpp', 'hactl/explain.cpp', 'hactl/first_files.cpp', 'hactl/init.cpp', 'hactl/join.cpp', 'hactl/journal.cpp', 'hactl/json.cpp', 'hactl/key_rotate.cpp', 'hactl/keygen.cpp', 'hactl/main.cpp', 'hactl/net.cpp', 'hactl/net_filter.cpp',
-  'hactl/data_remove.cpp', 'hactl/data_restore.cpp', 'hactl/apply.cpp', 'hactl/edit.cpp', 'hactl/check_rights.cpp', 'hactl/bgp.cpp', 'hactl/bgp_lines.cpp',
-  'hactl/address_in_use.cpp', 'hactl/link_trial.cpp', 'hactl/link_verdict.cpp', 'hactl/wanted_checks.cpp',
-  'hactl/not_running.cpp', 'hactl/notify.cpp', 'hactl/candidate.cpp', 'hactl/change_run.cpp', 'hactl/consent.cpp', 'hactl/invitation.cpp',
-  'hactl/known_services.cpp', 'hactl/log_file.cpp', 'hactl/node.cpp', 'hactl/node_edits.cpp',
-  'hactl/join_talk.cpp', 'hactl/journal_entry.cpp', 'hactl/timeline_command.cpp',
-  'hactl/net_listen.cpp', 'hactl/net_packets.cpp', 'hactl/net_report.cpp', 'hactl/reload.cpp', 'hactl/set_up.cpp',
-  'hactl/health.cpp', 'hactl/import.cpp', 'hactl/nagios.cpp', 'hactl/proposal.cpp', 'hactl/show.cpp', 'hactl/timeline.cpp', 'hactl/usage.cpp', 'hactl/why.cpp', 'hactl/why_json.cpp', 'hactl/witness.cpp',
+  'hactl/diagnose/check.cpp', 'hactl/diagnose/check_agents.cpp', 'hactl/diagnose/check_pings.cpp', 'hactl/commands.cpp',
+  'hactl/diagnose/ask_driver.cpp', 'hactl/data/data.cpp', 'hactl/change/diff.cpp', 'hactl/change/group_files.cpp', 'hactl/data/wanted_data.cpp', 'hactl/diagnose/explain.cpp', 'hactl/setup/first_files.cpp', 'hactl/setup/init.cpp', 'hactl/setup/join.cpp', 'hactl/diagnose/journal.cpp', 'hactl/show/json.cpp', 'hactl/change/key_rotate.cpp', 'hactl/setup/keygen.cpp', 'hactl/main.cpp', 'hactl/diagnose/net.cpp', 'hactl/diagnose/net_filter.cpp',
+  'hactl/data/data_remove.cpp', 'hactl/data/data_restore.cpp', 'hactl/change/apply.cpp', 'hactl/change/edit.cpp', 'hactl/diagnose/check_rights.cpp', 'hactl/diagnose/bgp.cpp', 'hactl/diagnose/bgp_lines.cpp',
+  'hactl/diagnose/address_in_use.cpp', 'hactl/setup/link_trial.cpp', 'hactl/setup/link_verdict.cpp', 'hactl/setup/wanted_checks.cpp',
+  'hactl/frame/not_running.cpp', 'hactl/diagnose/notify.cpp', 'hactl/change/candidate.cpp', 'hactl/change/change_run.cpp', 'hactl/frame/consent.cpp', 'hactl/setup/invitation.cpp',
+  'hactl/diagnose/known_services.cpp', 'hactl/diagnose/log_file.cpp', 'hactl/setup/node.cpp', 'hactl/change/node_edits.cpp',
+  'hactl/setup/join_talk.cpp', 'hactl/diagnose/journal_entry.cpp', 'hactl/diagnose/timeline_command.cpp',
+  'hactl/diagnose/net_listen.cpp', 'hactl/diagnose/net_packets.cpp', 'hactl/diagnose/net_report.cpp', 'hactl/change/reload.cpp', 'hactl/setup/set_up.cpp',
+  'hactl/diagnose/health.cpp', 'hactl/setup/import.cpp', 'hactl/show/nagios.cpp', 'hactl/change/proposal.cpp', 'hactl/show/show.cpp', 'hactl/diagnose/timeline.cpp', 'hactl/frame/usage.cpp', 'hactl/show/why.cpp', 'hactl/show/why_json.cpp', 'hactl/change/witness.cpp',
 )
 tool_sources += files(
   'keepalived/balancer.cpp', 'keepalived/check_command.cpp', 'keepalived/conf_tree.cpp',
@@ -31,9 +31,9 @@ tool_sources += files(
 tool_sources += files(
   'rehearsal/host.cpp', 'rehearsal/plan.cpp', 'rehearsal/player.cpp', 'rehearsal/rehearse.cpp', 'rehearsal/report.cpp',
 )
-tool_sources += files('hactl/node_reset.cpp', 'hactl/report_json.cpp')
-tool_sources += files('hactl/own_restart.cpp', 'hactl/upgrade.cpp', 'hactl/upgrade_plan.cpp')
-tool_sources += files('hactl/own_files.cpp', 'hactl/terminal.cpp')
+tool_sources += files('hactl/setup/node_reset.cpp', 'hactl/diagnose/report_json.cpp')
+tool_sources += files('hactl/operate/own_restart.cpp', 'hactl/operate/upgrade.cpp', 'hactl/operate/upgrade_plan.cpp')
+tool_sources += files('hactl/setup/own_files.cpp', 'hactl/frame/terminal.cpp')
 tool_lib = static_library('hb_tool', tool_sources, cpp_pch: pch, include_directories: root_inc,
   dependencies: [daemon_dep, cli11_dep])
 tool_dep = declare_dependency(link_with: tool_lib, dependencies: [daemon_dep, cli11_dep])

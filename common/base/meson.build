@@ -1,6 +1,6 @@
 common_sources += files(
-  'cluster_status.cpp', 'data_history.cpp', 'data_record.cpp', 'fingerprint.cpp', 'group_change.cpp', 'mirror.cpp', 'text.cpp', 'to_string.cpp',
-  'transition.cpp', 'ip_address.cpp', 'markup.cpp', 'cause.cpp', 'obstacle.cpp', 'reload_outcome.cpp',
+  '../model/cluster_status.cpp', '../model/data_history.cpp', '../model/data_record.cpp', 'fingerprint.cpp', '../model/group_change.cpp', '../model/mirror.cpp', 'text.cpp', '../model/to_string.cpp',
+  '../model/transition.cpp', 'ip_address.cpp', 'markup.cpp', '../model/cause.cpp', '../model/obstacle.cpp', '../model/reload_outcome.cpp',
 )
 
 # Included as "common/base/version.hpp".

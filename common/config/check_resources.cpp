@@ -13,8 +13,8 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/agents/ip_srcaddr.hpp"
 #include "common/config/built_in.hpp"
-#include "common/config/compose_files.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/host/compose_files.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/suggest.hpp"
 

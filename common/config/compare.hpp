@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "common/base/cluster_state.hpp"
 #include "common/config/diagnostic.hpp"
 #include "common/config/settings.hpp"
+#include "common/model/cluster_state.hpp"
 
 namespace hb::config {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "common/base/probe_window.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/model/probe_window.hpp"
 
 namespace hb::config {
 

@@ -7,13 +7,13 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
-#include "common/base/data_record.hpp"
-#include "common/base/node_set.hpp"
 #include "common/base/result.hpp"
 #include "common/config/diagnostic.hpp"
 #include "common/config/drivers/driver_row.hpp"
 #include "common/config/settings.hpp"
+#include "common/model/cluster_status.hpp"
+#include "common/model/data_record.hpp"
+#include "common/model/node_set.hpp"
 
 namespace hb::config {
 

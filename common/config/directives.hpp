@@ -11,8 +11,8 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/ipc/program.hpp"
 #include "common/config/settings.hpp"
+#include "common/ipc/program.hpp"
 
 namespace hb::config {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "common/config/data_spec.hpp"
-#include "common/config/script_facts.hpp"
+#include "common/config/host/script_facts.hpp"
 
 namespace hb::config {
 namespace {

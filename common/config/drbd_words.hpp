@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/config/diagnostic.hpp"
-#include "common/config/find_agent.hpp"
+#include "common/config/host/find_agent.hpp"
 #include "common/config/settings.hpp"
 
 namespace hb::config {

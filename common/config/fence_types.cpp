@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "common/config/find_agent.hpp"
+#include "common/config/host/find_agent.hpp"
 
 namespace hb::config {
 namespace {

@@ -12,9 +12,9 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/cluster_files.hpp"
-#include "common/base/host_record.hpp"
 #include "common/base/result.hpp"
+#include "common/model/cluster_files.hpp"
+#include "common/model/host_record.hpp"
 
 namespace hb::config {
 

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "common/base/group_change.hpp"
-#include "common/base/ids.hpp"
 #include "common/config/settings.hpp"
+#include "common/model/group_change.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::config {
 

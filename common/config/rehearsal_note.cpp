@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "common/base/state_table.hpp"
 #include "common/base/text.hpp"
+#include "common/model/state_table.hpp"
 
 namespace hb::config {
 

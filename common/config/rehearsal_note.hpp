@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/ids.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::config {
 

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ipc/program.hpp"
-#include "common/base/reload_outcome.hpp"
 #include "common/config/directives.hpp"
-#include "common/config/load.hpp"
+#include "common/config/host/load.hpp"
+#include "common/ipc/program.hpp"
+#include "common/model/reload_outcome.hpp"
 
 namespace hb::config {
 

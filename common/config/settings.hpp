@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "common/base/fields.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
 #include "common/base/time.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::config {
 

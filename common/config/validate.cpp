@@ -5,11 +5,11 @@
 #include <algorithm>
 
 #include "common/base/line_budget.hpp"
-#include "common/base/ping_times.hpp"
 #include "common/config/coverage.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/values.hpp"
+#include "common/model/ping_times.hpp"
 
 namespace hb::config {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
 #include "common/config/settings.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb {
 

@@ -2,7 +2,7 @@
 // of its owner. Pure.
 #pragma once
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 #include "common/status/problem.hpp"
 
 namespace hb {

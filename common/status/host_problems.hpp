@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "common/base/cluster_status.hpp"
-#include "common/base/host_trouble.hpp"
+#include "common/model/cluster_status.hpp"
+#include "common/model/host_trouble.hpp"
 #include "common/status/problem.hpp"
 
 namespace hb {

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
 #include "common/base/event.hpp"
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb {
 

@@ -1,7 +1,7 @@
 // The findings on one node and on its links: whether it is there, and would take groups over. Pure.
 #pragma once
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 #include "common/status/problem.hpp"
 
 namespace hb {

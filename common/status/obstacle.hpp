@@ -1,9 +1,9 @@
-// The obstacles of common/base/obstacle.hpp, as far as a status shows them. Pure.
+// The obstacles of common/model/obstacle.hpp, as far as a status shows them. Pure.
 #pragma once
 
 #include <string>
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb {
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <map>
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 #include "common/status/problem.hpp"
 
 namespace hb {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb {
 

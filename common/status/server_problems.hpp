@@ -2,7 +2,7 @@
 // takeover, and what waits for a restart. Pure.
 #pragma once
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 #include "common/status/problem.hpp"
 
 namespace hb {

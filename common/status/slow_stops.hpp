@@ -1,8 +1,8 @@
 // Compares the stop times that the nodes report with the time that the configuration allows (L12).
 #pragma once
 
-#include "common/base/cluster_status.hpp"
 #include "common/config/settings.hpp"
+#include "common/model/cluster_status.hpp"
 #include "common/status/problem.hpp"
 
 namespace hb {

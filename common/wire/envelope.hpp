@@ -24,9 +24,9 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/frame.hpp"
 #include "common/base/limits.hpp"
 #include "common/base/result.hpp"
+#include "common/model/frame.hpp"
 #include "common/wire/key_ring.hpp"
 
 namespace hb::wire {

@@ -11,9 +11,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "common/base/frame.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/limits.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/ids.hpp"
 #include "common/wire/replay_window.hpp"
 
 namespace hb::wire {

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "common/base/frame.hpp"
+#include "common/model/frame.hpp"
 #include "common/wire/envelope.hpp"
 
 namespace hb::wire {

@@ -6,8 +6,8 @@
 #include <optional>
 #include <utility>
 
-#include "common/base/frame.hpp"
-#include "common/base/witness.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/witness.hpp"
 #include "common/wire/peer_order.hpp"
 #include "common/wire/send_times.hpp"
 

@@ -10,8 +10,8 @@
 #include <cerrno>
 #include <cstring>
 
-#include "common/base/ipc/hello.hpp"
 #include "common/base/limits.hpp"
+#include "common/ipc/hello.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "proto/codec.hpp"
 

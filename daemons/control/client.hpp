@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ipc/control.hpp"
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/control.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/control/exit_code.hpp"
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/routing.hpp"
+#include "common/model/routing.hpp"
 
 namespace hb::bgp {
 

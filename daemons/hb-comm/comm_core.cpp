@@ -7,7 +7,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/base/limits.hpp"
-#include "common/base/ping_times.hpp"
+#include "common/model/ping_times.hpp"
 #include "daemons/hb-comm/comm_core_impl.hpp"
 
 namespace hb::comm {

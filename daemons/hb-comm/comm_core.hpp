@@ -19,13 +19,13 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/frame.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
-#include "common/base/ipc/comm_membership.hpp"
-#include "common/base/ipc/comm_resource.hpp"
 #include "common/base/time.hpp"
-#include "common/base/witness.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/ipc/comm_resource.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/witness.hpp"
 #include "daemons/hb-comm/compat/old_heartbeats.hpp"
 
 namespace hb::comm {

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/node_map.hpp"
-#include "common/base/node_set.hpp"
 #include "common/log/rate_limiter.hpp"
+#include "common/model/node_map.hpp"
+#include "common/model/node_set.hpp"
 #include "common/wire/peer_order.hpp"
 #include "common/wire/send_times.hpp"
 #include "daemons/hb-comm/comm_core.hpp"

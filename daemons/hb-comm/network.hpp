@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ipc/master.hpp"
+#include "common/ipc/master.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-comm/comm_core.hpp"
 #include "daemons/hb-comm/links/link_plan.hpp"

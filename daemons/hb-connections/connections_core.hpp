@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/ipc/connections.hpp"
+#include "common/ipc/connections.hpp"
 #include "daemons/hb-connections/own_list.hpp"
 #include "daemons/hb-connections/peer_list.hpp"
 #include "daemons/hb-connections/wake_failures.hpp"

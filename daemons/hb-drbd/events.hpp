@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/mirror.hpp"
+#include "common/model/mirror.hpp"
 
 namespace hb::drbd {
 

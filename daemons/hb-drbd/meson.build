@@ -5,7 +5,7 @@ drbd_lib = static_library('hb_drbd_core', 'events.cpp', 'options.cpp', 'orders.c
   include_directories: root_inc, dependencies: fmt_dep)
 drbd_dep = declare_dependency(link_with: drbd_lib, include_directories: root_inc, dependencies: fmt_dep)
 hb_drbd = executable('hb-drbd', 'actions.cpp', 'handler.cpp', 'main.cpp', 'tools.cpp', 'verdict_file.cpp',
-  '../../common/base/mirror.cpp', '../../common/base/text.cpp',
+  '../../common/model/mirror.cpp', '../../common/base/text.cpp',
   '../../common/runtime/file_access.cpp', '../../common/runtime/program.cpp', '../../common/runtime/state_file.cpp',
   dependencies: drbd_dep, link_args: only_used, install: true, install_dir: libexec_dir)
 drbd_peer_outdater = custom_target('drbd-peer-outdater', input: hb_drbd, output: 'drbd-peer-outdater',

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "common/base/mirror.hpp"
 #include "common/base/result.hpp"
+#include "common/model/mirror.hpp"
 
 namespace hb::drbd {
 

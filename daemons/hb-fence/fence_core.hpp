@@ -21,8 +21,8 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/ipc/fence_resource.hpp"
 #include "common/config/settings.hpp"
+#include "common/ipc/fence_resource.hpp"
 
 namespace hb::fence {
 

@@ -7,8 +7,8 @@
 
 #include <thread>
 
-#include "common/config/change_steps.hpp"
-#include "common/config/cluster_change.hpp"
+#include "common/change/change_steps.hpp"
+#include "common/change/cluster_change.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"

@@ -3,9 +3,9 @@
 
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
-#include "common/base/ipc/admin.hpp"
 #include "common/config/rehearsal_note.hpp"
+#include "common/ipc/admin.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb::finish {
 

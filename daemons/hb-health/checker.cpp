@@ -7,8 +7,8 @@
 #include <map>
 #include <utility>
 
-#include "common/base/ipc/health_checker.hpp"
 #include "common/config/parser.hpp"
+#include "common/ipc/health_checker.hpp"
 #include "common/runtime/channel.hpp"
 #include "daemons/hb-health/host_checks.hpp"
 #include "daemons/skeleton/line_command.hpp"

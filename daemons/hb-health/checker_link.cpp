@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/ipc/health_checker.hpp"
+#include "common/ipc/health_checker.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "proto/codec.hpp"
 

@@ -14,8 +14,8 @@
 #include <utility>
 
 #include "common/config/command_words.hpp"
+#include "common/config/host/script_environment.hpp"
 #include "common/config/redaction.hpp"
-#include "common/config/script_environment.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-health/answers.hpp"

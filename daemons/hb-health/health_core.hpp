@@ -20,10 +20,10 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/ipc/health_resource.hpp"
-#include "common/base/ipc/master.hpp"
 #include "common/base/time.hpp"
 #include "common/config/settings.hpp"
+#include "common/ipc/health_resource.hpp"
+#include "common/ipc/master.hpp"
 
 namespace hb::health {
 

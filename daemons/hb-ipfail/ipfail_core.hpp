@@ -20,11 +20,11 @@
 #include <variant>
 #include <vector>
 
-#include "common/base/cluster_state.hpp"
 #include "common/base/event.hpp"
-#include "common/base/ids.hpp"
-#include "common/base/ipc/membership_ipfail.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/membership_ipfail.hpp"
+#include "common/model/cluster_state.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::ipfail {
 

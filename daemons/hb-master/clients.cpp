@@ -11,11 +11,11 @@
 #include <set>
 #include <utility>
 
-#include "common/base/message_ways.hpp"
 #include "common/config/command_words.hpp"
-#include "common/config/rc_scripts.hpp"
+#include "common/config/host/rc_scripts.hpp"
+#include "common/config/host/script_environment.hpp"
 #include "common/config/redaction.hpp"
-#include "common/config/script_environment.hpp"
+#include "common/model/message_ways.hpp"
 #include "common/runtime/private_words.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/skeleton/arguments.hpp"

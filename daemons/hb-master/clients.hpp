@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "common/config/load.hpp"
+#include "common/config/host/load.hpp"
 #include "common/log/logger.hpp"
 #include "common/runtime/child_process.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"

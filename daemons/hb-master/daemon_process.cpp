@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
-#include "common/base/ipc/hello.hpp"
 #include "common/base/limits.hpp"
 #include "common/config/secrets.hpp"
+#include "common/ipc/hello.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "proto/codec.hpp"
 

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/ipc/master.hpp"
 #include "common/base/result.hpp"
+#include "common/ipc/master.hpp"
 #include "common/runtime/channel.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/event_loop.hpp"

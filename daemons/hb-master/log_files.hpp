@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ipc/master.hpp"
+#include "common/ipc/master.hpp"
 #include "common/log/logger.hpp"
 #include "common/runtime/unique_fd.hpp"
 

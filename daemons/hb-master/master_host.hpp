@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ipc/master.hpp"
-#include "common/base/reload_outcome.hpp"
-#include "common/config/load.hpp"
+#include "common/config/host/load.hpp"
+#include "common/ipc/master.hpp"
+#include "common/model/reload_outcome.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
 
 namespace hb::master {

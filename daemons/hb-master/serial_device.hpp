@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ipc/master.hpp"
 #include "common/base/result.hpp"
 #include "common/config/settings.hpp"
+#include "common/ipc/master.hpp"
 #include "common/runtime/unique_fd.hpp"
 
 namespace hb::master {

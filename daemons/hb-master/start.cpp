@@ -19,11 +19,11 @@
 #include <stdexcept>
 #include <utility>
 
-#include "common/base/ipc/program.hpp"
 #include "common/base/limits.hpp"
-#include "common/base/state_table.hpp"
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
+#include "common/ipc/program.hpp"
+#include "common/model/state_table.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
 #include "common/runtime/privileges.hpp"

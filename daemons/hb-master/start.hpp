@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "common/config/assess.hpp"
-#include "common/config/cluster_change.hpp"
+#include "common/change/cluster_change.hpp"
+#include "common/config/checks/assess.hpp"
 #include "common/config/file_set.hpp"
 #include "common/log/logger.hpp"
 #include "common/runtime/child_process.hpp"

@@ -24,8 +24,8 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/ipc/program.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/program.hpp"
 #include "daemons/hb-master/topology.hpp"
 
 namespace hb::master {

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "common/base/ipc/program.hpp"
+#include "common/ipc/program.hpp"
 
 namespace hb::master {
 

@@ -1,4 +1,4 @@
-// TroubleWatch: collects what is wrong on this host (common/base/host_trouble.hpp), and keeps
+// TroubleWatch: collects what is wrong on this host (common/model/host_trouble.hpp), and keeps
 // hb-membership told. It asks the suite's processes whether they are there, and kills those that
 // SilenceCore gives up; SupervisorCore then starts their successors.
 #pragma once

@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "common/base/ipc/hello.hpp"
+#include "common/ipc/hello.hpp"
 #include "proto/codec.hpp"
 
 namespace hb::membership {

@@ -13,7 +13,7 @@
 
 #include "common/runtime/channel.hpp"
 #include "common/runtime/events.hpp"
-#include "daemons/hb-membership/clients.hpp"
+#include "daemons/hb-membership/control/clients.hpp"
 #include "daemons/skeleton/daemon_main.hpp"
 
 namespace hb::membership {

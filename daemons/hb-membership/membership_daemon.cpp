@@ -16,8 +16,8 @@
 #include "common/status/data_summary.hpp"
 #include "common/status/failing_checks.hpp"
 #include "common/status/slow_stops.hpp"
-#include "daemons/hb-membership/facts.hpp"
-#include "daemons/hb-membership/parameter.hpp"
+#include "daemons/hb-membership/control/parameter.hpp"
+#include "daemons/hb-membership/views/facts.hpp"
 
 namespace hb::membership {
 namespace {

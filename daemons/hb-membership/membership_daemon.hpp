@@ -13,18 +13,18 @@
 #include <set>
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 #include "common/status/passing.hpp"
-#include "daemons/hb-membership/change_course.hpp"
-#include "daemons/hb-membership/control_server.hpp"
-#include "daemons/hb-membership/edge.hpp"
-#include "daemons/hb-membership/group_history.hpp"
-#include "daemons/hb-membership/group_news.hpp"
-#include "daemons/hb-membership/ipfail_news.hpp"
-#include "daemons/hb-membership/membership_core.hpp"
-#include "daemons/hb-membership/outage_recorder.hpp"
-#include "daemons/hb-membership/outages.hpp"
-#include "daemons/hb-membership/ping_nodes.hpp"
+#include "daemons/hb-membership/control/control_server.hpp"
+#include "daemons/hb-membership/history/change_course.hpp"
+#include "daemons/hb-membership/history/group_history.hpp"
+#include "daemons/hb-membership/history/group_news.hpp"
+#include "daemons/hb-membership/history/outage_recorder.hpp"
+#include "daemons/hb-membership/history/outages.hpp"
+#include "daemons/hb-membership/views/edge.hpp"
+#include "daemons/hb-membership/views/ipfail_news.hpp"
+#include "daemons/hb-membership/views/membership_core.hpp"
+#include "daemons/hb-membership/views/ping_nodes.hpp"
 #include "daemons/skeleton/shell.hpp"
 
 namespace hb::membership {

@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "common/base/message_ways.hpp"
 #include "common/base/text.hpp"
+#include "common/model/message_ways.hpp"
 #include "common/runtime/private_words.hpp"
 
 namespace hb::message {

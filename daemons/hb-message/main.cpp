@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/message_ways.hpp"
 #include "common/config/redaction.hpp"
+#include "common/model/message_ways.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/event_loop.hpp"

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
 #include "common/base/event.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb::notify {
 

@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "common/config/rc_scripts.hpp"
+#include "common/config/host/rc_scripts.hpp"
 #include "common/log/rate_limiter.hpp"
 #include "common/runtime/system_clock.hpp"
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "common/base/host_trouble.hpp"
+#include "common/model/host_trouble.hpp"
 
 namespace hb::notify {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "common/base/own_lines.hpp"
 #include "common/base/text.hpp"
+#include "common/model/own_lines.hpp"
 
 namespace hb::postgresql {
 namespace {

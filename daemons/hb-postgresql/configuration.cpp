@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "common/base/own_lines.hpp"
 #include "common/base/text.hpp"
+#include "common/model/own_lines.hpp"
 #include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
 #include "daemons/hb-postgresql/server.hpp"

@@ -13,6 +13,6 @@ hb_postgresql = executable('hb-postgresql',
   'archive.cpp', 'config_check.cpp', 'examination.cpp', 'node_files.cpp', 'readers.cpp', 'release.cpp',
   'restore.cpp', 'slots.cpp', 'upkeep.cpp', '../../common/runtime/system_clock.cpp',
   'status.cpp', 'upstream.cpp', 'own_writes.cpp', 'stamp.cpp', 'volume.cpp', 'wal_files.cpp',
-  '../../common/base/data_history.cpp', '../../common/base/text.cpp', '../../common/runtime/program.cpp',
+  '../../common/model/data_history.cpp', '../../common/base/text.cpp', '../../common/runtime/program.cpp',
   dependencies: [postgresql_dep, dependency('libpq')], link_args: only_used,
   install: true, install_dir: libexec_dir)

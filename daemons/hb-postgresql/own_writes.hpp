@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "common/base/data_history.hpp"
+#include "common/model/data_history.hpp"
 #include "daemons/hb-postgresql/upstream.hpp"
 
 namespace hb::postgresql {

@@ -2,7 +2,7 @@
 
 #include <csignal>
 
-#include "common/base/own_lines.hpp"
+#include "common/model/own_lines.hpp"
 #include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/roles.hpp"

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "common/base/data_history.hpp"
+#include "common/model/data_history.hpp"
 #include "daemons/hb-postgresql/instance.hpp"
 
 namespace hb::postgresql {

@@ -3,8 +3,8 @@
 #include <string_view>
 
 #include "common/runtime/command_line.hpp"
-#include "daemons/hb-resource/groups/release_all.hpp"
 #include "daemons/hb-resource/make_daemon.hpp"
+#include "daemons/hb-resource/release_all.hpp"
 #include "daemons/programs.hpp"
 #include "daemons/skeleton/daemon_main.hpp"
 

@@ -3,8 +3,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "daemons/hb-resource/groups/host_agents.hpp"
-#include "daemons/hb-resource/groups/run_directory.hpp"
+#include "daemons/hb-resource/host/run_directory.hpp"
+#include "daemons/hb-resource/host_agents.hpp"
 #include "daemons/hb-resource/resource_daemon.hpp"
 
 namespace hb::resource {

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "common/base/overloaded.hpp"
-#include "common/base/watchdog_times.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/coverage.hpp"
 #include "common/config/regroup.hpp"
+#include "common/model/watchdog_times.hpp"
 
 namespace hb::resource {
 

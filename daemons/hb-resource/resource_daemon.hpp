@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "daemons/hb-resource/groups/group_agents.hpp"
-#include "daemons/hb-resource/groups/known_groups.hpp"
+#include "daemons/hb-resource/group_agents.hpp"
+#include "daemons/hb-resource/known_groups.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
 #include "daemons/skeleton/shell.hpp"
 

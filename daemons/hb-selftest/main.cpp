@@ -12,8 +12,8 @@
 #include <cstdio>
 #include <string>
 
-#include "common/base/self_test.hpp"
-#include "common/base/state_table.hpp"
+#include "common/model/self_test.hpp"
+#include "common/model/state_table.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/unique_fd.hpp"

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/group_name.hpp"
 #include "common/base/text.hpp"
 #include "common/log/secret_values.hpp"
+#include "common/model/group_name.hpp"
 
 namespace hb::web {
 namespace {

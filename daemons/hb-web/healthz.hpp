@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 #include "daemons/hb-web/page.hpp"
 
 namespace hb::web {

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
 #include "common/base/event.hpp"
 #include "common/base/time.hpp"
+#include "common/model/cluster_status.hpp"
 #include "common/status/incident.hpp"
 
 namespace hb::web {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 #include "daemons/hb-web/incidents.hpp"
 
 namespace hb::web {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "common/base/fingerprint.hpp"
-#include "common/base/group_name.hpp"
 #include "common/base/markup.hpp"
 #include "common/base/text.hpp"
+#include "common/model/group_name.hpp"
 #include "common/status/group_down.hpp"
 #include "common/status/incident_html.hpp"
 #include "common/status/verdict.hpp"

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 #include "daemons/hb-web/incidents.hpp"
 
 namespace hb::web {

@@ -7,9 +7,9 @@
 #include <optional>
 #include <vector>
 
-#include "common/base/group_name.hpp"
 #include "common/base/ip_address.hpp"
 #include "common/base/markup.hpp"
+#include "common/model/group_name.hpp"
 #include "common/status/data_problems.hpp"
 #include "common/status/incident_html.hpp"
 #include "common/status/obstacle.hpp"

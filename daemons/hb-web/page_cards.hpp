@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 #include "common/status/problem.hpp"
 
 namespace hb::web {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "common/base/probe_window.hpp"
+#include "common/model/probe_window.hpp"
 
 namespace hb::witness {
 

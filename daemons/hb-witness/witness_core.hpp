@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/frame.hpp"
-#include "common/base/witness.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/witness.hpp"
 #include "common/wire/send_times.hpp"
 #include "common/wire/witness_talk.hpp"
 

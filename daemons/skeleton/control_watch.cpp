@@ -9,8 +9,8 @@
 #include <utility>
 #include <variant>
 
-#include "common/base/ipc/control.hpp"
-#include "common/base/ipc/hello.hpp"
+#include "common/ipc/control.hpp"
+#include "common/ipc/hello.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "proto/codec.hpp"
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/cluster_status.hpp"
 #include "common/base/event.hpp"
+#include "common/model/cluster_status.hpp"
 #include "common/runtime/channel.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"

@@ -13,11 +13,11 @@
 #include <optional>
 #include <utility>
 
-#include "common/base/ipc/hello.hpp"
 #include "common/base/limits.hpp"
-#include "common/base/watchdog_times.hpp"
 #include "common/config/secrets.hpp"
+#include "common/ipc/hello.hpp"
 #include "common/log/backlog.hpp"
+#include "common/model/watchdog_times.hpp"
 #include "common/runtime/channel.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/skeleton/arguments.hpp"

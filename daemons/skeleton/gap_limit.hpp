@@ -7,7 +7,7 @@
 #include <functional>
 #include <utility>
 
-#include "common/base/reload_times.hpp"
+#include "common/model/reload_times.hpp"
 #include "common/runtime/clock.hpp"
 
 namespace hb::skeleton {

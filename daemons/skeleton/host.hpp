@@ -10,9 +10,9 @@
 #include <string_view>
 
 #include "common/base/event.hpp"
-#include "common/base/ipc/master.hpp"
-#include "common/base/ipc/message.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/master.hpp"
+#include "common/ipc/message.hpp"
 #include "common/runtime/clock.hpp"
 #include "common/runtime/send_result.hpp"
 #include "common/runtime/unique_fd.hpp"

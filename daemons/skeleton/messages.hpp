@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/ipc/message.hpp"
-#include "common/base/ipc/program.hpp"
 #include "common/base/result.hpp"
+#include "common/ipc/message.hpp"
+#include "common/ipc/program.hpp"
 
 namespace hb::skeleton {
 

@@ -11,8 +11,8 @@
 #include <initializer_list>
 #include <optional>
 
-#include "common/base/ipc/program.hpp"
 #include "common/base/result.hpp"
+#include "common/ipc/program.hpp"
 #include "common/runtime/privileges.hpp"
 
 namespace hb::skeleton {

@@ -7,7 +7,7 @@
 #include <memory>
 #include <optional>
 
-#include "common/base/ipc/master.hpp"
+#include "common/ipc/master.hpp"
 #include "common/runtime/channel.hpp"
 #include "common/runtime/child_process.hpp"
 

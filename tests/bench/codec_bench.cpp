@@ -1,8 +1,8 @@
 // What a heartbeat costs in the codecs: build/tests/bench/codec_bench.
 #include <benchmark/benchmark.h>
 
-#include "common/base/cluster_state.hpp"
-#include "common/base/ipc/comm_membership.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/model/cluster_state.hpp"
 #include "proto/codec.hpp"
 
 namespace {

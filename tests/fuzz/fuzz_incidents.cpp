@@ -10,8 +10,8 @@
 #include "common/status/incident.hpp"
 #include "daemons/hb-web/page.hpp"
 #include "tests/unit/tools/control/scene.hpp"
-#include "tools/hactl/log_file.hpp"
-#include "tools/hactl/timeline.hpp"
+#include "tools/hactl/diagnose/log_file.hpp"
+#include "tools/hactl/diagnose/timeline.hpp"
 
 int fuzz_incidents(const std::uint8_t* data, std::size_t size) {
     constexpr std::int64_t kNow = 1'790'000'000'000;

@@ -7,7 +7,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/base/text.hpp"
-#include "tools/hactl/join_talk.hpp"
+#include "tools/hactl/setup/join_talk.hpp"
 
 namespace hb::hactl {
 namespace {

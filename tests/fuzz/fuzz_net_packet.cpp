@@ -4,7 +4,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/wire/byte_order.hpp"
-#include "tools/hactl/net_packets.hpp"
+#include "tools/hactl/diagnose/net_packets.hpp"
 
 int fuzz_net_packet(const std::uint8_t* data, std::size_t size) {
     constexpr std::uint16_t kPort = 694;

@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "common/base/assert.hpp"
-#include "common/config/cluster_change.hpp"
+#include "common/change/cluster_change.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/rehearsal_note.hpp"
 #include "common/wire/sealed_text.hpp"

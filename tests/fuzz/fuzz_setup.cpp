@@ -3,8 +3,8 @@
 #include <cstdint>
 
 #include "common/base/assert.hpp"
-#include "common/base/ipc/master.hpp"
 #include "common/config/parser.hpp"
+#include "common/ipc/master.hpp"
 #include "proto/codec.hpp"
 
 int fuzz_setup(const std::uint8_t* data, std::size_t size) {

@@ -6,13 +6,13 @@
 #include <tuple>
 
 #include "common/base/assert.hpp"
-#include "common/base/ipc/master.hpp"
-#include "common/config/assess.hpp"
-#include "common/config/check_exposure.hpp"
+#include "common/config/checks/assess.hpp"
+#include "common/config/checks/check_exposure.hpp"
 #include "common/config/compare.hpp"
-#include "common/config/load.hpp"
+#include "common/config/host/load.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/reload_plan.hpp"
+#include "common/ipc/master.hpp"
 #include "common/log/secret_values.hpp"
 #include "proto/codec.hpp"
 

@@ -10,7 +10,7 @@
 
 #include "daemons/control/client.hpp"
 #include "tests/lab/watchdog_stand_in.hpp"
-#include "tools/hactl/json.hpp"
+#include "tools/hactl/show/json.hpp"
 
 namespace hb::lab {
 namespace {

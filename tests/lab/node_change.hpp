@@ -5,7 +5,7 @@
 
 #include <sstream>
 
-#include "common/config/cluster_change.hpp"
+#include "common/change/cluster_change.hpp"
 #include "tests/lab/cluster_test.hpp"
 
 namespace hb::lab {

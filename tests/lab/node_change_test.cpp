@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "common/config/cluster_change.hpp"
+#include "common/change/cluster_change.hpp"
 #include "tests/lab/witness_host.hpp"
 
 namespace hb::lab {

@@ -1,7 +1,7 @@
 // What a node remembers, and what it does if a file of the table of state is damaged.
 #include <ctime>
 
-#include "common/base/state_table.hpp"
+#include "common/model/state_table.hpp"
 #include "tests/lab/node_change.hpp"
 
 namespace hb::lab {

@@ -1,6 +1,6 @@
 // An admin stops, starts and restarts a group, commands the other node, and goes on without it.
 #include "common/base/text.hpp"
-#include "common/config/cluster_change.hpp"
+#include "common/change/cluster_change.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/witness_host.hpp"
 

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "common/base/probe_window.hpp"
 #include "common/config/parser.hpp"
+#include "common/model/probe_window.hpp"
 #include "tests/lab/replicated_postgresql.hpp"
 #include "tests/lab/witness_host.hpp"
 #include "tests/paths.hpp"

@@ -7,8 +7,8 @@
 #include <memory>
 #include <tuple>
 
-#include "common/base/release.hpp"
 #include "common/base/version.hpp"
+#include "common/model/release.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/replicated_postgresql.hpp"
 #include "tests/lab/waiting_clients.hpp"

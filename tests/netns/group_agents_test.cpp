@@ -10,8 +10,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "daemons/hb-resource/groups/host_agents.hpp"
-#include "daemons/hb-resource/groups/release_all.hpp"
+#include "daemons/hb-resource/host_agents.hpp"
+#include "daemons/hb-resource/release_all.hpp"
 #include "tests/netns/groups_in_test.hpp"
 #include "tests/netns/netns_test.hpp"
 #include "tests/paths.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "daemons/hb-resource/groups/host_agents.hpp"
+#include "daemons/hb-resource/host_agents.hpp"
 
 namespace hb::netns {
 

@@ -12,7 +12,7 @@
 #include <set>
 
 #include "common/config/built_in.hpp"
-#include "daemons/hb-resource/agents/agent.hpp"
+#include "daemons/hb-agent/agent.hpp"
 #include "tests/lab/engine_stand_in.hpp"
 #include "tests/netns/netns_test.hpp"
 #include "tests/paths.hpp"

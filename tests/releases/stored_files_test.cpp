@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "common/base/file_tree.hpp"
-#include "common/base/orders.hpp"
-#include "common/base/outage_record.hpp"
-#include "common/config/cluster_change.hpp"
+#include "common/change/cluster_change.hpp"
+#include "common/model/file_tree.hpp"
+#include "common/model/orders.hpp"
+#include "common/model/outage_record.hpp"
 #include "common/status/incident.hpp"
 #include "daemons/hb-connections/page.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"

@@ -1,8 +1,8 @@
 #include "tests/sim/cluster_config.hpp"
 
-#include "common/base/group_change.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/model/group_change.hpp"
 #include "tests/sim/sim_provider.hpp"
 
 namespace hb::sim {

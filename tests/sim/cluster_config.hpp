@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
-#include "common/base/probe_window.hpp"
 #include "common/base/time.hpp"
 #include "common/config/settings.hpp"
-#include "daemons/hb-membership/membership_core.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/probe_window.hpp"
+#include "daemons/hb-membership/views/membership_core.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
 #include "daemons/hb-witness/witness_core.hpp"
 #include "tests/sim/prng.hpp"

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "common/base/ids.hpp"
+#include "common/model/ids.hpp"
 #include "daemons/hb-fence/fence_core.hpp"
 #include "tests/sim/world.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "daemons/hb-resource/groups/group_agents.hpp"
+#include "daemons/hb-resource/group_agents.hpp"
 #include "tests/sim/sim_kernel.hpp"
 
 namespace hb::sim {

@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "common/base/ipc/program.hpp"
+#include "common/ipc/program.hpp"
 #include "daemons/hb-master/topology.hpp"
 
 namespace hb::sim {

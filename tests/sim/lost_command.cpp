@@ -4,7 +4,7 @@
 
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/membership_process.hpp"
-#include "tools/hactl/lost_plan.hpp"
+#include "tools/hactl/operate/lost_plan.hpp"
 
 namespace hb::sim {
 namespace {

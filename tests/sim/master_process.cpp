@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "common/base/overloaded.hpp"
-#include "common/base/watchdog_times.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/reload_plan.hpp"
+#include "common/model/watchdog_times.hpp"
 #include "daemons/hb-master/state/marks_file.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/resource_process.hpp"

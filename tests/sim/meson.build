@@ -18,7 +18,7 @@ sim_lib = static_library(
   'data_scripts.cpp', 'matrix.cpp', 'profiles.cpp', 'profiles_changes.cpp', 'profiles_data.cpp',
   'profiles_rollback.cpp', 'profiles_routed.cpp', 'profiles_sick.cpp', 'profiles_witness.cpp',
   'rules.cpp', 'runs.cpp', 'scripts.cpp', 'scripts_witness.cpp',
-  '../../tools/hactl/lost_plan.cpp',
+  '../../tools/hactl/operate/lost_plan.cpp',
   include_directories: root_inc,
   dependencies: [health_dep, drbd_dep],
   override_options: core_options + ['unity_size=14'],

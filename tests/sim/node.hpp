@@ -15,10 +15,10 @@
 #include <set>
 #include <string>
 
-#include "common/base/ids.hpp"
-#include "common/base/ipc/master.hpp"
-#include "common/base/ipc/message.hpp"
-#include "common/config/cluster_change.hpp"
+#include "common/change/cluster_change.hpp"
+#include "common/ipc/master.hpp"
+#include "common/ipc/message.hpp"
+#include "common/model/ids.hpp"
 #include "daemons/hb-comm/compat/old_heartbeats.hpp"
 #include "daemons/hb-comm/links/announced_deadtimes.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"

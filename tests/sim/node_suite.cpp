@@ -2,7 +2,7 @@
 // processes, the watchdog device, and the admin who edits the files.
 #include <algorithm>
 
-#include "common/base/watchdog_times.hpp"
+#include "common/model/watchdog_times.hpp"
 #include "daemons/hb-fence/fence_daemon.hpp"
 #include "daemons/hb-health/health_daemon.hpp"
 #include "daemons/hb-ipfail/ipfail_daemon.hpp"

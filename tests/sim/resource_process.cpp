@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/watchdog_times.hpp"
+#include "common/model/watchdog_times.hpp"
 #include "daemons/hb-resource/resource_daemon.hpp"
 #include "tests/sim/cluster.hpp"
 

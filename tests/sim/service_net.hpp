@@ -14,8 +14,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
+#include "common/model/ids.hpp"
 #include "tests/sim/world.hpp"
 
 namespace hb::sim {

@@ -9,9 +9,9 @@
 #include <memory>
 #include <vector>
 
-#include "common/base/frame.hpp"
-#include "common/base/ids.hpp"
-#include "common/base/node_set.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/node_set.hpp"
 #include "tests/sim/world.hpp"
 
 namespace hb::sim {

@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "common/base/cluster_state.hpp"
 #include "common/base/line_budget.hpp"
+#include "common/model/cluster_state.hpp"
 #include "common/wire/envelope.hpp"
 #include "common/wire/line_framing.hpp"
 #include "daemons/hb-comm/compat/slow_frames.hpp"

@@ -46,7 +46,7 @@ CONSTANTS_ONLY = {
     'daemons/hb-comm/media/interface_table.cpp': {'<linux/if_addr.h>'},
     'daemons/hb-resource/addresses/address_agent.cpp': {'<linux/if_addr.h>', '<net/if.h>'},
     'daemons/hb-resource/addresses/address_words.cpp': {'<linux/if_addr.h>'},
-    'daemons/hb-resource/groups/group_agents.hpp': {'<sys/types.h>'},
+    'daemons/hb-resource/group_agents.hpp': {'<sys/types.h>'},
 }
 NOW = re.compile(r'(steady_clock|system_clock)::now\(|clock_gettime\(')
 
@@ -177,7 +177,7 @@ def check_logs_line_by_line(complain):
 # What people may type has its place in the manual.
 def check_manual(complain):
     page = (ROOT / 'docs/man/hactl.8').read_text().replace('\\-', '-')
-    main = '\n'.join(path.read_text() for path in sorted(ROOT.glob('tools/hactl/*.cpp')))
+    main = '\n'.join(path.read_text() for path in sorted(ROOT.glob('tools/hactl/**/*.cpp')))
     for found in re.finditer(r'add_(?:option|flag)\(\s*"((?:--[a-z-]+,?!?)+)', main):
         for option in re.findall(r'--[a-z-]+', found[1]):
             if not re.search(re.escape(option) + r'(?![a-z-])', page):

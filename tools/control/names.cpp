@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/group_name.hpp"
 #include "common/config/suggest.hpp"
 #include "common/log/secret_values.hpp"
+#include "common/model/group_name.hpp"
 
 namespace hb::control {
 

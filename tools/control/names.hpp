@@ -4,7 +4,7 @@
 #include <expected>
 #include <string>
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb::control {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
-#include "common/base/ipc/membership_resource.hpp"
+#include "common/ipc/membership_resource.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb::control {
 

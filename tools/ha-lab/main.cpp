@@ -9,7 +9,7 @@
 #include "tools/ha-lab/chaos/campaign.hpp"
 #include "tools/ha-lab/enter.hpp"
 #include "tools/ha-lab/lab_server.hpp"
-#include "tools/hactl/usage.hpp"
+#include "tools/hactl/frame/usage.hpp"
 
 namespace hb::lab {
 namespace {

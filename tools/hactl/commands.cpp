@@ -20,12 +20,12 @@
 #include "common/status/verdict.hpp"
 #include "tools/control/names.hpp"
 #include "tools/control/subscription.hpp"
-#include "tools/hactl/group_files.hpp"
-#include "tools/hactl/json.hpp"
-#include "tools/hactl/not_running.hpp"
-#include "tools/hactl/report_json.hpp"
-#include "tools/hactl/show.hpp"
-#include "tools/hactl/terminal.hpp"
+#include "tools/hactl/change/group_files.hpp"
+#include "tools/hactl/diagnose/report_json.hpp"
+#include "tools/hactl/frame/not_running.hpp"
+#include "tools/hactl/frame/terminal.hpp"
+#include "tools/hactl/show/json.hpp"
+#include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {
 

@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ipc/membership_resource.hpp"
-#include "common/base/reload_outcome.hpp"
 #include "common/base/time.hpp"
 #include "common/base/version.hpp"
 #include "common/config/file_set.hpp"
+#include "common/ipc/membership_resource.hpp"
+#include "common/model/reload_outcome.hpp"
 #include "daemons/control/exit_code.hpp"
 
 namespace hb::hactl {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 #include "daemons/control/client.hpp"
 
 namespace hb::heartbeat {

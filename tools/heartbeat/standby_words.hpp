@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "common/base/ipc/membership_resource.hpp"
+#include "common/ipc/membership_resource.hpp"
 
 namespace hb::heartbeat {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "common/base/cluster_status.hpp"
 #include "common/config/settings.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb::rehearsal {
 

@@ -15,7 +15,7 @@
 #include "common/status/obstacle.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/control/wish.hpp"
-#include "tools/hactl/notify.hpp"
+#include "tools/hactl/diagnose/notify.hpp"
 
 namespace hb::rehearsal {
 namespace {

@@ -9,13 +9,13 @@
 #include <cstdio>
 #include <thread>
 
-#include "common/config/load.hpp"
+#include "common/config/host/load.hpp"
 #include "common/config/rehearsal_note.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/verdict.hpp"
-#include "tools/hactl/consent.hpp"
-#include "tools/hactl/proposal.hpp"
+#include "tools/hactl/change/proposal.hpp"
+#include "tools/hactl/frame/consent.hpp"
 #include "tools/rehearsal/player.hpp"
 
 namespace hb::rehearsal {

@@ -3,7 +3,7 @@
 
 #include "common/base/text.hpp"
 #include "common/config/agents/descriptions.hpp"
-#include "common/config/compose_files.hpp"
+#include "common/config/host/compose_files.hpp"
 #include "common/config/lexer.hpp"
 
 namespace hb::config {

@@ -2,8 +2,8 @@
 #include <fmt/format.h>
 
 #include "common/config/agents/descriptions.hpp"
-#include "common/config/find_agent.hpp"
-#include "common/config/interpreter.hpp"
+#include "common/config/host/find_agent.hpp"
+#include "common/config/host/interpreter.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/provider_addresses.hpp"
 

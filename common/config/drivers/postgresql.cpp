@@ -8,7 +8,7 @@
 
 #include "common/base/text.hpp"
 #include "common/config/data_spec.hpp"
-#include "common/config/find_agent.hpp"
+#include "common/config/host/find_agent.hpp"
 #include "common/config/values.hpp"
 #include "common/runtime/package_manager.hpp"
 

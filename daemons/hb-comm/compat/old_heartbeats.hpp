@@ -18,9 +18,9 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/ids.hpp"
-#include "common/base/ipc/comm_resource.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/comm_resource.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::comm {
 

@@ -13,8 +13,8 @@
 #include <optional>
 #include <vector>
 
-#include "common/base/frame.hpp"
 #include "common/base/time.hpp"
+#include "common/model/frame.hpp"
 
 namespace hb::comm {
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "common/base/frame.hpp"
+#include "common/model/frame.hpp"
 
 namespace hb::comm {
 

@@ -7,9 +7,9 @@
 
 #include <map>
 
-#include "common/base/frame.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/time.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::comm {
 

@@ -15,9 +15,9 @@
 #include <optional>
 #include <vector>
 
-#include "common/base/frame.hpp"
-#include "common/base/ipc/comm_membership.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/model/frame.hpp"
 
 namespace hb::comm {
 

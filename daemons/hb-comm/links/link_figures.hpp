@@ -23,10 +23,10 @@
 #include <optional>
 #include <vector>
 
-#include "common/base/frame.hpp"
-#include "common/base/ids.hpp"
-#include "common/base/node_map.hpp"
 #include "common/base/time.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/node_map.hpp"
 
 namespace hb::comm {
 

@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <deque>
 
-#include "common/base/ipc/comm_membership.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/comm_membership.hpp"
 
 namespace hb::comm {
 

@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "common/base/event.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/time.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::comm {
 

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
 #include "common/config/settings.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::comm {
 

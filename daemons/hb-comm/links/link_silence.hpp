@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "common/base/ids.hpp"
-#include "common/base/ipc/comm_membership.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::comm {
 

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/ids.hpp"
-#include "common/base/ipc/comm_membership.hpp"
-#include "common/base/node_map.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/node_map.hpp"
 #include "daemons/hb-comm/links/link_flaps.hpp"
 
 namespace hb::comm {

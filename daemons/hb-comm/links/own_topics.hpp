@@ -7,12 +7,12 @@
 #include <optional>
 #include <vector>
 
-#include "common/base/frame.hpp"
-#include "common/base/ids.hpp"
-#include "common/base/ipc/comm_membership.hpp"
-#include "common/base/node_map.hpp"
-#include "common/base/node_set.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/node_map.hpp"
+#include "common/model/node_set.hpp"
 
 namespace hb::comm {
 

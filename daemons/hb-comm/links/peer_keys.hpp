@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/ids.hpp"
-#include "common/base/node_map.hpp"
 #include "common/base/time.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/node_map.hpp"
 #include "common/wire/key_ring.hpp"
 
 namespace hb::comm {

@@ -5,8 +5,8 @@
 #include <map>
 #include <vector>
 
-#include "common/base/frame.hpp"
 #include "common/base/limits.hpp"
+#include "common/model/frame.hpp"
 #include "daemons/hb-comm/compat/topic_pieces.hpp"
 
 namespace hb::comm {

@@ -7,8 +7,8 @@
 #include <optional>
 #include <vector>
 
-#include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
+#include "common/model/ids.hpp"
 #include "daemons/hb-comm/links/link_plan.hpp"
 
 namespace hb::comm {

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "common/base/ipc/comm_membership.hpp"
+#include "common/ipc/comm_membership.hpp"
 #include "common/wire/witness_talk.hpp"
 
 namespace hb::comm {

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "common/base/frame.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/result.hpp"
 #include "common/config/settings.hpp"
 #include "common/log/logger.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/ids.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-comm/links/link_plan.hpp"

@@ -5,8 +5,8 @@
 // their frames still come.
 #pragma once
 
-#include "common/base/frame.hpp"
 #include "common/base/result.hpp"
+#include "common/model/frame.hpp"
 
 namespace hb::comm {
 

@@ -17,10 +17,10 @@
 #include <cstring>
 #include <utility>
 
-#include "common/base/cluster_state.hpp"
 #include "common/base/limits.hpp"
 #include "common/base/line_budget.hpp"
 #include "common/log/rate_limiter.hpp"
+#include "common/model/cluster_state.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/envelope.hpp"

@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "common/base/frame.hpp"
-#include "common/base/witness.hpp"
 #include "common/config/settings.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/witness.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/resolver.hpp"
 #include "common/runtime/unique_fd.hpp"

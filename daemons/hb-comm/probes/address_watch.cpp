@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "common/base/probe_window.hpp"
+#include "common/model/probe_window.hpp"
 
 namespace hb::comm {
 namespace {

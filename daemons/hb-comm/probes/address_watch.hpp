@@ -25,10 +25,10 @@
 #include <variant>
 #include <vector>
 
-#include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
-#include "common/base/ipc/comm_resource.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/comm_resource.hpp"
+#include "common/model/ids.hpp"
 #include "daemons/hb-comm/comm_core.hpp"
 
 namespace hb::comm {

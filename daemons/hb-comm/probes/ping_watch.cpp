@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "common/base/ping_times.hpp"
+#include "common/model/ping_times.hpp"
 
 namespace hb::comm {
 

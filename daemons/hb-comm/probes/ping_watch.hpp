@@ -16,9 +16,9 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/ipc/comm_membership.hpp"
-#include "common/base/ipc/comm_resource.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/ipc/comm_resource.hpp"
 #include "daemons/hb-comm/comm_core.hpp"
 
 namespace hb::comm {
@@ -29,7 +29,7 @@ class PingWatch {
   public:
     struct Settings {
         std::vector<PingNodeSettings> nodes;
-        Duration interval{};  // common/base/ping_times.hpp
+        Duration interval{};  // common/model/ping_times.hpp
         Duration deadping{};
     };
     PingWatch(Settings settings, MonoTime now);

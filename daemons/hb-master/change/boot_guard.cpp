@@ -6,7 +6,7 @@
 #include <csignal>
 #include <utility>
 
-#include "common/config/boot_links.hpp"
+#include "common/config/checks/boot_links.hpp"
 
 namespace hb::master {
 

@@ -1,4 +1,4 @@
-// BootGuard: keeps the services of groups from starting at boot (common/config/boot_links.hpp). It
+// BootGuard: keeps the services of groups from starting at boot (common/config/checks/boot_links.hpp). It
 // never waits for systemd.
 #pragma once
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "common/config/change_steps.hpp"
+#include "common/change/change_steps.hpp"
 #include "common/config/regroup.hpp"
 
 namespace hb::master {

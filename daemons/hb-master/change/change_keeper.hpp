@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "common/base/host_trouble.hpp"
+#include "common/model/host_trouble.hpp"
 #include "daemons/hb-master/change/files_host.hpp"
 #include "daemons/hb-master/supervisor.hpp"
 

@@ -12,9 +12,9 @@
 #include <optional>
 #include <string>
 
-#include "common/base/ipc/files.hpp"
 #include "common/config/file_set.hpp"
-#include "common/config/load.hpp"
+#include "common/config/host/load.hpp"
+#include "common/ipc/files.hpp"
 #include "common/runtime/clock.hpp"
 #include "daemons/hb-master/change/change_keeper.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/base/result.hpp"
-#include "common/config/cluster_change.hpp"
+#include "common/change/cluster_change.hpp"
 #include "common/config/file_set.hpp"
 #include "common/config/settings.hpp"
 

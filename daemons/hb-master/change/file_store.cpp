@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/state_table.hpp"
 #include "common/config/secrets.hpp"
+#include "common/model/state_table.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
 
 namespace hb::master {

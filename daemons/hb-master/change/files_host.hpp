@@ -6,8 +6,8 @@
 #include <functional>
 #include <string>
 
-#include "common/base/ipc/files.hpp"
-#include "common/config/load.hpp"
+#include "common/config/host/load.hpp"
+#include "common/ipc/files.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
 
 namespace hb::master {

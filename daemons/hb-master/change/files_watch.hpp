@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "common/base/host_trouble.hpp"
+#include "common/model/host_trouble.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-master/change/file_orders.hpp"

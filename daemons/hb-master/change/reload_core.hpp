@@ -18,8 +18,8 @@
 #include <variant>
 #include <vector>
 
-#include "common/base/ipc/program.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/program.hpp"
 
 namespace hb::master {
 

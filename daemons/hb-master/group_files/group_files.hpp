@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "common/base/ipc/master.hpp"
+#include "common/ipc/master.hpp"
 #include "daemons/hb-master/group_files/group_orders.hpp"
 #include "daemons/hb-master/group_files/tree_keeper.hpp"
 

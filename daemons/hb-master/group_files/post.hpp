@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "common/base/parcel.hpp"
+#include "common/model/parcel.hpp"
 #include "common/runtime/clock.hpp"
 
 namespace hb::master {

@@ -11,8 +11,8 @@
 #include <csignal>
 #include <utility>
 
-#include "common/base/own_lines.hpp"
 #include "common/base/text.hpp"
+#include "common/model/own_lines.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/trusted_path.hpp"
 #include "daemons/hb-master/group_files/tree_rules.hpp"

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/file_tree.hpp"
 #include "common/base/result.hpp"
+#include "common/model/file_tree.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/unique_fd.hpp"
 

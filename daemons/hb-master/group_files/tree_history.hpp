@@ -6,7 +6,7 @@
 #include <map>
 #include <vector>
 
-#include "common/base/file_tree.hpp"
+#include "common/model/file_tree.hpp"
 
 namespace hb::master {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/file_tree.hpp"
+#include "common/model/file_tree.hpp"
 #include "daemons/hb-master/group_files/post.hpp"
 #include "daemons/hb-master/group_files/tree_rules.hpp"
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ipc/group_files.hpp"
+#include "common/ipc/group_files.hpp"
 #include "common/runtime/clock.hpp"
 #include "daemons/hb-master/group_files/tree_job.hpp"
 

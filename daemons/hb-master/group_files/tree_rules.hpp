@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/file_tree.hpp"
 #include "common/base/result.hpp"
 #include "common/config/file_set.hpp"
 #include "common/config/settings.hpp"
+#include "common/model/file_tree.hpp"
 
 namespace hb::master {
 

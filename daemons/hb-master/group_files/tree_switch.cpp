@@ -18,9 +18,9 @@
 #include <set>
 #include <utility>
 
-#include "common/base/own_lines.hpp"
 #include "common/base/text.hpp"
 #include "common/config/files_lines.hpp"
+#include "common/model/own_lines.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-master/group_files/tree_access.hpp"

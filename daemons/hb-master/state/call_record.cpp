@@ -8,7 +8,7 @@
 #include <cstring>
 #include <utility>
 
-#include "common/base/state_table.hpp"
+#include "common/model/state_table.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/process_stat.hpp"

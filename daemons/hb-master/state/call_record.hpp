@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/host_trouble.hpp"
+#include "common/model/host_trouble.hpp"
 #include "common/runtime/unique_fd.hpp"
 
 namespace hb::master {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/ipc/data.hpp"
 #include "common/base/result.hpp"
+#include "common/ipc/data.hpp"
 
 namespace hb::master {
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "common/base/limits.hpp"
-#include "common/base/state_table.hpp"
 #include "common/base/text.hpp"
+#include "common/model/state_table.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/unique_fd.hpp"
 

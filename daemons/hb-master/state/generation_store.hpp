@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "common/base/result.hpp"
-#include "common/base/witness.hpp"
+#include "common/model/witness.hpp"
 
 namespace hb::master {
 

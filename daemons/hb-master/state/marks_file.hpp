@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/data_record.hpp"
 #include "common/base/result.hpp"
+#include "common/model/data_record.hpp"
 
 namespace hb::master {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ipc/master.hpp"
+#include "common/ipc/master.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/hb-master/state/state_store.hpp"

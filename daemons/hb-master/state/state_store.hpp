@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "common/base/host_trouble.hpp"
-#include "common/base/state_table.hpp"
 #include "common/log/logger.hpp"
+#include "common/model/host_trouble.hpp"
+#include "common/model/state_table.hpp"
 #include "common/runtime/background_writer.hpp"
 
 namespace hb::master {

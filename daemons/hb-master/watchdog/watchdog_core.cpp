@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "common/base/watchdog_times.hpp"
+#include "common/model/watchdog_times.hpp"
 
 namespace hb::master {
 

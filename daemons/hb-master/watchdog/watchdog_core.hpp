@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/ipc/program.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/program.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
 
 namespace hb::master {
@@ -50,7 +50,7 @@ struct DeviceFacts {
 class WatchdogCore {
   public:
     // A report holds for `limit`. From `now` on the daemons are being started: their first reports
-    // are waited for until `start_limit` from now (common/base/watchdog_times.hpp has both).
+    // are waited for until `start_limit` from now (common/model/watchdog_times.hpp has both).
     WatchdogCore(Duration limit, Duration start_limit, MonoTime now);
 
     // `well` false: hb-resource had to let go of something and could not (G5): the host is to be

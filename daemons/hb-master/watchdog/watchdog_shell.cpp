@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/base/watchdog_times.hpp"
+#include "common/model/watchdog_times.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "common/base/ipc/admin.hpp"
 #include "common/base/result.hpp"
+#include "common/ipc/admin.hpp"
 #include "daemons/hb-resource/data/data_facts.hpp"
 
 namespace hb::resource {

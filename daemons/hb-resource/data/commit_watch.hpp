@@ -6,8 +6,8 @@
 #include <optional>
 #include <utility>
 
-#include "common/base/data_history.hpp"
-#include "daemons/hb-resource/host/findings.hpp"
+#include "common/model/data_history.hpp"
+#include "daemons/hb-resource/groups/findings.hpp"
 
 namespace hb::resource {
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "common/base/data_record.hpp"
 #include "common/config/data_spec.hpp"
-#include "daemons/hb-resource/host/findings.hpp"
+#include "common/model/data_record.hpp"
+#include "daemons/hb-resource/groups/findings.hpp"
 
 namespace hb::resource {
 

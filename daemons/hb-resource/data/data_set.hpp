@@ -11,7 +11,7 @@
 #include <set>
 #include <string>
 
-#include "common/base/ipc/data.hpp"
+#include "common/ipc/data.hpp"
 #include "daemons/hb-resource/data/data_facts.hpp"
 #include "daemons/hb-resource/data/data_operations.hpp"
 

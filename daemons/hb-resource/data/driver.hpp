@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/data_record.hpp"
 #include "common/base/result.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/model/data_record.hpp"
 
 namespace hb::resource {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/ipc/data.hpp"
+#include "common/ipc/data.hpp"
 #include "daemons/hb-resource/data/driver.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
 

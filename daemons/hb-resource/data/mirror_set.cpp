@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "daemons/hb-resource/data/data_log.hpp"
-#include "daemons/hb-resource/ownership/soonest.hpp"
+#include "daemons/hb-resource/groups/soonest.hpp"
 
 namespace hb::resource {
 namespace {

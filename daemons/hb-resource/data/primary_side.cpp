@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <bit>
 
-#include "daemons/hb-resource/ownership/soonest.hpp"
+#include "daemons/hb-resource/groups/soonest.hpp"
 
 namespace hb::resource {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "common/base/ipc/data.hpp"
+#include "common/ipc/data.hpp"
 #include "daemons/hb-resource/data/data_facts.hpp"
 
 namespace hb::resource {

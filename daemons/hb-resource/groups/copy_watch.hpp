@@ -18,8 +18,8 @@
 #include <string>
 #include <vector>
 
-#include "common/base/ids.hpp"
 #include "common/base/time.hpp"
+#include "common/model/ids.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
 #include "daemons/hb-resource/groups/growing_pause.hpp"
 

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string>
 
-#include "common/base/cause.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/time.hpp"
+#include "common/model/cause.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::resource {
 

@@ -46,8 +46,8 @@
 #include <vector>
 
 #include "common/base/event.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/time.hpp"
+#include "common/model/ids.hpp"
 #include "daemons/hb-resource/groups/group_monitor.hpp"
 #include "daemons/hb-resource/groups/group_result.hpp"
 #include "daemons/hb-resource/groups/growing_pause.hpp"

@@ -16,7 +16,7 @@
 
 #include "daemons/hb-resource/groups/group_runner.hpp"
 #include "daemons/hb-resource/groups/growing_pause.hpp"
-#include "daemons/hb-resource/ownership/rules.hpp"
+#include "daemons/hb-resource/groups/rules.hpp"
 
 namespace hb::resource {
 

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/config/compose_files.hpp"
+#include "common/config/host/compose_files.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
-#include "daemons/hb-resource/kinds/engine_events.hpp"
 #include "daemons/hb-resource/kinds/service.hpp"
+#include "daemons/hb-resource/observers/engine_events.hpp"
 
 namespace hb::resource {
 namespace {

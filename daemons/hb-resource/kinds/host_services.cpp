@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "daemons/hb-resource/data/own_address.hpp"
+#include "daemons/hb-resource/host/own_address.hpp"
 
 namespace hb::resource {
 

@@ -11,17 +11,17 @@
 #include <vector>
 
 #include "common/base/result.hpp"
-#include "common/config/find_agent.hpp"
+#include "common/config/host/find_agent.hpp"
 #include "common/runtime/event_loop.hpp"
-#include "daemons/hb-resource/addresses/address_service.hpp"
-#include "daemons/hb-resource/data/driver_runner.hpp"
-#include "daemons/hb-resource/groups/group_agents.hpp"
-#include "daemons/hb-resource/groups/mount_watch.hpp"
-#include "daemons/hb-resource/groups/routing_watch.hpp"
-#include "daemons/hb-resource/groups/script_agent.hpp"
-#include "daemons/hb-resource/groups/started_here.hpp"
-#include "daemons/hb-resource/groups/unit_agent.hpp"
-#include "daemons/hb-resource/routed/kernel_routes.hpp"
+#include "daemons/hb-resource/group_agents.hpp"
+#include "daemons/hb-resource/host/address_service.hpp"
+#include "daemons/hb-resource/host/driver_runner.hpp"
+#include "daemons/hb-resource/host/kernel_routes.hpp"
+#include "daemons/hb-resource/host/script_agent.hpp"
+#include "daemons/hb-resource/host/started_here.hpp"
+#include "daemons/hb-resource/host/unit_agent.hpp"
+#include "daemons/hb-resource/observers/mount_watch.hpp"
+#include "daemons/hb-resource/observers/routing_watch.hpp"
 
 namespace hb::resource {
 

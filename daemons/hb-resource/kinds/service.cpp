@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "common/config/host/script_facts.hpp"
 #include "common/config/ocf_times.hpp"
 #include "common/config/provider_addresses.hpp"
-#include "common/config/script_facts.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
 #include "daemons/hb-resource/groups/script_rules.hpp"
 #include "daemons/hb-resource/groups/unit_rules.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "common/base/probe_window.hpp"
+#include "common/model/probe_window.hpp"
 
 namespace hb::resource {
 

@@ -9,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "daemons/hb-resource/groups/soonest.hpp"
 #include "daemons/hb-resource/ownership/address_questions.hpp"
 #include "daemons/hb-resource/ownership/connectivity.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
@@ -17,7 +18,6 @@
 #include "daemons/hb-resource/ownership/owner_table.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
-#include "daemons/hb-resource/ownership/soonest.hpp"
 
 namespace hb::resource {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "common/base/ip_address.hpp"
-#include "common/base/ipc/comm_resource.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/comm_resource.hpp"
 
 namespace hb::resource {
 

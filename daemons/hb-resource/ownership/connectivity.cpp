@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "daemons/hb-resource/ownership/soonest.hpp"
+#include "daemons/hb-resource/groups/soonest.hpp"
 
 namespace hb::resource {
 

@@ -6,8 +6,8 @@
 #include <functional>
 #include <vector>
 
-#include "common/base/probe_window.hpp"
-#include "daemons/hb-resource/ownership/soonest.hpp"
+#include "common/model/probe_window.hpp"
+#include "daemons/hb-resource/groups/soonest.hpp"
 
 namespace hb::resource {
 

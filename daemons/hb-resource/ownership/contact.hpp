@@ -8,9 +8,9 @@
 
 #include <optional>
 
-#include "common/base/ids.hpp"
-#include "common/base/ipc/comm_resource.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/comm_resource.hpp"
+#include "common/model/ids.hpp"
 #include "daemons/hb-resource/ownership/lease_book.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/ping_evidence.hpp"

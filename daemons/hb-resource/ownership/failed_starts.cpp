@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "daemons/hb-resource/ownership/soonest.hpp"
+#include "daemons/hb-resource/groups/soonest.hpp"
 
 namespace hb::resource {
 namespace {

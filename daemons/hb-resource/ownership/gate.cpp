@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "common/base/probe_window.hpp"
-#include "common/base/watchdog_times.hpp"
+#include "common/model/probe_window.hpp"
+#include "common/model/watchdog_times.hpp"
 
 namespace hb::resource {
 

@@ -10,12 +10,12 @@
 #include <string>
 #include <vector>
 
-#include "common/base/cluster_state.hpp"
-#include "common/base/ids.hpp"
-#include "common/base/ipc/comm_resource.hpp"
-#include "common/base/ipc/membership_resource.hpp"
 #include "common/base/time.hpp"
-#include "daemons/hb-resource/ownership/rules.hpp"
+#include "common/ipc/comm_resource.hpp"
+#include "common/ipc/membership_resource.hpp"
+#include "common/model/cluster_state.hpp"
+#include "common/model/ids.hpp"
+#include "daemons/hb-resource/groups/rules.hpp"
 
 namespace hb::resource {
 

@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "common/base/cluster_state.hpp"
 #include "common/base/ip_address.hpp"
 #include "common/base/time.hpp"
-#include "daemons/hb-resource/host/findings.hpp"
+#include "common/model/cluster_state.hpp"
+#include "daemons/hb-resource/groups/findings.hpp"
 #include "daemons/hb-resource/ownership/group_reach.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
 #include "daemons/hb-resource/ownership/promise.hpp"

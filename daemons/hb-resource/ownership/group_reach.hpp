@@ -10,9 +10,9 @@
 #include <optional>
 #include <utility>
 
-#include "common/base/cluster_state.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/time.hpp"
+#include "common/model/cluster_state.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::resource {
 

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "common/base/ipc/connections.hpp"
+#include "common/ipc/connections.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <map>
 
-#include "common/base/ids.hpp"
-#include "common/base/probe_window.hpp"
 #include "common/base/time.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/probe_window.hpp"
 
 namespace hb::resource {
 

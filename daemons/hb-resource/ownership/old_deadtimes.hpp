@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "common/base/reload_times.hpp"
 #include "common/base/time.hpp"
+#include "common/model/reload_times.hpp"
 
 namespace hb::resource {
 

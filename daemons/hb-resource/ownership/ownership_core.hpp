@@ -17,24 +17,24 @@
 #include <variant>
 #include <vector>
 
-#include "common/base/cluster_state.hpp"
 #include "common/base/event.hpp"
-#include "common/base/group_change.hpp"
-#include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
-#include "common/base/ipc/comm_resource.hpp"
-#include "common/base/ipc/fence_resource.hpp"
-#include "common/base/ipc/group_files.hpp"
-#include "common/base/ipc/health_resource.hpp"
-#include "common/base/ipc/master.hpp"
-#include "common/base/ipc/membership_resource.hpp"
-#include "common/base/node_set.hpp"
 #include "common/base/time.hpp"
 #include "common/config/settings.hpp"
+#include "common/ipc/comm_resource.hpp"
+#include "common/ipc/fence_resource.hpp"
+#include "common/ipc/group_files.hpp"
+#include "common/ipc/health_resource.hpp"
+#include "common/ipc/master.hpp"
+#include "common/ipc/membership_resource.hpp"
+#include "common/model/cluster_state.hpp"
+#include "common/model/group_change.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/node_set.hpp"
 #include "daemons/hb-resource/data/data_set.hpp"
+#include "daemons/hb-resource/groups/findings.hpp"
 #include "daemons/hb-resource/groups/group_result.hpp"
-#include "daemons/hb-resource/host/findings.hpp"
-#include "daemons/hb-resource/ownership/rules.hpp"
+#include "daemons/hb-resource/groups/rules.hpp"
 
 namespace hb::resource {
 

@@ -11,6 +11,7 @@
 
 #include <vector>
 
+#include "daemons/hb-resource/groups/soonest.hpp"
 #include "daemons/hb-resource/ownership/address_claims.hpp"
 #include "daemons/hb-resource/ownership/admin_wishes.hpp"
 #include "daemons/hb-resource/ownership/connectivity.hpp"
@@ -28,7 +29,6 @@
 #include "daemons/hb-resource/ownership/service_ports.hpp"
 #include "daemons/hb-resource/ownership/sickness.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
-#include "daemons/hb-resource/ownership/soonest.hpp"
 #include "daemons/hb-resource/ownership/starting.hpp"
 #include "daemons/hb-resource/ownership/stop_times.hpp"
 #include "daemons/hb-resource/ownership/stopping.hpp"

@@ -7,10 +7,10 @@
 #include <optional>
 #include <vector>
 
-#include "common/base/cluster_state.hpp"
-#include "common/base/ids.hpp"
-#include "common/base/obstacle.hpp"
-#include "daemons/hb-resource/ownership/rules.hpp"
+#include "common/model/cluster_state.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/obstacle.hpp"
+#include "daemons/hb-resource/groups/rules.hpp"
 
 namespace hb::resource {
 

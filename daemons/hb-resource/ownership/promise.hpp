@@ -8,8 +8,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "common/base/cluster_state.hpp"
-#include "common/base/ids.hpp"
+#include "common/model/cluster_state.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::resource {
 

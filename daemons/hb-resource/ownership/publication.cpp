@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "common/base/group_change.hpp"
 #include "common/base/limits.hpp"
+#include "common/model/group_change.hpp"
 #include "daemons/hb-resource/ownership/failed_starts.hpp"
 
 namespace hb::resource {

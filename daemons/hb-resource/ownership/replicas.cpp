@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/config/data_guards.hpp"
+#include "common/config/checks/data_guards.hpp"
 #include "daemons/hb-resource/data/admin_steps.hpp"
 #include "daemons/hb-resource/data/database_set.hpp"
 #include "daemons/hb-resource/data/mirror_set.hpp"
-#include "daemons/hb-resource/ownership/soonest.hpp"
+#include "daemons/hb-resource/groups/soonest.hpp"
 
 namespace hb::resource {
 

@@ -5,12 +5,12 @@
 #include <optional>
 #include <string>
 
-#include "common/base/cluster_state.hpp"
-#include "common/base/ids.hpp"
-#include "common/base/ipc/membership_resource.hpp"
-#include "common/base/node_map.hpp"
-#include "common/base/obstacle.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/membership_resource.hpp"
+#include "common/model/cluster_state.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/node_map.hpp"
+#include "common/model/obstacle.hpp"
 #include "daemons/hb-resource/ownership/departure.hpp"
 #include "daemons/hb-resource/ownership/group_list.hpp"
 #include "daemons/hb-resource/ownership/old_deadtimes.hpp"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/base/assert.hpp"
-#include "common/base/probe_window.hpp"
+#include "common/model/probe_window.hpp"
 
 namespace hb::resource {
 

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "daemons/hb-resource/groups/soonest.hpp"
 #include "daemons/hb-resource/ownership/address_claims.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
@@ -14,7 +15,6 @@
 #include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/route_serials.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
-#include "daemons/hb-resource/ownership/soonest.hpp"
 #include "daemons/hb-resource/ownership/watchdog_rules.hpp"
 
 namespace hb::resource {

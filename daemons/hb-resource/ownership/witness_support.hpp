@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "common/base/ipc/membership_resource.hpp"
-#include "common/base/witness.hpp"
+#include "common/ipc/membership_resource.hpp"
+#include "common/model/witness.hpp"
 #include "daemons/hb-resource/ownership/lease_book.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 

@@ -4,8 +4,8 @@
 // Every checker says beside itself what is *not* promised.
 #pragma once
 
-#include "common/base/cluster_state.hpp"
-#include "common/base/ipc/admin.hpp"
+#include "common/ipc/admin.hpp"
+#include "common/model/cluster_state.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
 #include "tests/sim/kind.hpp"
 

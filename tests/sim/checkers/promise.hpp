@@ -25,7 +25,7 @@
 // Fencing promises everything, from a device that tells the truth.
 #pragma once
 
-#include "common/base/ids.hpp"
+#include "common/model/ids.hpp"
 
 namespace hb::sim {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/base/ping_times.hpp"
+#include "common/model/ping_times.hpp"
 #include "daemons/hb-resource/ownership/port_watch.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/resource_process.hpp"

@@ -9,7 +9,7 @@
 #include <map>
 #include <regex>
 
-#include "common/base/ipc/membership_resource.hpp"
+#include "common/ipc/membership_resource.hpp"
 #include "tests/paths.hpp"
 #include "tests/unit/proto/codecs.hpp"
 

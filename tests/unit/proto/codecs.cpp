@@ -1,13 +1,13 @@
 #include "tests/unit/proto/codecs.hpp"
 
-#include "common/base/file_tree.hpp"
-#include "common/base/ipc/comm_membership.hpp"
-#include "common/base/ipc/comm_resource.hpp"
-#include "common/base/ipc/health_checker.hpp"
-#include "common/base/ipc/health_membership.hpp"
-#include "common/base/ipc/health_resource.hpp"
-#include "common/base/ipc/membership_ipfail.hpp"
-#include "common/base/ipc/membership_resource.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/ipc/comm_resource.hpp"
+#include "common/ipc/health_checker.hpp"
+#include "common/ipc/health_membership.hpp"
+#include "common/ipc/health_resource.hpp"
+#include "common/ipc/membership_ipfail.hpp"
+#include "common/ipc/membership_resource.hpp"
+#include "common/model/file_tree.hpp"
 #include "proto/codec.hpp"
 
 namespace hb::test {

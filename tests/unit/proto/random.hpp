@@ -5,17 +5,17 @@
 #include <algorithm>
 #include <random>
 
-#include "common/base/cluster_status.hpp"
 #include "common/base/fields.hpp"
-#include "common/base/file_tree.hpp"
-#include "common/base/frame.hpp"
-#include "common/base/ipc/comm_membership.hpp"
-#include "common/base/ipc/comm_resource.hpp"
-#include "common/base/ipc/control.hpp"
-#include "common/base/ipc/fence_resource.hpp"
-#include "common/base/ipc/hello.hpp"
-#include "common/base/ipc/master.hpp"
-#include "common/base/node_set.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/ipc/comm_resource.hpp"
+#include "common/ipc/control.hpp"
+#include "common/ipc/fence_resource.hpp"
+#include "common/ipc/hello.hpp"
+#include "common/ipc/master.hpp"
+#include "common/model/cluster_status.hpp"
+#include "common/model/file_tree.hpp"
+#include "common/model/frame.hpp"
+#include "common/model/node_set.hpp"
 
 namespace hb::test {
 

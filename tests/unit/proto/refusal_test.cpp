@@ -3,16 +3,16 @@
 
 #include <functional>
 
-#include "common/base/cluster_state.hpp"
-#include "common/base/frame.hpp"
-#include "common/base/ipc/comm_membership.hpp"
-#include "common/base/ipc/comm_resource.hpp"
-#include "common/base/ipc/control.hpp"
-#include "common/base/ipc/fence_resource.hpp"
-#include "common/base/ipc/hello.hpp"
-#include "common/base/ipc/master.hpp"
-#include "common/base/ipc/membership_ipfail.hpp"
-#include "common/base/ipc/membership_resource.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/ipc/comm_resource.hpp"
+#include "common/ipc/control.hpp"
+#include "common/ipc/fence_resource.hpp"
+#include "common/ipc/hello.hpp"
+#include "common/ipc/master.hpp"
+#include "common/ipc/membership_ipfail.hpp"
+#include "common/ipc/membership_resource.hpp"
+#include "common/model/cluster_state.hpp"
+#include "common/model/frame.hpp"
 #include "proto/codec.hpp"
 #include "tests/unit/proto/random.hpp"
 

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "common/base/routing.hpp"
+#include "common/model/routing.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
 
 namespace hb::chaos {

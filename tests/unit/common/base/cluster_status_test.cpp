@@ -1,5 +1,5 @@
 // Scenes as one node sees them, and what status says of the group in them.
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 
 #include <gtest/gtest.h>
 

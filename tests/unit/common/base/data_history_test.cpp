@@ -1,4 +1,4 @@
-#include "common/base/data_history.hpp"
+#include "common/model/data_history.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "common/base/node_map.hpp"
+#include "common/model/node_map.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "common/base/own_lines.hpp"
+#include "common/model/own_lines.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,13 +1,13 @@
 // A model checker for N1 to N6. It tries every order of steps, with every peer hidden or seen in
 // any phase that it has had, and with every timer run out or not. That covers crashes and cuts too.
-#include "common/config/change_steps.hpp"
+#include "common/change/change_steps.hpp"
 
 #include <gmock/gmock.h>
 
 #include <deque>
 #include <set>
 
-#include "common/config/cluster_change.hpp"
+#include "common/change/cluster_change.hpp"
 
 namespace hb::config {
 namespace {

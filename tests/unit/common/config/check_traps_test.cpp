@@ -1,13 +1,13 @@
 // Lines that are valid, but do not do what their writer expects.
-#include "common/config/check_traps.hpp"
+#include "common/config/checks/check_traps.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "common/config/agents/routing.hpp"
-#include "common/config/boot_links.hpp"
 #include "common/config/check_target.hpp"
-#include "common/config/roots_paths.hpp"
+#include "common/config/checks/boot_links.hpp"
+#include "common/config/checks/roots_paths.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::config {

@@ -1,4 +1,4 @@
-#include "common/config/compose_files.hpp"
+#include "common/config/host/compose_files.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "common/config/find_agent.hpp"
+#include "common/config/host/find_agent.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "common/config/check_system.hpp"
+#include "common/config/checks/check_system.hpp"
 #include "common/config/parser.hpp"
 #include "tests/test_directory.hpp"
 

@@ -1,4 +1,4 @@
-#include "common/config/interpreter.hpp"
+#include "common/config/host/interpreter.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "common/config/load.hpp"
+#include "common/config/host/load.hpp"
 
 #include <gtest/gtest.h>
 #include <stdlib.h>
@@ -9,8 +9,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "common/config/check_exposure.hpp"
-#include "common/config/check_system.hpp"
+#include "common/config/checks/check_exposure.hpp"
+#include "common/config/checks/check_system.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/drbd_words.hpp"
 #include "tests/paths.hpp"

@@ -1,4 +1,4 @@
-#include "common/config/own_ucast.hpp"
+#include "common/config/host/own_ucast.hpp"
 
 #include <gtest/gtest.h>
 

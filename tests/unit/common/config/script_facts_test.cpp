@@ -1,4 +1,4 @@
-#include "common/config/script_facts.hpp"
+#include "common/config/host/script_facts.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -9,8 +9,8 @@
 #include "common/status/verdict.hpp"
 #include "daemons/hb-web/page.hpp"
 #include "tests/unit/tools/control/scene.hpp"
-#include "tools/hactl/show.hpp"
-#include "tools/hactl/why.hpp"
+#include "tools/hactl/show/show.hpp"
+#include "tools/hactl/show/why.hpp"
 
 namespace hb {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/base/probe_window.hpp"
+#include "common/model/probe_window.hpp"
 
 namespace hb::comm {
 namespace {

@@ -1,7 +1,7 @@
 // The address watch over IPv6: what counts as an answer and as a probe, by the packets themselves.
 #include <gtest/gtest.h>
 
-#include "common/base/probe_window.hpp"
+#include "common/model/probe_window.hpp"
 #include "common/wire/arp_packet.hpp"
 #include "daemons/hb-comm/probes/address_watch.hpp"
 #include "daemons/hb-comm/probes/ndp_seen.hpp"

@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "common/base/ping_times.hpp"
+#include "common/model/ping_times.hpp"
 
 namespace hb::comm {
 namespace {

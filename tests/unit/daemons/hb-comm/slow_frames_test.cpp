@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "common/base/cluster_state.hpp"
 #include "common/base/line_budget.hpp"
+#include "common/model/cluster_state.hpp"
 #include "common/wire/line_framing.hpp"
 #include "daemons/hb-comm/links/peer_topics.hpp"
 #include "proto/codec.hpp"

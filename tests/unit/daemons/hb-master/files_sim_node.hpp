@@ -7,8 +7,8 @@
 #include <set>
 
 #include "daemons/hb-master/group_files/group_files.hpp"
-#include "daemons/hb-membership/membership_core.hpp"
-#include "daemons/hb-membership/peer.hpp"
+#include "daemons/hb-membership/views/membership_core.hpp"
+#include "daemons/hb-membership/views/peer.hpp"
 
 namespace hb::master::files_sim {
 

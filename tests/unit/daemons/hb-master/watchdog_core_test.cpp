@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/base/watchdog_times.hpp"
+#include "common/model/watchdog_times.hpp"
 
 namespace hb::master {
 namespace {

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemons/hb-membership/membership_core.hpp"
+#include "daemons/hb-membership/views/membership_core.hpp"
 
 namespace hb::membership::test {
 

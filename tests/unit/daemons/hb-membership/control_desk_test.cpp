@@ -1,5 +1,5 @@
 // The control socket's rules: who may ask what, whose answer it is, who is told.
-#include "daemons/hb-membership/control_desk.hpp"
+#include "daemons/hb-membership/control/control_desk.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

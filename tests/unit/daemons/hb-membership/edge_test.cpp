@@ -1,10 +1,10 @@
 // Topics in and out as bytes, and the news of groups.
-#include "daemons/hb-membership/edge.hpp"
+#include "daemons/hb-membership/views/edge.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "daemons/hb-membership/group_news.hpp"
+#include "daemons/hb-membership/history/group_news.hpp"
 #include "tests/unit/daemons/hb-membership/bench.hpp"
 
 namespace hb::membership::test {

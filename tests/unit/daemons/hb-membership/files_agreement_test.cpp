@@ -10,8 +10,8 @@
 #include <random>
 #include <vector>
 
-#include "daemons/hb-membership/membership_core.hpp"
-#include "daemons/hb-membership/peer.hpp"
+#include "daemons/hb-membership/views/membership_core.hpp"
+#include "daemons/hb-membership/views/peer.hpp"
 
 namespace hb::membership::test {
 namespace {

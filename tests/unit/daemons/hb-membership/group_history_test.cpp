@@ -1,5 +1,5 @@
 // What is remembered of a group, and what is not.
-#include "daemons/hb-membership/group_history.hpp"
+#include "daemons/hb-membership/history/group_history.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 // FilesAgreement with the files of a group. group_files_sim_test.cpp plays whole histories.
 #include <gtest/gtest.h>
 
-#include "daemons/hb-membership/membership_core.hpp"
-#include "daemons/hb-membership/peer.hpp"
+#include "daemons/hb-membership/views/membership_core.hpp"
+#include "daemons/hb-membership/views/peer.hpp"
 
 namespace hb::membership {
 namespace {

@@ -1,4 +1,4 @@
-#include "daemons/hb-membership/ipfail_news.hpp"
+#include "daemons/hb-membership/views/ipfail_news.hpp"
 
 #include <gtest/gtest.h>
 

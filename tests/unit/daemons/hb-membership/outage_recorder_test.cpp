@@ -1,4 +1,4 @@
-#include "daemons/hb-membership/outage_recorder.hpp"
+#include "daemons/hb-membership/history/outage_recorder.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

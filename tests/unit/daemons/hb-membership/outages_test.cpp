@@ -1,4 +1,4 @@
-#include "daemons/hb-membership/outages.hpp"
+#include "daemons/hb-membership/history/outages.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "daemons/hb-membership/parameter.hpp"
+#include "daemons/hb-membership/control/parameter.hpp"
 
 #include <gtest/gtest.h>
 

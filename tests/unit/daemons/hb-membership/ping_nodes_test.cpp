@@ -1,4 +1,4 @@
-#include "daemons/hb-membership/ping_nodes.hpp"
+#include "daemons/hb-membership/views/ping_nodes.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "daemons/hb-membership/record_steps.hpp"
+#include "daemons/hb-membership/views/record_steps.hpp"
 
 #include <gtest/gtest.h>
 

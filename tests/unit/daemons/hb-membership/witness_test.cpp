@@ -1,5 +1,5 @@
 // Witness: the word of one node, while the other one and the witness say this and that.
-#include "daemons/hb-membership/witness.hpp"
+#include "daemons/hb-membership/views/witness.hpp"
 
 #include <gtest/gtest.h>
 

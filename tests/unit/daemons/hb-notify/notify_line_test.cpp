@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/config/rc_scripts.hpp"
+#include "common/config/host/rc_scripts.hpp"
 #include "common/status/incident.hpp"
 #include "daemons/hb-notify/rc_hooks.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "daemons/hb-resource/addresses/announce_rounds.hpp"
 #include "daemons/hb-resource/addresses/announce_schedule.hpp"
-#include "daemons/hb-resource/addresses/announcer.hpp"
+#include "daemons/hb-resource/host/announcer.hpp"
 
 namespace hb::resource {
 namespace {

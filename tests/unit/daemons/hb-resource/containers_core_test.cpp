@@ -1,4 +1,4 @@
-#include "daemons/hb-resource/agents/containers_core.hpp"
+#include "daemons/hb-agent/containers_core.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // What the Filesystem agent decides, by tables of mounts.
-#include "daemons/hb-resource/agents/filesystem_core.hpp"
+#include "daemons/hb-agent/filesystem_core.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "daemons/hb-resource/data/commit_watch.hpp"
-#include "daemons/hb-resource/host/port_record.hpp"
+#include "daemons/hb-resource/groups/port_record.hpp"
 
 namespace hb::resource {
 namespace {

@@ -1,4 +1,4 @@
-#include "daemons/hb-resource/groups/known_groups.hpp"
+#include "daemons/hb-resource/known_groups.hpp"
 
 #include <gmock/gmock.h>
 #include <unistd.h>
@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "common/config/parser.hpp"
-#include "daemons/hb-resource/groups/run_directory.hpp"
+#include "daemons/hb-resource/host/run_directory.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::resource {

@@ -1,4 +1,4 @@
-#include "daemons/hb-resource/ownership/memory_file.hpp"
+#include "daemons/hb-resource/host/memory_file.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // T10, and moves that an admin asks for: what one core makes of failures and wishes.
 #include <gtest/gtest.h>
 
-#include "common/base/obstacle.hpp"
+#include "common/model/obstacle.hpp"
 #include "tests/unit/daemons/hb-resource/ownership_scene.hpp"
 
 namespace hb::resource {

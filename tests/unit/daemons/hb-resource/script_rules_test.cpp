@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/config/script_environment.hpp"
+#include "common/config/host/script_environment.hpp"
 
 namespace hb::resource {
 namespace {

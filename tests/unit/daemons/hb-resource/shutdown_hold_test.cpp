@@ -1,4 +1,4 @@
-#include "daemons/hb-resource/groups/shutdown_hold.hpp"
+#include "daemons/hb-resource/host/shutdown_hold.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "daemons/hb-resource/agents/source_core.hpp"
+#include "daemons/hb-agent/source_core.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

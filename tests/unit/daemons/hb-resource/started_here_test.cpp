@@ -1,4 +1,4 @@
-#include "daemons/hb-resource/groups/started_here.hpp"
+#include "daemons/hb-resource/host/started_here.hpp"
 
 #include <gmock/gmock.h>
 #include <unistd.h>

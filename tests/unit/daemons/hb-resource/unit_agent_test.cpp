@@ -1,5 +1,5 @@
 // UnitAgent against a bus of the test's own, with a systemd that the test plays.
-#include "daemons/hb-resource/groups/unit_agent.hpp"
+#include "daemons/hb-resource/host/unit_agent.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

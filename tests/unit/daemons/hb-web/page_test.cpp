@@ -8,7 +8,7 @@
 #include "common/status/verdict.hpp"
 #include "daemons/hb-web/metrics.hpp"
 #include "tests/unit/tools/control/scene.hpp"
-#include "tools/hactl/timeline.hpp"
+#include "tools/hactl/diagnose/timeline.hpp"
 
 namespace hb::web {
 namespace {

@@ -1,7 +1,7 @@
 // A small cluster for the tests of the tools: two nodes, two groups, seen by node1.
 #pragma once
 
-#include "common/base/cluster_status.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb::control {
 

@@ -1,4 +1,4 @@
-#include "tools/hactl/join_talk.hpp"
+#include "tools/hactl/setup/join_talk.hpp"
 
 #include <gmock/gmock.h>
 

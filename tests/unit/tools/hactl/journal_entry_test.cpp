@@ -1,4 +1,4 @@
-#include "tools/hactl/journal_entry.hpp"
+#include "tools/hactl/diagnose/journal_entry.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The JSON is a contract (docs/reference/hactl-status-json.md): to the letter.
-#include "tools/hactl/json.hpp"
+#include "tools/hactl/show/json.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "tools/hactl/known_services.hpp"
+#include "tools/hactl/diagnose/known_services.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "tools/hactl/link_verdict.hpp"
+#include "tools/hactl/setup/link_verdict.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

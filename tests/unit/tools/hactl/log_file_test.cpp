@@ -1,4 +1,4 @@
-#include "tools/hactl/log_file.hpp"
+#include "tools/hactl/diagnose/log_file.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "tools/hactl/lost_plan.hpp"
+#include "tools/hactl/operate/lost_plan.hpp"
 
 #include <gtest/gtest.h>
 

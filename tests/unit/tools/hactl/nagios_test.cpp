@@ -1,4 +1,4 @@
-#include "tools/hactl/nagios.hpp"
+#include "tools/hactl/show/nagios.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
 
 #include "tests/unit/tools/control/scene.hpp"
-#include "tools/hactl/net_filter.hpp"
-#include "tools/hactl/net_packets.hpp"
-#include "tools/hactl/net_report.hpp"
+#include "tools/hactl/diagnose/net_filter.hpp"
+#include "tools/hactl/diagnose/net_packets.hpp"
+#include "tools/hactl/diagnose/net_report.hpp"
 
 namespace hb::hactl {
 namespace {

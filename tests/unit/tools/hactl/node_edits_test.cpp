@@ -1,4 +1,4 @@
-#include "tools/hactl/node_edits.hpp"
+#include "tools/hactl/change/node_edits.hpp"
 
 #include <gmock/gmock.h>
 

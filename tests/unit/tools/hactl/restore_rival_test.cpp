@@ -1,4 +1,4 @@
-#include "tools/hactl/restore_rival.hpp"
+#include "tools/hactl/data/restore_rival.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "tools/hactl/show.hpp"
+#include "tools/hactl/show/show.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "tools/hactl/terminal.hpp"
+#include "tools/hactl/frame/terminal.hpp"
 
 #include <gtest/gtest.h>
 

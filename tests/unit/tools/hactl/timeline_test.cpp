@@ -1,5 +1,5 @@
 // The picture of `hactl timeline`.
-#include "tools/hactl/timeline.hpp"
+#include "tools/hactl/diagnose/timeline.hpp"
 
 #include <gmock/gmock.h>
 

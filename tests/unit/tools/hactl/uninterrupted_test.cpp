@@ -1,4 +1,4 @@
-#include "tools/hactl/uninterrupted.hpp"
+#include "tools/hactl/frame/uninterrupted.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "tools/hactl/upgrade_plan.hpp"
+#include "tools/hactl/operate/upgrade_plan.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "tools/hactl/usage.hpp"
+#include "tools/hactl/frame/usage.hpp"
 
 #include <gtest/gtest.h>
 

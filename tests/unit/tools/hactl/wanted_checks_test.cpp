@@ -1,9 +1,9 @@
-#include "tools/hactl/wanted_checks.hpp"
+#include "tools/hactl/setup/wanted_checks.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/config/check_addresses.hpp"
+#include "common/config/checks/check_addresses.hpp"
 #include "common/config/parser.hpp"
 
 namespace hb::hactl {

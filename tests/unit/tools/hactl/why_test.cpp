@@ -1,4 +1,4 @@
-#include "tools/hactl/why.hpp"
+#include "tools/hactl/show/why.hpp"
 
 #include <gtest/gtest.h>
 

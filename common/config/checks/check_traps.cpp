@@ -1,0 +1,169 @@
+#include "common/config/checks/check_traps.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+
+#include "common/base/text.hpp"
+#include "common/config/address_spec.hpp"
+#include "common/config/built_in.hpp"
+#include "common/config/check_resources.hpp"
+#include "common/config/checks/check_addresses.hpp"
+#include "common/config/data_spec.hpp"
+#include "common/config/host/compose_files.hpp"
+#include "common/config/lexer.hpp"
+#include "common/model/routing.hpp"
+#include "common/runtime/state_file.hpp"
+
+namespace hb::config {
+namespace {
+
+void check_fstab(const Resource& resource, const std::string& fstab, Diagnostics& to) {
+    const Parameters given = built_in_arguments(*find_built_in(resource.type), resource.args).given;
+    const auto normal = [](const std::string& path) {
+        return std::filesystem::path(path + "/").lexically_normal();
+    };
+    unsigned number = 0;
+    for (const std::string_view line : split(fstab, '\n')) {
+        ++number;
+        std::string device, directory, type, options;
+        std::istringstream(std::string(line)) >> device >> directory >> type >> options;
+        if (device.starts_with('#') || !directory.starts_with('/') ||
+            std::ranges::count(split(options, ','), "noauto") > 0)
+            continue;
+        if (normal(directory) == normal(value_of(given, "directory")) ||
+            device == exclusive_disk_of(resource))
+            to.warning(resource.position,
+                       fmt::format("/etc/fstab:{} mounts {} at boot, even while another node runs "
+                                   "this group. Remove that line, or give it the option noauto",
+                                   number, printable(directory)));
+    }
+}
+
+// A list with ranges is the admin's own work, and may well cover the address.
+void check_prefix_list(const Group& group, const std::string& frr, Diagnostics& to) {
+    std::string list;
+    for (const std::string_view line : split(frr, '\n'))
+        if (line.starts_with("ip") && line.contains(" prefix-list ha-suite ")) list += line;
+    if (list.empty() || list.contains(" le ") || list.contains(" ge ") || list.contains(" any"))
+        return;
+    for (const IpAddress& address : routed_addresses(group))
+        if (!list.contains(" " + host_prefix(address)))
+            to.warning(
+                group.position,
+                fmt::format("FRR will not announce {}, which its prefix list lacks. Run on every "
+                            "node: vtysh -c configure -c '{} prefix-list ha-suite permit {}' -c "
+                            "end -c write",
+                            address.to_string(), address.is_v4() ? "ip" : "ipv6",
+                            host_prefix(address)));
+}
+
+void check_console(const Medium& link, const std::string& consoles, Diagnostics& to) {
+    for (const std::string_view line : split(consoles, '\n'))
+        if (link.interface == fmt::format("/dev/{}", line.substr(0, line.find(' '))))
+            to.warning(link.position,
+                       fmt::format("serial: {} is also the kernel's console, whose messages and "
+                                   "login prompt disturb the heartbeats. Use another port, or "
+                                   "remove it from console= on the kernel's command line",
+                                   link.interface));
+}
+
+bool is_in_cluster(const std::string& name, const Settings& settings, const HostFacts& host) {
+    const auto address = IpAddress::parse(name);
+    const std::string peer = address ? address->to_string() : name;
+    return std::ranges::count(settings.media, peer, &Medium::peer) > 0 ||
+           (address && holder_of(*address, host) != nullptr);
+}
+
+}  // namespace
+
+HostTexts read_host_texts() {
+    const auto text_at = [](const char* path) {
+        return runtime::read_state_file(path).value_or(std::nullopt).value_or("");
+    };
+    return {.fstab = text_at("/etc/fstab"),
+            .consoles = text_at("/proc/consoles"),
+            .frr = text_at("/etc/frr/frr.conf")};
+}
+
+void check_other_software(const Settings& settings, const HostTexts& texts, Diagnostics& to) {
+    for (const Medium& link : settings.media)
+        if (link.kind == MediumKind::kSerial) check_console(link, texts.consoles, to);
+    for (const Group& group : settings.groups) {
+        if (!routed_addresses(group).empty()) check_prefix_list(group, texts.frr, to);
+        for (const Resource& resource : group.resources)
+            if (resource.type == "Filesystem") check_fstab(resource, texts.fstab, to);
+    }
+}
+
+void check_outsiders(const Settings& settings, const Settings& before, const Places& places,
+                     const HostFacts& host, Diagnostics& to) {
+    for (const MacAddress& mac : settings.gate_ignore) {
+        const auto own = std::ranges::find(host.interfaces, mac, &LocalInterface::mac);
+        if (own == host.interfaces.end()) continue;
+        const Position& at = places.directives.at("gate_ignore");
+        const std::string text = fmt::format(
+            "gate_ignore: {} belongs to {} of the node {}, so another node could take an address "
+            "that this node still has. List only devices outside the cluster",
+            mac.to_string(), own->name, host.name);
+        if (std::ranges::count(before.gate_ignore, mac) > 0)
+            to.warning(at, text);
+        else
+            to.error(at, text);
+    }
+    for (const PingNode& ping : settings.pings)
+        for (const std::string& member : ping.members)
+            if (is_in_cluster(member, settings, host))
+                to.warning(ping.position,
+                           fmt::format("the ping node {} is an address of the cluster itself, so "
+                                       "it cannot show which node is cut off. Ping a host outside "
+                                       "the cluster, such as the router",
+                                       printable(member)));
+}
+
+void check_unfenced_disks(const Settings& settings, Diagnostics& to) {
+    if (settings.nodes.size() < 2 || !settings.fencing.devices.empty() ||
+        settings.watchdog_evidence)
+        return;
+    for (const Group& group : settings.groups) {
+        if (std::ranges::any_of(group.resources, is_replicated)) continue;
+        for (const Resource& resource : group.resources)
+            if (const auto disk = exclusive_disk_of(resource);
+                disk && !disk->starts_with("/dev/drbd"))
+                to.warning(resource.position,
+                           fmt::format("if the nodes share the disk {}, a node that hangs or is "
+                                       "cut off may still write to it after a failover, and "
+                                       "destroy the file system. Add a fence device "
+                                       "('stonith_host') to ha.cf",
+                                       printable(*disk)));
+    }
+}
+
+void check_start_order(const Settings& settings, const Settings& before, Diagnostics& to) {
+    for (const Group& group : settings.groups) {
+        const auto old = std::ranges::find(before.groups, group.name, &Group::name);
+        if (old == before.groups.end()) continue;
+        const Resource* added = nullptr;
+        for (const Resource& resource : group.resources) {
+            // A service needs no restart for a further address or route.
+            if (is_replicated(resource) || is_address_type(resource.type) ||
+                (find_built_in(resource.type) != nullptr && resource.type != "Filesystem" &&
+                 resource.type != kContainerType && resource.type != kComposeType))
+                continue;
+            if (std::ranges::count(old->resources, resource.word, &Resource::word) == 0) {
+                added = &resource;
+            } else if (added != nullptr) {
+                to.warning(
+                    added->position,
+                    fmt::format("{0} is new, and will start while {1} is already running. "
+                                "If {1} needs it, run 'hactl restart {2}' afterwards",
+                                printable(added->type), printable(resource.type), group.shown()));
+                break;
+            }
+        }
+    }
+}
+
+}  // namespace hb::config

@@ -1,0 +1,98 @@
+#include "common/config/host/groups_file.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "common/base/limits.hpp"
+#include "common/config/data_spec.hpp"
+#include "common/config/parser.hpp"
+#include "common/model/state_table.hpp"
+#include "common/runtime/state_file.hpp"
+
+namespace hb::config {
+
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr int kGroupsVersion = 1;
+constexpr std::size_t kMostGroups = 2 * limits::kGroups;  // with a removed part of each
+
+// As its line in haresources would be read, whatever its name is.
+Result<Group> group_of(const Json& from, const std::vector<std::string>& nodes) {
+    Settings settings;
+    settings.nodes = nodes;
+    Diagnostics diagnostics;
+    // Of a node that ha.cf does not name any more: the group may be here all the same.
+    std::string line = from.at("preferred").get<std::string>();
+    if (std::ranges::find(nodes, line) == nodes.end()) line = nodes.at(0);
+    for (const Json& word : from.at("resources"))
+        line += ' ' + word.get<std::string>();
+    parse_haresources(line, settings, diagnostics);
+    if (settings.groups.size() != 1)
+        return failure(fmt::format("'{}' is not a valid line of haresources", line));
+    Group group = std::move(settings.groups.front());
+    group.name = from.at("name").get<std::string>();
+    group.label = from.value("label", "");
+    const auto built_in = from.value("drbd", std::vector<std::string>());
+    for (Resource& resource : group.resources)
+        resource.is_drbd = std::ranges::find(built_in, resource.word) != built_in.end();
+    return group;
+}
+
+}  // namespace
+
+std::string groups_text(const std::vector<Group>& groups, const std::vector<std::string>& nodes) {
+    Json all = Json::array();
+    for (const Group& group : groups) {
+        Json words = Json::array();
+        for (const Resource& resource : group.resources)
+            words.push_back(with_data_options(resource));
+        all.push_back({{"name", group.name},
+                       {"preferred", nodes.at(rank(group.preferred))},
+                       {"resources", std::move(words)}});
+        if (!group.label.empty()) all.back()["label"] = group.label;
+        for (const Resource& resource : group.resources)
+            if (resource.is_drbd) all.back()["drbd"].push_back(resource.word);
+    }
+    return Json({{"version", kGroupsVersion}, {"groups", std::move(all)}}).dump(1) + "\n";
+}
+
+Result<std::vector<Group>> parse_groups(std::string_view text,
+                                        const std::vector<std::string>& nodes) {
+    try {
+        const Json all = Json::parse(text);
+        if (all.at("version").get<int>() != kGroupsVersion)
+            return failure("unknown format version");
+        std::vector<Group> groups;
+        for (const Json& each : all.at("groups")) {
+            if (groups.size() >= kMostGroups) return failure("too many groups");
+            auto group = group_of(each, nodes);
+            if (!group) return std::unexpected(group.error());
+            groups.push_back(std::move(*group));
+        }
+        return groups;
+    } catch (const Json::exception& e) {
+        return failure(e.what());
+    }
+}
+
+Result<std::vector<Group>> read_groups(const std::string& run_dir,
+                                       const std::vector<std::string>& nodes) {
+    const std::string path = state_path(run_dir, StateFile::kGroups);
+    const auto text = runtime::read_state_file(path);
+    if (!text) return std::unexpected(text.error());
+    if (!*text) return std::vector<Group>{};
+    auto groups = parse_groups(**text, nodes);
+    if (!groups)
+        return failure(
+            fmt::format("cannot parse {}: {}. As a result, ha-suite will not notice if a resource "
+                        "that was removed from haresources is still running",
+                        path, groups.error().text));
+    return groups;
+}
+
+}  // namespace hb::config

@@ -1,0 +1,89 @@
+// hb-resource <-> hb-fence, as values. hb-resource says which nodes have to be off, hb-fence how
+// far it is. State, not messages: whoever is new is told everything, and to be told twice is
+// harmless.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "common/base/fields.hpp"
+#include "common/base/time.hpp"
+#include "common/ipc/admin.hpp"
+#include "common/model/ids.hpp"
+
+namespace hb::ipc {
+
+// ---- hb-resource to hb-fence
+
+struct FenceWish {
+    NodeId peer{};
+    std::uint64_t generation = 0;  // newest known of it: what a confirmation is for
+    Duration delay{};              // before the first try
+    std::string why;               // for people
+    HB_FIELDS(FenceWish, HB_F(peer), HB_F(generation), HB_F(delay), HB_F(why))
+};
+// All nodes that have to be off now, by rank. Whoever is not among them is left alone from here on.
+struct FenceWishes {
+    std::vector<FenceWish> wishes;
+    HB_MESSAGE(FenceWishes, fence_wishes, HB_F(wishes, Most{limits::kNodes}))
+};
+inline std::string_view fault(const FenceWishes& all) {
+    for (std::size_t i = 1; i < all.wishes.size(); ++i)
+        if (all.wishes[i - 1].peer >= all.wishes[i].peer)
+            return "the list of nodes to fence is not sorted, or has duplicates";
+    return "";
+}
+
+enum class FenceRequestKind : std::uint8_t {
+    kConfirm = 1,  // a human says that the peer is off
+    kTest,         // ask its devices for its status
+    kHistory,
+};
+HB_VALUES(FenceRequestKind, kConfirm, kHistory)
+// From an admin's tool. Answered by AdminAnswer with the same id.
+struct FenceRequest {
+    std::uint64_t id = 0;
+    FenceRequestKind kind{};
+    std::optional<NodeId> peer;    // not for kHistory
+    std::uint64_t generation = 0;  // for kConfirm
+    std::string who;               // "root (pid 812)", for the log
+    HB_MESSAGE(FenceRequest, fence_request, HB_F(id, Given{}), HB_F(kind), HB_F(peer),
+               HB_F(generation), HB_F(who))
+};
+inline std::string_view fault(const FenceRequest& request) {
+    if (request.kind != FenceRequestKind::kHistory) return request.peer ? "" : "peer: missing";
+    return request.peer ? "peer: this type of request must not specify a node" : "";
+}
+
+using ResourceToFence = std::variant<FenceWishes, FenceRequest>;
+
+// ---- hb-fence to hb-resource
+
+enum class FencePhase : std::uint8_t { kWaiting = 1, kTrying, kConfirmed };
+HB_VALUES(FencePhase, kWaiting, kConfirmed)
+
+// At every change of a wish, and again when a wish that is known is wished again.
+struct FenceState {
+    NodeId peer{};
+    std::uint64_t generation = 0;
+    FencePhase phase{};
+    std::uint32_t failed = 0;  // tries that were in vain
+    std::string text;          // what it waits for, what went wrong last, or who confirmed
+    bool needs_human = false;  // no device has failed, and `text` says how to confirm
+    HB_MESSAGE(FenceState, fence_state, HB_F(peer), HB_F(generation), HB_F(phase), HB_F(failed),
+               HB_F(text), HB_F(needs_human))
+};
+// What is wrong with the devices themselves, for people; empty: all that were asked answered.
+struct FenceDeviceTrouble {
+    std::string text;
+    HB_MESSAGE(FenceDeviceTrouble, fence_device_trouble, HB_F(text))
+};
+
+using FenceToResource = std::variant<FenceState, FenceDeviceTrouble, AdminAnswer>;
+
+}  // namespace hb::ipc

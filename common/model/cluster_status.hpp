@@ -1,0 +1,349 @@
+// The state of the cluster as people and scripts read it: every group with its owner, its state and
+// the reason. Composed in one place, by hb-membership of the node that was asked, from what it
+// knows; hactl only prints it. Pure functions of their arguments.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/fields.hpp"
+#include "common/base/time.hpp"
+#include "common/ipc/comm_membership.hpp"
+#include "common/model/checks_topic.hpp"
+#include "common/model/cluster_state.hpp"
+#include "common/model/ids.hpp"
+#include "common/model/obstacle.hpp"
+#include "common/model/outage_record.hpp"
+#include "common/model/readiness.hpp"
+#include "common/model/status_view.hpp"
+
+namespace hb {
+
+// One link to a peer.
+struct LinkStatus {
+    std::string name;  // "eth1"
+    ipc::LinkState state;
+    std::optional<Duration> heard_ago;   // while nothing is heard; none: never heard on it
+    std::optional<Duration> newest_ago;  // since anything came on it
+    ipc::LinkQuality quality;            // about a second old
+    std::string refused;                 // frames that come on it and are not taken, and why
+    HB_FIELDS(LinkStatus, HB_F(name, Name{limits::kLinkNameBytes}), HB_F(state, Spread{}),
+              HB_F(heard_ago), HB_F(newest_ago), HB_F(quality, Spread{}), HB_F(refused))
+};
+
+struct NodeSummary {
+    std::string name;
+    NodeStatus status = NodeStatus::kInit;
+    bool in_view = false;
+    bool standby = false;  // lasting
+    bool leaving = false;
+    bool isolated = false;
+    std::optional<Duration> heard_ago;
+    std::vector<LinkStatus> links;
+    std::string fence_trouble;        // what is wrong with the fence devices that it uses
+    ConfigDifference config_differs;  // from that of the node that was asked
+    std::vector<CheckState> checks;   // of health; none of a node that is not heard
+    Release release;                  // not known of a node that is dead
+    // These three as in Report.
+    bool is_removing = false;
+    std::string leftover = {};
+    bool no_ping_answers = false;
+    std::vector<HostTrouble> troubles = {};  // none of a node that is not heard
+    HostRecord record = {};                  // empty for a node that is not heard
+    RoutingReport routing = {};              // the same
+    bool takes_orders = false;               // these three as in Report
+    bool has_unsaved_orders = false;
+    bool standby_persists = false;
+    bool is_lost = false;  // an admin has told the node that was asked that this one is off (O5)
+    HB_FIELDS(NodeSummary, HB_F(name, Name{limits::kNodeNameBytes}), HB_F(status), HB_F(in_view),
+              HB_F(standby), HB_F(leaving), HB_F(isolated), HB_F(heard_ago),
+              HB_F(links, Most{limits::kMedia}), HB_F(fence_trouble),
+              HB_F(config_differs, Spread{}), HB_F(checks, Most{limits::kHealthChecks}),
+              HB_F(release, Spread{}), HB_F(is_removing), HB_F(leftover), HB_F(no_ping_answers),
+              HB_F(troubles, Most{HostTrouble::kMost}), HB_F(record, Spread{}), HB_F(takes_orders),
+              HB_F(has_unsaved_orders), HB_F(standby_persists), HB_F(is_lost),
+              HB_F(routing, OrNone{}))
+};
+
+// A ping node, as the node that was asked sees it.
+struct PingSummary {
+    std::string name;
+    PingState status = PingState::kInit;
+    bool late = false;
+    std::optional<Duration> answered_ago;  // since the newest request that was answered was sent
+    ipc::PingQuality quality;
+    HB_FIELDS(PingSummary, HB_F(name, Name{limits::kPingNameBytes}), HB_F(status), HB_F(late),
+              HB_F(answered_ago), HB_F(quality, Spread{}))
+};
+
+// Where a group is going, and what admins have asked for it at the node that was asked. A request
+// that is neither here nor granted by the table was cancelled.
+struct GroupCourse {
+    NodeId destination{};  // the owner that the table names
+    bool pinned = false;
+    bool move_away = false;  // these three as in GroupReport
+    bool wanted = false;
+    std::optional<NodeId> move_to;
+    bool stays_by_request = false;  // an admin sent it there although a check failed there
+    Duration hold{};                // as in Row
+    HB_FIELDS(GroupCourse, HB_F(destination), HB_F(pinned), HB_F(move_away), HB_F(wanted),
+              HB_F(move_to), HB_F(stays_by_request), HB_F(hold))
+};
+
+struct GroupTroubleOn {
+    NodeId node{};
+    TroubleKind kind{};
+    std::string text;
+    HB_FIELDS(GroupTroubleOn, HB_F(node), HB_F(kind, OrUnknown{}), HB_F(text))
+};
+
+struct ObstacleOn {
+    NodeId node{};
+    Obstacle kind{};
+    std::string detail;
+    HB_FIELDS(ObstacleOn, HB_F(node), HB_F(kind, OrUnknown{}), HB_F(detail))
+};
+
+// The health check that keeps a group from being served on a node.
+struct FailingCheck {
+    NodeId node{};
+    std::string check;  // its shortest name: "/healthz"
+    std::string said;   // "HTTP status 404"
+    HB_FIELDS(FailingCheck, HB_F(node), HB_F(check), HB_F(said))
+};
+
+// A stop that took longer than the peers of a node that is cut off would wait (L12).
+struct SlowStop {
+    NodeId node{};
+    Duration took{};
+    Duration allowed{};
+    Duration handover{};     // with which it would fit
+    bool is_unsafe = false;  // removing the group's addresses in time does not prevent the harm
+    HB_FIELDS(SlowStop, HB_F(node), HB_F(took), HB_F(allowed), HB_F(handover), HB_F(is_unsafe))
+};
+
+struct GroupSummary {
+    GroupName name;
+    NodeId preferred{};
+    // Who runs it or, when nobody does, who is to run it. None: nobody, or it cannot be known.
+    std::optional<NodeId> owner;
+    // On the owner; kStopped: no node that is heard runs it; kUnknown: it cannot be known.
+    GroupState state = GroupState::kUnknown;
+    std::string reason;                    // why it is where it is, or why it is not started
+    std::optional<Duration> age;           // since owner or state changed, as seen from this node
+    std::map<NodeId, GroupState> by_node;  // what nodes that are heard report
+    bool maintenance = false;              // left alone, by the newest word that is heard
+    // Every member of the view has that word, and knows who keeps the group.
+    bool maintenance_known = false;
+    TransitionId transition;  // that it is in; none known: an empty one
+    // Nothing that is configured keeps two nodes that lose sight of each other from both running
+    // it.
+    bool may_run_twice = false;
+    std::string label;                         // of haresources, for people; may be empty
+    bool unreachable = false;                  // its network has no carrier where it runs
+    std::map<NodeId, std::string> cannot_run;  // nodes where its start failed, and why
+    std::string shares;  // a service or disk that another group has, too; empty: none
+    std::map<NodeId, std::string> ill;      // nodes where a health check of it fails, and why
+    std::map<NodeId, std::string> cut_off;  // nodes where no client would reach it, and why
+    std::string blocked_by;  // the rule of the protocol that keeps it from being started
+    // None: the table has no row, this node has not reported, or its daemons are older than 0.2.0.
+    std::optional<GroupCourse> course;
+    Cause cause = {};                       // with which `reason` begins
+    std::optional<NodeId> decided_by = {};  // the coordinator, if that is a decision of its table
+    std::string remarks = {};               // the rest of `reason`
+    std::vector<GroupTroubleOn> troubles = {};
+    std::map<NodeId, std::string> failed_before =
+        {};                              // nodes that may try again, and why it failed
+    std::vector<NodeId> unchecked = {};  // nodes where a health check of it has no result yet
+    std::map<NodeId, std::string> no_data = {};  // nodes whose copy cannot become primary, and why
+    std::vector<IpAddress> routed = {};          // its addresses that BGP announces
+    std::vector<NodeId> no_session = {};  // those of `cut_off` that cannot announce one of them
+    // For people: "10.0.0.5, 10.0.0.6". A long list is cut. Older daemons leave it empty.
+    std::string addresses = {};
+    // For how long is_down() has held, through all attempts to start the group.
+    std::optional<Duration> down_for = {};
+    // Older daemons have these two only within `reason`.
+    std::string waits_for = {};                     // `blocked_by` in words
+    std::vector<FailingCheck> failing_checks = {};  // at most one for each node
+    std::optional<SlowStop> slow_stop = {};  // the longest, of the nodes that are heard
+    bool maintenance_by_admin = false;       // as in Maintenance
+    // Those that have no member of their own above. common/status/obstacle.hpp reads both.
+    std::vector<ObstacleOn> obstacles = {};
+    bool is_stopped = false;   // by an admin (O1)
+    bool order_known = false;  // all nodes that are heard, and take orders, agree on that
+    [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
+    HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
+              HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
+              HB_F(by_node, Most{limits::kNodes}, Given{}), HB_F(maintenance),
+              HB_F(maintenance_known), HB_F(transition, OrNone{}), HB_F(may_run_twice),
+              HB_F(label, NameOrNone{limits::kGroupNameBytes}), HB_F(unreachable),
+              HB_F(cannot_run, Most{limits::kNodes}, Given{}), HB_F(shares),
+              HB_F(ill, Most{limits::kNodes}, Given{}), HB_F(blocked_by),
+              HB_F(cut_off, Most{limits::kNodes}, Given{}), HB_F(course), HB_F(cause, Spread{}),
+              HB_F(decided_by), HB_F(remarks, Sentence{limits::kEventTextBytes}),
+              HB_F(troubles, Most{limits::kNodes}), HB_F(waits_for),
+              HB_F(failing_checks, Most{limits::kNodes}),
+              HB_F(failed_before, Most{limits::kNodes}, Given{}),
+              HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}),
+              HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}),
+              HB_F(addresses), HB_F(down_for), HB_F(slow_stop), HB_F(maintenance_by_admin),
+              HB_F(obstacles, Most{32 * limits::kNodes}), HB_F(is_stopped), HB_F(order_known))
+};
+
+// Appends to `reason` and `remarks`.
+void add_remark(GroupSummary& group, const std::string& text);
+
+// Whether clients have the service of the group now. Status, page, metrics and messages go by this.
+[[nodiscard]] bool is_served(const GroupSummary& group);
+
+// The majority rule, as the node that was asked sees it: no group is started where fewer nodes than
+// `needed` are in the view, unless an admin said so for this view ("hactl quorum ignore").
+struct QuorumSummary {
+    std::uint32_t present = 0;  // in the view; 0: in no view
+    std::uint32_t needed = 0;
+    bool ignored = false;
+    [[nodiscard]] bool held() const { return present >= needed; }
+    HB_FIELDS(QuorumSummary, HB_F(present), HB_F(needed, Given{}), HB_F(ignored))
+};
+
+// The witness of two nodes, as the node that was asked sees it (docs/guide/witness.md).
+struct WitnessSummary {
+    std::string host;  // of ha.cf
+    bool heard = false;
+    WitnessWord word;
+    std::optional<NodeId> vote;              // which node has it
+    std::optional<WitnessDoubt> doubt = {};  // none: the daemons are those of 0.1.0
+    Duration round_trip{};                   // zero: not known
+    Duration longest_round_trip{};           // with which it counts
+    WitnessSilence silence{};                // why it is not heard
+    bool behind = false;                     // it is not yet in the round of `word`
+    bool cannot_write = false;
+    bool hears_both = false;
+    bool bars_peer = false;  // it would keep the absent peer from starting alone
+    bool peer_ignores_vote = false;
+    [[nodiscard]] bool counts() const { return word.step() == WitnessWord::Step::kWith && !behind; }
+    HB_FIELDS(WitnessSummary, HB_F(host, Name{limits::kEventTextBytes}), HB_F(heard),
+              HB_F(word, Spread{}), HB_F(vote), HB_F(doubt), HB_F(round_trip),
+              HB_F(longest_round_trip), HB_F(silence, OrUnknown{}), HB_F(behind),
+              HB_F(cannot_write), HB_F(hears_both), HB_F(bars_peer), HB_F(peer_ignores_vote))
+};
+
+// The means by which a replica may replace a primary that is gone (D5).
+enum class DataFailover : std::uint8_t { kUnknown, kByAdmin, kRisky, kVote, kFencing, kThirdNode };
+HB_VALUES(DataFailover, kUnknown, kThirdNode)
+
+struct CopySummary {
+    NodeId node{};
+    std::optional<DataReport> report;  // none: the node is not heard, or has not reported
+    HB_FIELDS(CopySummary, HB_F(node), HB_F(report))
+};
+
+// One set of replicated data.
+struct DataSummary {
+    DataName name;
+    GroupName group;
+    DataRecord record;                // the newest that any node has reported
+    std::vector<CopySummary> copies;  // by rank
+    DataFailover failover{};
+    bool needs_two = false;  // copies=2
+
+    // Returns null unless a node that is heard runs the primary.
+    [[nodiscard]] const CopySummary* primary() const;
+    // Is this copy in the in-sync set?
+    [[nodiscard]] bool is_in_sync(const CopySummary& copy) const;
+    // Returns nothing unless the copy is connected to the primary.
+    [[nodiscard]] std::optional<std::uint64_t> lag_of(const CopySummary& copy) const;
+    HB_FIELDS(DataSummary, HB_F(name, Name{limits::kGroupNameBytes}),
+              HB_F(group, Name{limits::kGroupNameBytes}), HB_F(record),
+              HB_F(copies, Most{limits::kNodes}), HB_F(failover, OrUnknown{}), HB_F(needs_two))
+};
+
+struct ClusterStatus {
+    NodeId self{};
+    std::vector<NodeSummary> nodes;    // by rank
+    std::vector<GroupSummary> groups;  // in the order of haresources
+    std::optional<ViewId> view;        // accepted by this node
+    bool installed = false;
+    std::vector<PingSummary> pings;         // in the order of ha.cf
+    std::optional<QuorumSummary> quorum;    // none: the rule does not apply
+    std::optional<WitnessSummary> witness;  // none: ha.cf names none
+    bool is_removing = false;  // what a reload took out of haresources is not gone from this node
+    // Keys of the problems that are still young enough to be steps of a change
+    // (common/status/passing.hpp). The daemons of 0.1.0 do not know of those.
+    std::vector<std::uint64_t> passing = {};
+    bool knows_passing = false;
+    std::vector<DataSummary> data = {};        // in the order of haresources
+    std::optional<OutageRecord> outages = {};  // older daemons keep none
+    // For so much longer this node waits for nodes that it has not heard since its start.
+    std::optional<Duration> first_wait = {};
+    std::optional<HostReadiness> readiness = {};  // the daemons before 0.4.0 do not tell it
+    HB_FIELDS(ClusterStatus, HB_F(self), HB_F(nodes, Most{limits::kNodes}),
+              HB_F(groups, Most{limits::kGroups}), HB_F(view), HB_F(installed),
+              HB_F(pings, Most{limits::kPingNodes}), HB_F(quorum), HB_F(witness), HB_F(is_removing),
+              HB_F(passing, Most{limits::kPassingProblems}), HB_F(knows_passing),
+              HB_F(data, Most{limits::kDataSets}), HB_F(outages), HB_F(first_wait), HB_F(readiness))
+};
+// All that it names is among its nodes.
+[[nodiscard]] std::string_view fault(const ClusterStatus& status);
+
+// Returns false if the node that was asked cannot know what the other nodes run: it is starting,
+// has no quorum, or lacks a group that a peer beyond its reach may be serving.
+[[nodiscard]] bool sees_cluster(const ClusterStatus& status);
+// Returns true if the group is not served or cannot write its data, unless an admin has stopped it
+// or put it into maintenance.
+[[nodiscard]] bool lacks_service(const ClusterStatus& status, const GroupSummary& group);
+// Returns true if the node that was asked knows that clients are without the group.
+[[nodiscard]] bool is_down(const ClusterStatus& status, const GroupSummary& group);
+
+struct ConfiguredGroup {
+    GroupName name;
+    NodeId preferred{};
+    std::string label = {};
+    std::string shares = {};     // as in GroupSummary
+    std::string addresses = {};  // likewise
+    std::vector<IpAddress> routed = {};
+    [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
+};
+
+// `groups` in the order of haresources. `age` of the groups stays empty (StatusAges).
+[[nodiscard]] ClusterStatus compose_status(const StatusView& view,
+                                           const std::vector<ConfiguredGroup>& groups,
+                                           MonoTime now);
+
+// For a tool that asked the daemons of its own host. If they do not tell their version, they are
+// older than the tool, which was installed over them.
+void note_older_daemons(ClusterStatus& status);
+
+// For clusters to which the rule applies.
+[[nodiscard]] QuorumSummary quorum_in(const StatusView& view);
+
+// Do they differ in anything but ages? (Is there something to tell those who watch?)
+[[nodiscard]] bool differ(const ClusterStatus& a, const ClusterStatus& b);
+
+// Remembers since when each group is where it is. To be shown every status composed after a change.
+class StatusAges {
+  public:
+    void fill(ClusterStatus& status, MonoTime now);
+
+  private:
+    struct Run {
+        TransitionId transition;
+        MonoTime since{};
+    };
+    struct Seen {
+        std::optional<NodeId> owner;
+        GroupState state{};
+        MonoTime since{};
+        std::optional<MonoTime> down_since = {};
+        std::map<NodeId, Run> runs = {};  // that no node has reported as ended
+    };
+    static void continue_run(const GroupSummary& group, Seen& entry);
+
+    std::map<GroupName, Seen> seen_;
+};
+
+}  // namespace hb

@@ -1,0 +1,45 @@
+// Engine: the commands of Docker or Podman, for the containers of one resource. It decides nothing.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/base/result.hpp"
+#include "daemons/hb-agent/command.hpp"
+#include "daemons/hb-agent/compose.hpp"
+#include "daemons/hb-agent/containers_core.hpp"
+
+namespace hb::agent {
+
+class Engine {
+  public:
+    explicit Engine(const Call& call);
+
+    // Running or not. The note has the containers that have belonged to the resource before.
+    [[nodiscard]] Result<Containers> containers(const ContainerNote& note = {});
+    // This is quicker, but includes the containers of other stacks.
+    [[nodiscard]] Result<Containers> candidates() const;
+    [[nodiscard]] RunEnding ending_of(const EngineContainer& container) const;
+    // Returns what a start would lack on this host, or the empty text.
+    [[nodiscard]] std::string what_is_missing(const Containers& all);
+    // Podman has no daemon that would apply them at boot, and version 4 cannot change them.
+    [[nodiscard]] bool can_change_policies() const { return program_ == "docker"; }
+
+    // Returns null for a single container.
+    [[nodiscard]] Compose* stack() { return stack_ ? &*stack_ : nullptr; }
+    [[nodiscard]] CommandResult run(std::vector<std::string> words) const;
+    // The same with a time limit.
+    [[nodiscard]] CommandResult ask(std::vector<std::string> words) const;
+
+  private:
+    [[nodiscard]] std::set<std::string> own_projects(const Containers& all,
+                                                     const ContainerNote& note);
+
+    const Call& call_;
+    std::string program_;
+    std::optional<Compose> stack_;
+};
+
+}  // namespace hb::agent

@@ -1,0 +1,80 @@
+// PortRecord: turns single looks at the ports of one run of a group into findings (H7). Pure.
+#pragma once
+
+#include <map>
+#include <utility>
+
+#include "daemons/hb-resource/groups/findings.hpp"
+
+namespace hb::resource {
+
+class PortRecord {
+  public:
+    // ---- on the owner
+
+    // A group that has opened no port by now is looked at only seldom.
+    [[nodiscard]] bool is_worth_a_look(const ServicePlan& plan) {
+        ++looks_;
+        return looks_ <= kStartLooks || !plan.ports.empty() || !candidates_.empty() ||
+               looks_ % kStartLooks == 0;
+    }
+
+    // `own`: the group's processes listen on them. `open`: any process does.
+    void see(const ServicePlan& plan, Ports own, const Ports& open) {
+        bool is_complete = true;
+        for (const std::uint32_t port : plan.ports) {
+            is_complete = is_complete && open.contains(port);
+            if (open.contains(port))
+                works(port);
+            else if (++misses_[port] >= (good_.contains(port) ? kMisses : kStartLooks))
+                bad_.insert(port);
+        }
+        // The kernel hands out the high ports at random. A port that has replaced another one may
+        // be a mistake, which must leave no alarm behind when it is undone.
+        own.erase(is_complete ? own.lower_bound(kFirstRandomPort) : own.begin(), own.end());
+        for (const std::uint32_t port : std::exchange(candidates_, own))
+            if (own.contains(port)) good_.insert(port);
+    }
+
+    // ---- on the other nodes
+
+    // Returns the ports to try now. Each counts as missed unless works() follows.
+    [[nodiscard]] Ports next_tries(const ServicePlan& plan) {
+        Ports due;
+        const bool is_round = ++looks_ % kLooksPerRound == 0;
+        for (const std::uint32_t port : plan.ports) {
+            unsigned& misses = misses_[port];
+            // The owner has the first word, in case the service itself is down.
+            if (misses > (good_.contains(port) ? kMisses : kStartLooks)) bad_.insert(port);
+            if (bad_.contains(port) ? !plan.reached.contains(port)
+                                    : good_.contains(port) && misses == 0 && !is_round)
+                continue;
+            ++misses;
+            due.insert(port);
+        }
+        return due;
+    }
+
+    void works(std::uint32_t port) {
+        good_.insert(port);
+        bad_.erase(port);
+        misses_.erase(port);
+    }
+
+    [[nodiscard]] const Ports& good() const { return good_; }
+    [[nodiscard]] const Ports& bad() const { return bad_; }
+
+  private:
+    static constexpr unsigned kMisses = 2;
+    static constexpr unsigned kStartLooks = 5;  // a service may open its port late
+    static constexpr unsigned kLooksPerRound = 3;
+    static constexpr std::uint32_t kFirstRandomPort = 32768;
+
+    unsigned looks_ = 0;
+    Ports candidates_;
+    Ports good_;
+    Ports bad_;
+    std::map<std::uint32_t, unsigned> misses_;  // in a row
+};
+
+}  // namespace hb::resource

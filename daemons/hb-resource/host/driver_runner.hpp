@@ -1,0 +1,61 @@
+// DriverRunner: runs the drivers of replicated data as docs/reference/drivers.md describes, each
+// call in a process group and a control group of its own. Every call is answered once, never inside
+// run(), and only when nothing that had to be killed is left.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "common/config/host/find_agent.hpp"
+#include "common/runtime/child_process.hpp"
+#include "daemons/hb-resource/data/driver.hpp"
+#include "daemons/hb-resource/host/call_cgroups.hpp"
+
+namespace hb::resource {
+
+class DriverRunner {
+  public:
+    struct Callbacks {
+        std::move_only_function<void(DriverDone) noexcept> on_done;
+        // False: the call must not run.
+        std::move_only_function<bool(pid_t group, std::uint32_t cgroup) noexcept> call_started;
+        std::move_only_function<void(pid_t group) noexcept> call_finished;
+    };
+    struct Surroundings {
+        std::string program;
+        std::string node;
+        std::string password;
+        DataEnds ends;  // goes into the answer
+    };
+    DriverRunner(runtime::EventLoop& loop, CallCgroups& cgroups, Callbacks callbacks);
+
+    void run(const DriverCall& call, const Surroundings& surroundings);
+    void end(std::uint64_t id);
+
+  private:
+    struct Call {
+        Verb verb{};
+        GroupName group;
+        DriverDone done;
+        pid_t pid = -1;
+        CallCgroups::Place place;
+        std::unique_ptr<runtime::ChildProcess> process;
+        bool is_killed = false;
+        bool has_ended = false;
+    };
+
+    void exited(Call& call, const runtime::ExitStatus& status);
+    void deliver() noexcept;
+
+    runtime::EventLoop& loop_;
+    CallCgroups& cgroups_;
+    Callbacks callbacks_;
+    std::map<std::uint64_t, Call> calls_;
+    runtime::Timer deliver_;
+};
+
+}  // namespace hb::resource

@@ -1,0 +1,363 @@
+#include "daemons/hb-resource/host_agents.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "common/config/data_spec.hpp"
+#include "common/config/host/script_environment.hpp"
+#include "common/runtime/state_file.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "daemons/hb-resource/host/processes.hpp"
+#include "daemons/hb-resource/host/restarts_file.hpp"
+#include "daemons/hb-resource/host/run_files.hpp"
+#include "daemons/hb-resource/observers/route_lookup.hpp"
+
+namespace hb::resource {
+
+namespace {
+
+// After a change of links or routes: they come in bursts.
+constexpr Duration kPlacesPause = 50ms;
+// Nothing tells when a missing script comes back.
+constexpr Duration kFaultsPause = 2s;
+// In this time systemd gets the order to stop, so that it does not restart what is killed.
+constexpr Duration kBeforeKill = 250ms;
+// Marks a file of routes that names none of a group. Release 0.3.0 ignores this bit.
+constexpr std::uint32_t kOnlyOfHost = 4;
+
+GroupPlaces places_of(const GroupName& name,
+                      const std::vector<std::shared_ptr<ResourceKind>>& resources,
+                      bool is_stopped) {
+    GroupPlaces result{.group = name};
+    for (const auto& resource : resources) {
+        if (const auto evidence = resource->evidence()) {
+            result.places.push_back(evidence->place);
+            if (evidence->mac) result.macs.insert(*evidence->mac);
+            if (!evidence->has_neighbours)
+                result.without_neighbours.insert(evidence->place.interface);
+        }
+        const std::string fault = resource->agent_fault();
+        if (result.no_unit.empty()) result.no_unit = fault;
+        // A problem would move the group, but a service that runs does not need to be started.
+        if (!result.problem.empty() || (!fault.empty() && !is_stopped)) continue;
+        if (const auto fit = resource->fitness(); !fit) result.problem = fit.error().text;
+    }
+    return result;
+}
+
+}  // namespace
+
+HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& settings, const Spec& spec,
+                       Callbacks callbacks)
+    : GroupAgents(loop, std::move(callbacks)),
+      spec_(spec),
+      host_(loop,
+            {.directories = spec.directories,
+             .run_dir = spec.run_dir,
+             .cgroup_tree = spec.cgroup_tree,
+             .environment = config::script_environment(settings, spec.self, spec.config_dir),
+             .settings = settings,
+             .self = spec.self},
+            callbacks_,
+            {.on_done = [this](OperationDone done) noexcept { call_ended(std::move(done)); },
+             .on_change = [this](const HostChange& change) noexcept { notice(change); }}),
+      ping_ways_(settings.pings),
+      places_timer_(loop, [this]() noexcept { look_at_places(); }),
+      faults_timer_(loop, [this]() noexcept { tell_places(); }),
+      bgp_(loop, std::move(callbacks_.on_bgp)),
+      connections_(loop, {std::move(callbacks_.on_pages),
+                          [this](const Event& event) noexcept { callbacks_.on_event(event); }}),
+      kill_timer_(loop, [this]() noexcept { go_on_killing(); }),
+      routes_timer_(loop, [this]() noexcept { look_at_routes(); }) {
+    bgp_.configure(settings);
+    begin(settings, spec.retired);
+    if (!spec.run_dir.empty()) recall_restarts(read_restarts(spec.run_dir));
+    const auto found = [this](const HostFinding& finding) {
+        if (const auto* tested = std::get_if<HostTested>(&finding))
+            host_.distrust_disk(tested->state.ailment >= Ailment::kLate);
+        callbacks_.on_finding(finding);
+    };
+    if (!spec.state_dir.empty())
+        tests_.emplace(loop, spec.state_dir,
+                       HostTests::Callbacks{
+                           found, [this](const GroupName& name) { return cgroups_of(name); }});
+}
+
+Result<std::unique_ptr<HostAgents>> HostAgents::open(runtime::EventLoop& loop,
+                                                     const config::Settings& settings,
+                                                     const Spec& spec, Callbacks callbacks) {
+    std::unique_ptr<HostAgents> agents(new HostAgents(loop, settings, spec, std::move(callbacks)));
+    HostAgents* const self = agents.get();
+    Result<void> done =
+        self->host_.open_addresses({.on_change = [self]() noexcept { self->kernel_changed(); },
+                                    .on_synced = [self]() noexcept { self->look_at_places(); },
+                                    .on_address =
+                                        [self](const IpAddress& address) noexcept {
+                                            self->look_for_copy(address.to_string());
+                                        }});
+    if (done) done = self->watch_host();
+    if (!done) return std::unexpected(done.error());
+    return agents;
+}
+
+// ---- which resources there are
+
+void HostAgents::has_resources(const config::Group& group, const GroupName& whole) {
+    Group& made = groups_[group.name];
+    made.line = whole.empty() ? group.name : whole;
+    auto known = groups_.at(made.line).resources;
+    made.resources.clear();
+    for (const config::Resource& written : group.resources) {
+        const auto same = std::ranges::find_if(
+            known, [&](const auto& resource) { return resource->written().word == written.word; });
+        made.resources.push_back(same == known.end() ? make_resource(host_, written) : *same);
+        if (same != known.end()) known.erase(same);
+    }
+    made.told_places.reset();
+    made.cgroups.clear();
+}
+
+RunnerSettings HostAgents::runner_settings(const config::Settings& settings,
+                                           const config::Group& group) const {
+    RunnerSettings runner = spec_.limits;
+    runner.group = group.name;
+    runner.preferred = settings.node_name(group.preferred);
+    runner.restarts = settings.monitoring.restarts;
+    runner.restart_window = settings.monitoring.restart_window;
+    for (const auto& resource : groups_.at(group.name).resources)
+        runner.resources.push_back(resource->describe(settings, group.name));
+    return runner;
+}
+
+void HostAgents::regroup(const config::Settings& settings, const config::Regrouping& change) {
+    GroupAgents::regroup(settings, change);
+    if (auto done = watch_host(); !done)
+        callbacks_.on_event({"mounts-unwatched", Level::kError, done.error().text, {}});
+}
+
+void HostAgents::configure(const config::Settings& settings, bool other_ping_nodes) {
+    host_.scripts().set_environment(
+        config::script_environment(settings, spec_.self, spec_.config_dir));
+    host_.configure(settings);
+    bgp_.configure(settings);
+    GroupAgents::configure(settings, other_ping_nodes);
+    if (other_ping_nodes) ping_ways_ = PingWays(settings.pings);
+    look_at_places();
+}
+
+// ---- calls
+
+void HostAgents::run(std::uint64_t id, const RunOperation& operation) {
+    Group& group = groups_.at(operation.group);
+    group.last_calls[operation.resource] = id;
+    group.resources[operation.resource]->run(id, operation, group.line);
+}
+
+void HostAgents::call_ended(OperationDone done) noexcept {
+    if (done.hint == OperationDone::Hint::kEndedInOrder && tests_)
+        for (const auto& [name, group] : groups_)
+            for (const auto& [resource, id] : group.last_calls)
+                if (id == done.id && tests_->has_lent_port(name))
+                    done.hint = OperationDone::Hint::kMadeRoom;
+    answer(std::move(done));
+    // The call may have changed a rule, or a route in any table.
+    routes_timer_.arm(std::min(routes_timer_.armed(), runtime::now() + kPlacesPause));
+}
+
+void HostAgents::announce(const GroupName& group) {
+    for (const auto& resource : groups_.at(group).resources)
+        resource->announce();
+}
+
+void HostAgents::leave_alone(const GroupName& group, bool on) {
+    if (on)
+        for (const auto& resource : groups_.at(group).resources)
+            resource->leave_alone();
+    GroupAgents::leave_alone(group, on);
+}
+
+void HostAgents::keep_running(const GroupName& group) {
+    find_processes(group);
+    const auto& resources = groups_.at(group).resources;
+    for (std::size_t i = 0; i < resources.size(); i++)
+        follow(resources[i]->keep_running(), group, i);
+}
+
+void HostAgents::keep_restarts(const Restarts& all) {
+    if (!spec_.run_dir.empty()) write_restarts(spec_.run_dir, all);
+}
+
+// ---- the processes of groups
+
+void HostAgents::plan_tests(const TestPlan& plan) {
+    pace_ = plan.pace;
+    if (tests_) tests_->plan(plan);
+}
+
+// Nothing tells which of two scripts a process belongs to. The other one may have done something
+// that no kill undoes. For a database it does not matter, because its replica can shut it out.
+void HostAgents::find_processes(const GroupName& name) {
+    Group& group = groups_.at(name);
+    std::vector<std::string> paths;
+    for (const auto& resource : group.resources)
+        paths.push_back(resource->cgroup(name));
+    for (std::size_t i = 0; i < paths.size(); i++)
+        if (!paths[i].empty() &&
+            (config::is_replicated(group.resources[i]->written()) ||
+             std::ranges::count(paths, paths[i]) == 1) &&
+            holds_whole_service(paths[i]))
+            group.cgroups[i] = paths[i];
+}
+
+GroupCgroups HostAgents::cgroups_of(const GroupName& name) {
+    const auto origins = host_.scripts().cgroups().origins_of(name);
+    GroupCgroups found{.of_services = {}, .of_sockets = {origins.begin(), origins.end()}};
+    std::string of_database;
+    for (const auto& resource : groups_.at(name).resources) {
+        const std::string path = resource->cgroup(name);
+        if (config::is_replicated(resource->written()) && !path.empty()) of_database = path;
+        if (!path.empty() && found.of_services.insert(path).second)
+            found.of_sockets.merge(cgroup_ids(path));
+    }
+    found.of_services.erase(of_database);
+    return found;
+}
+
+bool HostAgents::can_kill(const GroupName& group, std::size_t resource) {
+    find_processes(group);
+    return groups_.at(group).cgroups.contains(resource);
+}
+
+void HostAgents::kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) {
+    kills_[id] = groups_.at(group).cgroups.at(resource);
+    kill_timer_.arm(runtime::now() + kBeforeKill);
+}
+
+void HostAgents::go_on_killing() noexcept {
+    std::erase_if(kills_, [this](const auto& call) {
+        const bool is_done = kill_for_good(call.second);
+        if (is_done) answer({call.first, OperationDone::Outcome::kOk, ""});
+        return is_done;
+    });
+    if (!kills_.empty()) kill_timer_.arm(runtime::now() + kBeforeKill);
+}
+
+// ---- changes of the host
+
+// Returns an error if mounts cannot be watched. Unwatched routes are only logged.
+Result<void> HostAgents::watch_host() {
+    HostWatches wanted;
+    for (const auto& [name, group] : groups_)
+        for (const auto& resource : group.resources)
+            resource->add_watches(wanted);
+    if (auto done = host_.watch_routing(wanted); !done)
+        callbacks_.on_event({"routing-unwatched", Level::kError, done.error().text, {}});
+    return host_.watch_mounts(wanted);
+}
+
+void HostAgents::notice(const HostChange& change) noexcept {
+    if (change.kind == HostChange::Kind::kForeignJob) {
+        if (tests_) tests_->was_reloaded(change.group);
+        return;
+    }
+    if (change.kind == HostChange::Kind::kAgentFault)
+        return faults_timer_.arm(std::min(faults_timer_.armed(), runtime::now() + kPlacesPause));
+    for (const auto& [name, group] : groups_) {
+        if (!change.group.empty() && change.group != name) continue;
+        for (std::size_t i = 0; i < group.resources.size(); i++)
+            follow(group.resources[i]->notice(change), name, i);
+    }
+}
+
+void HostAgents::follow(ResourceKind::Concern concern, const GroupName& group,
+                        std::size_t resource) {
+    if (concern == ResourceKind::Concern::kNone) return;
+    look(group, resource);
+    if (concern == ResourceKind::Concern::kMayHaveChanged)
+        look_for_copy(identity_of(group, resource));
+}
+
+// ---- places
+
+void HostAgents::kernel_changed() noexcept {
+    // When a thousand addresses come or go, no link changes.
+    if (host_.knows_kernel() && host_.addresses().kernel().links_version() != links_seen_)
+        look_at_carrier();
+    if (places_timer_.armed() == kForever) places_timer_.arm(runtime::now() + kPlacesPause);
+}
+
+void HostAgents::look_at_places() noexcept {
+    places_timer_.disarm();
+    if (!host_.knows_kernel()) return;
+    notice({HostChange::Kind::kKernelTable});
+    look_at_routes();
+    tell_places();
+    // Ways last: with them nodes are compared (T4).
+    look_at_carrier();
+    if (ping_ways_.look(host_.addresses().kernel()) && callbacks_.on_ping_places)
+        callbacks_.on_ping_places(ping_ways_.places());
+}
+
+void HostAgents::tell_places() {
+    faults_timer_.disarm();
+    if (!host_.knows_kernel()) return;
+    for (auto& [name, group] : groups_) {
+        if (is_released(name)) continue;
+        const GroupPlaces places = places_of(name, group.resources, is_stopped(name));
+        if (!places.no_unit.empty()) faults_timer_.arm(runtime::now() + kFaultsPause);
+        if (places == group.told_places) continue;
+        group.told_places = places;
+        if (places.problem.empty()) group.lives_on.clear();
+        for (const PlacedAddress& place : places.places)
+            group.lives_on.insert(place.interface);
+        callbacks_.on_places(places);
+    }
+}
+
+void HostAgents::look_at_carrier() {
+    if (!callbacks_.on_no_carrier) return;
+    const KernelTable& kernel = host_.addresses().kernel();
+    links_seen_ = kernel.links_version();
+    std::set<std::string> missing;
+    for (const auto& [name, group] : groups_)
+        if (!is_released(name)) missing.insert(group.lives_on.begin(), group.lives_on.end());
+    std::erase_if(missing, [&](const std::string& interface) {
+        const KernelLink* link = kernel.link(interface);
+        return link != nullptr && link->up && link->carrier;
+    });
+    if (missing == no_carrier_) return;
+    no_carrier_ = missing;
+    callbacks_.on_no_carrier(NoCarrier{std::move(missing)});
+}
+
+// Only changes of the main table are reported to this process, so it also asks now and then.
+void HostAgents::look_at_routes() noexcept {
+    if (!tests_) return;
+    routes_timer_.arm(runtime::now() + pace_.interval);
+    if (!host_.knows_kernel()) return;
+    std::set<std::string> interfaces{"lo"};  // which has the routed addresses
+    for (const auto& [name, group] : groups_)
+        interfaces.insert(group.lives_on.begin(), group.lives_on.end());
+    const auto present = routed_families(host_.addresses().kernel(), interfaces);
+    if (!present || present == default_routes_) return;
+    const bool is_first = !std::exchange(default_routes_, present);
+    callbacks_.on_finding(DefaultRoutes{*present, is_first ? recall_routes() : 0});
+}
+
+std::uint32_t HostAgents::recall_routes() const {
+    const auto text = runtime::read_state_file(state_path(spec_.run_dir, StateFile::kRoutes));
+    const auto stored = whole_number<std::uint32_t>(text.value_or("").value_or("")).value_or(0);
+    if ((stored & kOnlyOfHost) == 0)
+        for (const auto& [name, group] : groups_)
+            for (const auto& resource : group.resources)
+                if (resource->written().type == "VirtualRoute") return 0;
+    return stored & (kIpv4Bit | kIpv6Bit);
+}
+
+void HostAgents::remember_routes(std::uint32_t families) {
+    std::ignore =
+        write_run_file(spec_.run_dir, StateFile::kRoutes, std::to_string(families | kOnlyOfHost));
+}
+
+}  // namespace hb::resource

@@ -1,0 +1,46 @@
+// BgpWatch: keeps an hb-bgp running while haresources has routed addresses, and passes on what it
+// learns from the routing daemon. The death of hb-bgp changes nothing, because its successor asks
+// again. Only a long silence counts as the loss of all sessions.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/config/settings.hpp"
+#include "common/model/routing.hpp"
+#include "common/runtime/child_process.hpp"
+
+namespace hb::resource {
+
+class BgpWatch {
+  public:
+    // If it is empty, nothing is watched.
+    using OnChange = std::move_only_function<void(const BgpState&) noexcept>;
+    BgpWatch(runtime::EventLoop& loop, OnChange on_change);
+
+    void configure(const config::Settings& settings);
+
+  private:
+    void start() noexcept;
+    void read() noexcept;
+    void check_silence() noexcept;
+    void tell(const BgpState& state);
+
+    runtime::EventLoop& loop_;
+    OnChange on_change_;
+    std::vector<std::string> argv_;  // empty while there is no routed address
+    std::optional<BgpState> told_;
+    std::string complaint_;  // the last sign of why hb-bgp does not work
+    unsigned silent_seconds_ = 0;
+    std::unique_ptr<runtime::ChildProcess> child_;
+    runtime::UniqueFd ours_;
+    runtime::UniqueFd theirs_;
+    runtime::FdEvent readable_;
+    runtime::Timer restart_;
+    runtime::Timer silence_;
+};
+
+}  // namespace hb::resource

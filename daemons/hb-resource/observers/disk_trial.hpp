@@ -1,0 +1,47 @@
+// DiskTrial: has an hb-selftest try one directory at intervals, and notices when it does not answer
+// (H1). The test of the state directory writes only now and then; a volume is written every time.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "common/model/self_test.hpp"
+#include "common/runtime/child_process.hpp"
+#include "common/runtime/events.hpp"
+#include "daemons/hb-resource/groups/findings.hpp"
+
+namespace hb::resource {
+
+class DiskTrial {
+  public:
+    // `on_change` must not destroy the object.
+    DiskTrial(runtime::EventLoop& loop, const TestPlan& plan, std::string directory, bool is_volume,
+              std::function<void()> on_change);
+
+    [[nodiscard]] const Finding& finding() const { return finding_; }
+
+  private:
+    void on_time() noexcept;
+    void begin();
+    [[nodiscard]] Result<void> start_process();
+    void read() noexcept;
+    void end(Finding found);
+    void tell(Finding found);
+
+    runtime::EventLoop& loop_;
+    const TestPlan& plan_;
+    std::string directory_;
+    bool is_volume_;
+    std::function<void()> on_change_;
+    Finding finding_;
+    std::optional<Duration> waited_;  // for the test that is under way
+    unsigned tests_ = 0;
+    std::string complaint_;  // the last line of the process
+    runtime::UniqueFd socket_;
+    std::unique_ptr<runtime::ChildProcess> process_;
+    runtime::FdEvent readable_;
+    runtime::Timer timer_;
+};
+
+}  // namespace hb::resource

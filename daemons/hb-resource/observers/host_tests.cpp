@@ -1,0 +1,186 @@
+#include "daemons/hb-resource/observers/host_tests.hpp"
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-resource/host/processes.hpp"
+
+namespace hb::resource {
+namespace {
+
+constexpr int kIntervalsPerPortLook = 2;
+constexpr int kKnockedAddresses = 2;      // of a group
+constexpr std::size_t kMostKnocks = 256;  // each takes a file descriptor
+
+bool listens_at(const TcpListener& one, const std::vector<IpAddress>& addresses) {
+    return !one.address || std::ranges::count(addresses, *one.address) > 0;
+}
+
+bool is_certbot_running() {
+    const runtime::UniqueFd file(
+        ::open("/etc/letsencrypt/.certbot.lock", O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+    struct flock lock = {.l_type = F_RDLCK, .l_whence = SEEK_SET};
+    return file && ::fcntl(file.get(), F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+}
+
+}  // namespace
+
+HostTests::HostTests(runtime::EventLoop& loop, const std::string& state_dir, Callbacks callbacks)
+    : loop_(loop),
+      callbacks_(std::move(callbacks)),
+      tell_(loop, [this]() noexcept { tell(); }),
+      state_(loop, plan_, state_dir, /*is_volume=*/false, [this] { tell_.schedule(); }),
+      suspects_timer_(loop, [this]() noexcept { look_at_suspects(); }),
+      ports_timer_(loop, [this]() noexcept { look_at_ports(); }),
+      taken_timer_(loop, [this]() noexcept { look_at_taken_ports(); }) {}
+
+void HostTests::plan(const TestPlan& plan) {
+    if (plan.suspects != plan_.suspects) suspects_timer_.arm(runtime::now());
+    if (plan_.services.empty() && !plan.services.empty())
+        ports_timer_.arm(runtime::now() + plan.pace.interval / 3);
+    if (plan.failed != plan_.failed) taken_timer_.arm(runtime::now());
+    plan_ = plan;
+
+    std::erase_if(taken_, [&](const auto& one) { return !plan.failed.contains(one.first); });
+    std::erase_if(volumes_, [&](const auto& one) { return !plan.volumes.contains(one.first); });
+    for (const std::string& path : plan.volumes)
+        volumes_.try_emplace(path, loop_, plan_, path, /*is_volume=*/true,
+                             [this] { tell_.schedule(); });
+    std::erase_if(services_, [&](const auto& one) {
+        const auto planned = plan.services.find(one.first);
+        return planned == plan.services.end() || planned->second.run != one.second.told.run;
+    });
+    for (const auto& [group, service] : plan.services)
+        services_.try_emplace(group, Service{.told = {group, service.run}});
+    tell_.schedule();
+}
+
+void HostTests::was_reloaded(const GroupName& group) {
+    reloaded_at_[group] = runtime::now();
+}
+
+// Each finding may be answered with another plan, so all are collected first.
+void HostTests::tell() noexcept {
+    std::vector<HostFinding> news;
+    HostTested tested{state_.finding()};
+    for (const auto& [path, test] : volumes_)
+        if (test.finding().ailment != Ailment::kNone) tested.volumes[path] = test.finding();
+    if (std::exchange(told_, tested) != tested) news.emplace_back(tested);
+    for (auto& [group, service] : services_) {
+        const PortsSeen seen{group,
+                             service.told.run,
+                             service.record.good(),
+                             service.record.bad(),
+                             service.listens,
+                             reloaded_at_.contains(group) ? reloaded_at_.at(group) : kNever};
+        if (std::exchange(service.told, seen) != seen) news.emplace_back(seen);
+    }
+    for (const HostFinding& finding : news)
+        callbacks_.on_finding(finding);
+}
+
+void HostTests::look_at_suspects() noexcept {
+    if (!plan_.suspects.empty()) suspects_timer_.arm(runtime::now() + plan_.pace.interval / 3);
+    std::set<GroupName> stuck;
+    for (const GroupName& group : plan_.suspects)
+        if (!waiting_threads(callbacks_.cgroups_of(group).of_services, "D").empty())
+            stuck.insert(group);
+    if (std::exchange(stuck_, stuck) != stuck) callbacks_.on_finding(GroupsStuck{stuck});
+}
+
+void HostTests::look_at_ports() noexcept {
+    if (services_.empty()) return;
+    ports_timer_.arm(runtime::now() + kIntervalsPerPortLook * plan_.pace.interval);
+    std::optional<std::vector<TcpListener>> listeners;
+    std::size_t knocks = 0;
+    for (auto& [group, service] : services_) {
+        const ServicePlan& plan = plan_.services.at(group);
+        PortRecord& record = service.record;
+        service.knocks.clear();
+        if (plan.runs_here && record.is_worth_a_look(plan)) {
+            if (!listeners) listeners = tcp_listeners();
+            if (listeners) look_at_listeners(plan, *listeners, service);
+        }
+        if (plan.runs_here || knocks >= kMostKnocks) continue;
+        for (const std::uint32_t port : record.next_tries(plan))
+            for (const IpAddress& address : plan.addresses | std::views::take(kKnockedAddresses))
+                service.knocks.emplace_back(loop_, address, port, [this, &record, port] {
+                    record.works(port);
+                    tell_.schedule();
+                });
+        knocks += service.knocks.size();
+    }
+    tell();
+}
+
+Ports HostTests::ports_of_others(const GroupName& group, const std::vector<IpAddress>& addresses,
+                                 const std::vector<TcpListener>& listeners) const {
+    const GroupCgroups own = callbacks_.cgroups_of(group);
+    Ports ports;
+    for (const TcpListener& one : listeners)
+        if (listens_at(one, addresses) && !own.of_sockets.contains(one.cgroup))
+            ports.insert(one.port);
+    return ports;
+}
+
+bool HostTests::has_lent_port(const GroupName& group) const {
+    const auto served = last_served_.find(group);
+    if (served == last_served_.end()) return false;
+    // After its hook has stopped the server, certbot talks to the CA before it takes the port.
+    constexpr std::uint32_t kChallengePort = 80;
+    if (served->second.ports.contains(kChallengePort) && is_certbot_running()) return true;
+    const auto listeners = tcp_listeners();
+    return listeners &&
+           std::ranges::any_of(
+               ports_of_others(group, served->second.addresses, *listeners),
+               [&](std::uint32_t port) { return served->second.ports.contains(port); });
+}
+
+void HostTests::look_at_taken_ports() noexcept {
+    if (plan_.failed.empty()) return;
+    taken_timer_.arm(runtime::now() + kIntervalsPerPortLook * plan_.pace.interval);
+    const auto listeners = tcp_listeners();
+    if (!listeners) return;
+    std::vector<PortsTaken> news;
+    for (const auto& [group, addresses] : plan_.failed) {
+        const Ports ports = ports_of_others(group, addresses, *listeners);
+        const auto [told, is_first] = taken_.try_emplace(group);
+        if (std::exchange(told->second, ports) != ports || is_first) news.push_back({group, ports});
+    }
+    for (const PortsTaken& finding : news)
+        callbacks_.on_finding(finding);
+}
+
+void HostTests::look_at_listeners(const ServicePlan& plan,
+                                  const std::vector<TcpListener>& listeners, Service& service) {
+    const GroupCgroups cgroups = callbacks_.cgroups_of(service.told.group);
+    const auto keeps_clients_waiting = [&](const TcpListener& one) {
+        return one.has_queue && plan.ports.contains(one.port);
+    };
+    const std::set<std::string> before = std::exchange(service.waiting, {});
+    if (std::ranges::any_of(listeners, keeps_clients_waiting))
+        service.waiting = waiting_threads(cgroups.of_services, "DT");
+    const bool stands_still = std::ranges::any_of(
+        before, [&](const std::string& mark) { return service.waiting.contains(mark); });
+    Ports own;
+    Ports open;
+    for (const TcpListener& one : listeners) {
+        if (!listens_at(one, plan.addresses)) continue;
+        // The kernel completes connections also for a process that is stopped, or waits for a disk.
+        if (stands_still && keeps_clients_waiting(one)) continue;
+        open.insert(one.port);
+        if (cgroups.of_sockets.contains(one.cgroup)) own.insert(one.port);
+    }
+    if (!own.empty()) {
+        ServicePlan& served = last_served_[service.told.group] = plan;
+        served.ports.insert(own.begin(), own.end());
+    }
+    service.listens = !own.empty() && !stands_still;
+    service.record.see(plan, std::move(own), open);
+}
+
+}  // namespace hb::resource

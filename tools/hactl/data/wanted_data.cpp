@@ -1,0 +1,54 @@
+#include "tools/hactl/data/wanted_data.hpp"
+
+#include <fmt/format.h>
+
+#include "common/config/data_spec.hpp"
+#include "daemons/hb-resource/data/driver.hpp"
+#include "tools/hactl/diagnose/ask_driver.hpp"
+
+namespace hb::hactl {
+
+Result<resource::DriverStatus> status_of_copy(const config::DataSpec& spec,
+                                              const std::string& config_dir) {
+    const Result<std::string> lines =
+        ask_driver(to_string(resource::Verb::kStatus), spec, config_dir);
+    if (!lines) return std::unexpected(lines.error());
+    return resource::parse_driver_status(*lines);
+}
+
+Result<std::string> with_instance(const std::string& replicated) {
+    const config::DriverRow& row = config::driver_row(replicated);
+    if (row.only_instance == nullptr) return replicated;
+    const Result<std::string> instance = row.only_instance();
+    return instance ? fmt::format("{}::{}", replicated, *instance) : instance;
+}
+
+std::string unit_of_database(const config::DataSpec& spec) {
+    return spec.row().unit == nullptr ? "" : spec.row().unit(spec.instance);
+}
+
+std::vector<std::string> data_problems_here(const config::Settings& settings,
+                                            const std::string& config_dir, bool is_first_host) {
+    std::vector<std::string> problems;
+    for (const config::DataSpec& spec : config::data_specs(settings)) {
+        const auto status = status_of_copy(spec, config_dir);
+        const bool is_good = status && status->data == CopyState::kGood;
+        std::string why = status ? "" : status.error().text;
+        if (status && !is_good) why = status->problem;
+        if (why.empty() && !is_good && is_first_host) why = "this host has no such database";
+        if (is_good && !is_first_host && !status->is_empty)
+            why =
+                "the database on this host contains user data, which would be replaced with the "
+                "first host's data. Choose one of the following:\n"
+                "  - To use this host's data for the cluster, run 'hactl init' here instead.\n"
+                "  - To discard this host's data, remove the database and join again.\n"
+                "  - To decide later, join with --keep-data. 'hactl data rebuild' can replace this "
+                "host's data afterwards";
+        if (!why.empty())
+            problems.push_back(
+                fmt::format("cannot set up the replication of {}: {}", spec.name, why));
+    }
+    return problems;
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,89 @@
+#include "tools/hactl/diagnose/bgp.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/config/address_spec.hpp"
+#include "common/config/host/load.hpp"
+#include "common/net/local_interfaces.hpp"
+#include "common/runtime/program.hpp"
+#include "daemons/hb-bgp/dialect.hpp"
+#include "tools/hactl/diagnose/bgp_lines.hpp"
+#include "tools/hactl/diagnose/report_json.hpp"
+
+namespace hb::hactl {
+namespace {
+
+std::optional<IpAddress> first_own_address(const config::Settings& settings) {
+    const std::vector<config::AddressSpec> moving = config::group_addresses(settings);
+    const auto interfaces = read_local_interfaces();
+    if (!interfaces) return std::nullopt;
+    for (const LocalInterface& interface : *interfaces)
+        for (const LocalAddress& local : interface.addresses)
+            if (local.address.is_v4() && local.address.bytes[0] != 127 &&
+                std::ranges::count(moving, local.address, &config::AddressSpec::address) == 0)
+                return local.address;
+    return std::nullopt;
+}
+
+// The running daemon counts before the installed one, which Debian and RHEL keep in different
+// places. A host without FRR is likely to get a new one.
+unsigned version_of_frr() {
+    using Command = std::vector<std::string>;
+    for (const Command& command :
+         {Command{"vtysh", "-c", "show version"}, Command{"/usr/lib/frr/zebra", "--version"},
+          Command{"/usr/libexec/frr/zebra", "--version"}}) {
+        std::string said;
+        if (runtime::run_program(command, &said) != 0) continue;
+        for (const char* title : {"FRRouting ", "zebra version "})
+            if (const auto version = bgp::frr_version_after(title, said)) return *version;
+    }
+    return kFrrWithLocalRoutes;
+}
+
+}  // namespace
+
+control::ExitCode run_bgp(const BgpOptions& options) {
+    const config::Loaded loaded = config::load_directory(options.config_dir);
+    BgpWishes wishes{.addresses = config::routed_addresses(loaded.settings),
+                     .own_as = options.own_as,
+                     .neighbor_as = options.neighbor_as,
+                     .router_id = first_own_address(loaded.settings),
+                     .bfd = options.bfd,
+                     .frr_version = options.daemon == "frr" ? version_of_frr() : 0};
+    if (!loaded.ok() || wishes.addresses.empty()) {
+        fmt::print(stderr, "hactl bgp: {}\n",
+                   loaded.ok()
+                       ? "there is no address to announce, because haresources contains no routed "
+                         "address (such as RoutedAddress::192.0.2.10)"
+                       : "the configuration has errors or cannot be read; run 'hactl check'");
+        return control::ExitCode::kBadConfig;
+    }
+    for (const std::string& word : options.neighbors) {
+        if (const auto address = IpAddress::parse(word);
+            address && !config::is_link_local(*address))
+            wishes.neighbors.push_back(*address);
+        else
+            fmt::print(stderr,
+                       "hactl bgp: cannot use '{}' as --neighbor. The value must be an IP address, "
+                       "and must not be link-local. Configure other kinds of BGP session by hand\n",
+                       word);
+    }
+    if (wishes.neighbors.size() != options.neighbors.size()) return control::ExitCode::kUsage;
+    for (const IpAddress& address : wishes.addresses)
+        if (!wishes.neighbors.empty() &&
+            std::ranges::count(wishes.neighbors, address.family, &IpAddress::family) == 0) {
+            fmt::print(stderr,
+                       "hactl bgp: to announce {}, add a --neighbor option with the IPv{} address "
+                       "of a router\n",
+                       address.to_string(), address.is_v4() ? 4 : 6);
+            return control::ExitCode::kUsage;
+        }
+    const std::string lines = options.daemon == "frr" ? frr_lines(wishes) : bird_lines(wishes);
+    fmt::print("{}",
+               options.json ? bgp_lines_json(options.daemon, wishes.addresses, lines) : lines);
+    return control::ExitCode::kDone;
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,223 @@
+// hactl check.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "common/base/event.hpp"
+#include "common/config/address_spec.hpp"
+#include "common/config/checks/assess.hpp"
+#include "common/config/checks/boot_links.hpp"
+#include "common/config/checks/check_exposure.hpp"
+#include "common/config/compare.hpp"
+#include "common/config/coverage.hpp"
+#include "common/config/host/find_agent.hpp"
+#include "common/runtime/program.hpp"
+#include "tools/hactl/change/candidate.hpp"
+#include "tools/hactl/diagnose/ask_driver.hpp"
+#include "tools/hactl/diagnose/check_agents.hpp"
+#include "tools/hactl/diagnose/check_pings.hpp"
+#include "tools/hactl/diagnose/check_rights.hpp"
+#include "tools/hactl/diagnose/known_services.hpp"
+#include "tools/hactl/files.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+// Counts what it says.
+class Report {
+  public:
+    // Without a stream it only collects, for json().
+    explicit Report(std::FILE* to) : to_(to) {}
+
+    void say(const config::Diagnostic& diagnostic, const std::string& prefix = {}) {
+        if (to_ != nullptr) fmt::print(to_, "{}{}\n", prefix, config::to_string(diagnostic));
+        findings_.push_back({{"file", diagnostic.at.file},
+                             {"line", diagnostic.at.line},
+                             {"column", diagnostic.at.column},
+                             {"severity", to_string(diagnostic.severity)},
+                             {"text", diagnostic.text}});
+        if (diagnostic.severity == config::Severity::kError) errors_++;
+        if (diagnostic.severity == config::Severity::kWarning) warnings_++;
+    }
+    void conclude(const std::string& of, const std::string& good, const std::string& bad) {
+        const auto count = [](std::size_t n, const char* what) {
+            return fmt::format("{} {}{}", n, what, n == 1 ? "" : "s");
+        };
+        if (to_ == nullptr) return;
+        fmt::print(to_, "{}: {}, {}: {}\n", of, count(errors_, "error"),
+                   count(warnings_, "warning"), errors_ == 0 ? good : bad);
+        std::fflush(to_);
+    }
+    [[nodiscard]] bool good() const { return errors_ == 0; }
+    [[nodiscard]] std::string json() const {
+        return nlohmann::ordered_json{{"version", 1}, {"ok", good()}, {"findings", findings_}}.dump(
+            2, ' ', false, nlohmann::json::error_handler_t::replace);
+    }
+
+  private:
+    std::FILE* to_;
+    nlohmann::ordered_json findings_ = nlohmann::ordered_json::array();
+    std::size_t errors_ = 0;
+    std::size_t warnings_ = 0;
+};
+
+void say_what_is_not_covered(const config::Loaded& loaded, Report& report) {
+    if (!loaded.self) return;
+    for (const config::Group& group : loaded.settings.groups) {
+        if (!config::routed_addresses(group).empty() &&
+            config::may_run_twice(loaded.settings, *loaded.self, group, false)) {
+            report.say({.at = group.position,
+                        .severity = config::Severity::kWarning,
+                        .text = fmt::format(
+                            "if the nodes lose contact with each other, both may run {}. A node "
+                            "cannot detect that the group's routed address is already in use. To "
+                            "keep the group on one node, add a witness ('hactl witness add HOST'), "
+                            "fencing, or a third node with quorum",
+                            group.shown())});
+            continue;
+        }
+        const auto what = config::uncovered(loaded.settings, *loaded.self, group);
+        if (what == config::Uncovered::kNothing) continue;
+        const bool is_cut = what == config::Uncovered::kCut;
+        report.say(
+            {.at = group.position,
+             .severity = config::Severity::kNote,
+             .text = fmt::format("this two-node cluster has no {}. If {}, both nodes may run {} at "
+                                 "the same time. To prevent this, {}",
+                                 is_cut ? "witness and no fencing" : "fencing and no watchdog",
+                                 is_cut ? "the nodes lose contact"
+                                        : "a node freezes or all its processes are killed",
+                                 group.name,
+                                 is_cut ? "run 'hactl witness add HOST'"
+                                        : "add 'stonith_host' or 'watchdog' to ha.cf")});
+    }
+}
+
+// `with`: "NODE=DIRECTORY".
+ExitCode compare_with(const std::string& with, const config::Loaded& here, std::FILE* to) {
+    const std::size_t equals = with.find('=');
+    if (equals == 0 || equals == std::string::npos || equals + 1 == with.size()) {
+        fmt::print(stderr, "hactl check: --peer takes NODE=DIRECTORY\n");
+        return ExitCode::kUsage;
+    }
+    const std::string node = with.substr(0, equals);
+    const std::string directory = with.substr(equals + 1);
+    const config::Loaded there = config::load_directory(directory, node);
+    Report own(to);
+    for (const config::Diagnostic& diagnostic : there.diagnostics)
+        own.say(diagnostic, directory + "/");
+    own.conclude(directory, "ha-suite would start with the node name " + there.own_node,
+                 "ha-suite would not start with these files, so they were not compared");
+    if (!own.good()) return ExitCode::kBadConfig;
+    Report report(to);
+    for (const config::Diagnostic& diagnostic :
+         config::compare({here.own_node, here.settings, here.keys},
+                         {there.own_node, there.settings, there.keys}))
+        report.say(diagnostic);
+    report.conclude(fmt::format("{} and {}", here.own_node, there.own_node),
+                    "the nodes can work together", "the nodes cannot work together");
+    return report.good() ? ExitCode::kDone : ExitCode::kBadConfig;
+}
+
+// One of the three files beside an ha.cf stands for its directory, as it always has.
+bool is_candidate(const CheckOptions& options) {
+    const std::filesystem::path path(options.path);
+    if (path.empty() || std::filesystem::is_directory(path)) return false;
+    const bool has_own_name =
+        std::ranges::count(config::kSharedFiles, path.filename().string()) > 0;
+    return !options.as.empty() || !has_own_name ||
+           !std::filesystem::exists(path.parent_path() / "ha.cf") ||
+           !std::filesystem::exists(path.parent_path() / "haresources");
+}
+
+// Adds what `assess` cannot know without asking systemd.
+void check_boot_starts(const config::Settings& settings, const std::string& config_dir,
+                       config::Diagnostics& to) {
+    const config::AgentDirectories directories = config::agent_directories(config_dir);
+    std::string answer;
+    if (config::units_of_groups(settings, directories).empty() ||
+        runtime::run_program(config::boot_question(), &answer) != 0)
+        return;
+    const std::vector<config::BootStart> known = config::boot_starts(settings, directories);
+    for (const config::BootStart& start : config::boot_starts(settings, directories, answer))
+        if (std::ranges::count(known, start.warning, &config::BootStart::warning) == 0)
+            to.warning(start.at, start.warning);
+}
+
+// These checks wait for the network or run programs, which the suite itself must not do.
+void probe_this_host(const CheckOptions& options, const config::Loaded& loaded,
+                     config::Diagnostics& to) {
+    if (options.node.empty()) {
+        name_absent_paths(loaded.settings, to);
+        check_pings(loaded.settings, to);
+        check_rights_of_checks(loaded.settings, to);
+        check_drivers(loaded, options.config_dir, to);
+        check_boot_starts(loaded.settings, options.config_dir, to);
+        config::check_exposure(loaded, options.config_dir, to);
+        if (loaded.ok())
+            suggest_files_lines(loaded.settings, {config::agent_directories(options.config_dir)},
+                                to);
+    }
+    const bool may_ask_engines = options.node.empty() && ::geteuid() == 0;
+    if ((options.agents || may_ask_engines) && loaded.ok() && loaded.self)
+        check_agents(loaded.settings, *loaded.self, options.config_dir,
+                     options.agents ? WhichAgents::kAll : WhichAgents::kOfContainers, to);
+}
+
+}  // namespace
+
+ExitCode run_check(const CheckOptions& given) {
+    CheckOptions options = given;
+    const bool has_candidate = is_candidate(options);
+    if (!options.path.empty() && !has_candidate) {
+        const std::filesystem::path path(options.path);
+        const bool is_directory = std::filesystem::is_directory(path);
+        options.config_dir = is_directory             ? path
+                             : path.has_parent_path() ? path.parent_path()
+                                                      : ".";
+    }
+    const config::Inquiry inquiry{.purpose = options.node.empty()
+                                                 ? config::Purpose::kCheck
+                                                 : config::Purpose::kCheckForOtherNode,
+                                  .config_dir = options.config_dir,
+                                  .node = options.node,
+                                  .run_dir = options.run_dir,
+                                  .texts = {.lacks_haresources = has_candidate && options.alone},
+                                  .probe = std::bind_front(probe_this_host, options)};
+    const Result<config::Loaded> read = has_candidate
+                                            ? assess_candidate(inquiry, options.path, options.as)
+                                            : config::assess(inquiry).loaded;
+    if (!read) {
+        fmt::print(stderr, "hactl check: {}\n", read.error().text);
+        return ExitCode::kBadConfig;
+    }
+    const config::Loaded& loaded = *read;
+    std::FILE* to = options.json ? nullptr : options.print.empty() ? stdout : stderr;
+    Report report(to);
+    for (const config::Diagnostic& diagnostic : loaded.diagnostics)
+        report.say(diagnostic);
+    say_what_is_not_covered(loaded, report);
+    report.conclude(
+        has_candidate ? options.path : options.config_dir,
+        has_candidate
+            ? "the file is consistent with the rest of the configuration in " + options.config_dir
+            : "ha-suite would start with the node name " + loaded.own_node,
+        "correct the errors before you start ha-suite or apply this configuration");
+    if (options.json) fmt::print("{}\n", report.json());
+    if (!options.print.empty() && loaded.ok())
+        fmt::print("{}", options.print == "ha.cf" ? config::print_ha_cf(loaded.settings)
+                         : options.print == "haresources"
+                             ? config::print_haresources(loaded.settings)
+                             : config::print_authkeys(loaded.keys));
+    if (!options.peer.empty() && loaded.ok()) {
+        const ExitCode compared = compare_with(options.peer, loaded, to);
+        if (compared != ExitCode::kDone) return compared;
+    }
+    return report.good() ? ExitCode::kDone : ExitCode::kBadConfig;
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,184 @@
+// hactl health test.
+#include <fmt/format.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "common/base/version.hpp"
+#include "common/config/host/load.hpp"
+#include "common/config/shown_names.hpp"
+#include "common/model/group_name.hpp"
+#include "common/runtime/child_process.hpp"
+#include "common/runtime/privileges.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "daemons/control/client.hpp"
+#include "daemons/hb-health/checker.hpp"
+#include "daemons/hb-health/checker_link.hpp"
+#include "daemons/hb-master/start.hpp"
+#include "daemons/skeleton/checker_start.hpp"
+#include "tools/hactl/diagnose/report_json.hpp"
+#include "tools/hactl/files.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+// Makes the checks of one user (empty: hacluster), as that user when we are root: root may read and
+// reach what hb-health may not, and a check has to fail here as it does there.
+class Checker {
+  public:
+    Checker(runtime::EventLoop& loop, const std::string& program, const std::string& user,
+            const std::vector<config::HealthCheck>& checks)
+        : link_(loop) {
+        if (program.empty()) return;
+        const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
+        const bool is_root = ::geteuid() == 0;
+        auto start =
+            skeleton::checker_of(user, checks, program, accounts.value_or(skeleton::Accounts{}));
+        auto channel = runtime::make_channel_pair();
+        if (!start || !channel || (is_root && !accounts)) return;
+        if (!is_root) start->identity.reset();
+        start->fds = {{channel->second.get(), health::kCheckerFd}};
+        start->death_signal = SIGKILL;
+        auto process = runtime::ChildProcess::start(
+            loop, *start, {.on_exit = [](const runtime::ExitStatus&) noexcept {}});
+        if (!process) return;
+        process_ = std::move(*process);
+        link_.use(std::move(channel->first));
+        // To start a process takes longer than most checks. It answers what it does not know at
+        // once.
+        bool is_there = false;
+        link_.start({.kind = config::CheckKind::kFile},
+                    [&is_there](const health::CheckResult&) { is_there = true; });
+        while (!is_there)
+            loop.wait();
+    }
+    [[nodiscard]] bool is_there() const { return process_ != nullptr; }
+    [[nodiscard]] health::Checks& checks() { return link_; }
+
+  private:
+    health::CheckerLink link_;
+    std::unique_ptr<runtime::ChildProcess> process_;
+};
+
+bool is_about(const config::Settings& settings, const config::HealthCheck& check,
+              const std::string& wanted) {
+    if (wanted.empty()) return true;
+    for (const GroupName& name : settings.groups_of(check))
+        for (const config::Group& group : settings.groups)
+            if (group.name == name && is_called(wanted, name, group.label)) return true;
+    return false;
+}
+
+// Whether a running suite says that the group of an `on=owner` check is not here. Without a suite
+// the check is made: an admin may have started the service by hand to try the line.
+bool is_for_another_node(const config::Loaded& loaded, const config::HealthCheck& check,
+                         const std::string& run_dir) {
+    if (!check.on_owner) return false;
+    auto client = control::Client::connect(run_dir);
+    if (!client) return false;
+    const auto status = client->status();
+    if (!status) return false;
+    const std::vector<GroupName> names = loaded.settings.groups_of(check);
+    const config::ShownNames shown(loaded.settings);
+    return std::ranges::any_of(status->groups, [&](const GroupSummary& group) {
+        return std::ranges::find(names, shown.real(group.name)) != names.end() &&
+               (group.owner != loaded.self || group.state != GroupState::kRunning);
+    });
+}
+
+}  // namespace
+
+std::string own_libexec_dir() {
+    std::error_code error;
+    const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", error);
+    const std::string built = (self / "../../../daemons").lexically_normal();
+    const bool is_built = self.parent_path().filename() == "hactl" &&
+                          !master::find_program(built, "hb-health").empty();
+    return is_built ? built : kLibexecDir;
+}
+
+ExitCode run_health_test(const HealthOptions& options) {
+    const config::Loaded loaded = config::load_directory(options.config_dir);
+    if (!loaded.ok()) {
+        fmt::print(stderr, "hactl health: the configuration has errors: run 'hactl check'\n");
+        return ExitCode::kBadConfig;
+    }
+    const std::string program = master::find_program(options.libexec_dir, "hb-health");
+    runtime::EventLoop loop;
+    std::map<std::string, Checker> checkers;
+    std::vector<config::HealthCheck> wanted;
+    std::vector<TestedCheck> tested;
+    std::FILE* const prose = options.json ? stderr : stdout;
+    const auto end_with = [&](ExitCode code) {
+        if (options.json) fmt::print("{}", health_test_json(code == ExitCode::kDone, tested));
+        return code;
+    };
+    for (const config::HealthCheck& check : loaded.settings.health) {
+        if (!is_about(loaded.settings, check, options.group)) continue;
+        if (is_for_another_node(loaded, check, options.run_dir)) {
+            fmt::print(
+                prose,
+                "the health check '{}' (line {} of ha.cf) was skipped, because its group is not "
+                "running on this node\n",
+                to_string(check), check.position.line);
+            tested.push_back({to_string(check), check.position.line, "skipped"});
+            continue;
+        }
+        wanted.push_back(check);
+        const auto [checker, is_new] =
+            checkers.try_emplace(check.user, loop, program, check.user, loaded.settings.health);
+        if (!checker->second.is_there()) {
+            fmt::print(stderr, "hactl health: cannot start {}/hb-health as user {}\n",
+                       options.libexec_dir, check.user.empty() ? skeleton::kSuiteUser : check.user);
+            return ExitCode::kNotRunning;
+        }
+    }
+    if (wanted.empty() && !tested.empty()) return end_with(ExitCode::kDone);
+    if (!wanted.empty() && ::geteuid() != 0)
+        fmt::print(
+            stderr,
+            "hactl health: only root can run checks as their configured users. The checks will run "
+            "under your account instead, so the results may differ from what ha-suite sees\n");
+    std::size_t running = wanted.size();
+    std::size_t failed = 0;
+    for (const config::HealthCheck& check : wanted) {
+        const MonoTime began = runtime::now();
+        checkers.at(check.user)
+            .checks()
+            .start(check, [&, began](const health::CheckResult& result) {
+                const std::chrono::duration<double, std::milli> took = runtime::now() - began;
+                const std::string how =
+                    !result.is_known ? "could not be run: " + result.problem
+                    : result.problem.empty()
+                        ? fmt::format("passed in {:.1f} ms", took.count())
+                        : fmt::format("failed after {:.1f} ms: {}", took.count(), result.problem);
+                fmt::print(prose, "the health check '{}' (line {} of ha.cf) {}\n", to_string(check),
+                           check.position.line, how);
+                const char* const verdict = result.problem.empty() ? "passed" : "failed";
+                tested.push_back({to_string(check), check.position.line,
+                                  result.is_known ? verdict : "not-run", result.problem,
+                                  took.count()});
+                if (!result.problem.empty()) ++failed;
+                if (--running == 0) loop.stop();
+            });
+    }
+    if (running == 0) {
+        fmt::print(prose, "ha.cf has no health check{}\n",
+                   options.group.empty() ? "" : " for the group " + options.group);
+        return end_with(options.group.empty() ? ExitCode::kDone : ExitCode::kRefused);
+    }
+    loop.run();
+    return end_with(failed == 0 ? ExitCode::kDone : ExitCode::kTrouble);
+}
+
+}  // namespace hb::hactl

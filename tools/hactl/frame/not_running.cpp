@@ -1,0 +1,70 @@
+#include "tools/hactl/frame/not_running.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "common/config/checks/assess.hpp"
+#include "common/runtime/program.hpp"
+
+namespace hb::hactl {
+namespace {
+
+std::string property_of_suite(const std::string& name) {
+    std::string value;
+    if (runtime::run_program(
+            {"systemctl", "show", "--value", "--property", name, "ha-suite.service"}, &value) != 0)
+        return {};
+    return value.substr(0, value.find('\n'));
+}
+
+std::string errors_of_configuration(const std::string& config_dir) {
+    const config::Assessment found =
+        config::assess({.purpose = config::Purpose::kStart, .config_dir = config_dir});
+    std::string errors;
+    for (const config::Diagnostic& diagnostic : found.loaded.diagnostics)
+        if (diagnostic.severity == config::Severity::kError)
+            errors += fmt::format("  {}\n", config::to_string(diagnostic));
+    return errors;
+}
+
+std::string last_errors_of_suite() {
+    std::string lines;
+    const int code =
+        runtime::run_program({"journalctl", "--quiet", "--boot", "--unit=ha-suite.service",
+                              "--priority=err", "--lines=3", "--output=cat"},
+                             &lines);
+    return code != 0 || lines.empty() ? "" : "These are the last errors in its log:\n" + lines;
+}
+
+}  // namespace
+
+std::string why_not_running(const std::string& config_dir) {
+    if (::geteuid() != 0 || ::access("/run/systemd/system", F_OK) != 0) return {};
+    if (::access((config_dir + "/ha.cf").c_str(), F_OK) != 0)
+        return fmt::format(
+            "There is no {}/ha.cf. Run 'hactl init' to create a cluster, or 'hactl import' if you "
+            "have a keepalived.conf.\n",
+            config_dir);
+    if (const std::string errors = errors_of_configuration(config_dir); !errors.empty())
+        return fmt::format(
+            "The suite cannot start with the files in {}:\n{}Correct them, and run "
+            "'systemctl start ha-suite'.\n",
+            config_dir, errors);
+    if (property_of_suite("LoadState") == "masked")
+        return "Its unit is masked. Run 'systemctl unmask ha-suite', and then 'systemctl start "
+               "ha-suite'.\n";
+    const std::string state = property_of_suite("ActiveState");
+    if (state == "failed" || property_of_suite("SubState") == "auto-restart")
+        return fmt::format(
+            "The suite has failed. {}Read 'journalctl -u ha-suite', repair the cause, and run "
+            "'systemctl restart ha-suite'.\n",
+            last_errors_of_suite());
+    if (state == "inactive")
+        return property_of_suite("UnitFileState") == "disabled"
+                   ? "The suite is stopped, and does not start at boot. Run 'systemctl enable "
+                     "--now ha-suite'.\n"
+                   : "The suite is stopped. Run 'systemctl start ha-suite'.\n";
+    return state.empty() ? "" : "The suite is starting or stopping. Ask again in a moment.\n";
+}
+
+}  // namespace hb::hactl

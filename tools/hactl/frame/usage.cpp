@@ -1,0 +1,167 @@
+#include "tools/hactl/frame/usage.hpp"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <string_view>
+
+#include "common/base/text.hpp"
+#include "common/config/suggest.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+const CLI::App* subcommand(const CLI::App& app, const std::string& name) {
+    for (const CLI::App* each : app.get_subcommands([](const CLI::App*) { return true; }))
+        if (each->get_name() == name) return each;
+    return nullptr;
+}
+
+// The command as far as it was understood.
+const CLI::App& parsed(const CLI::App& app) {
+    const std::vector<CLI::App*> chosen = app.get_subcommands();
+    return chosen.empty() ? app : parsed(*chosen.front());
+}
+
+std::string whole_name(const CLI::App& app) {
+    const CLI::App* const parent = app.get_parent();
+    return parent == nullptr ? app.get_name() : whole_name(*parent) + " " + app.get_name();
+}
+
+// The command that has this option, from `app` on; null: none.
+const CLI::App* owner_of(const CLI::App& app, const std::string& option) {
+    if (app.get_option_no_throw(option) != nullptr) return &app;
+    for (const CLI::App* each : app.get_subcommands([](const CLI::App*) { return true; }))
+        if (const CLI::App* const owner = owner_of(*each, option)) return owner;
+    return nullptr;
+}
+
+struct CommandsOfTask {
+    std::string_view heading;
+    std::string_view names;
+};
+constexpr CommandsOfTask kTasks[] = {
+    {"The commands that you need most",
+     "status edit apply move stop start restart standby active maintenance upgrade lost"},
+    {"Setting up and replacing hosts", "init join witness node key import bgp"},
+    {"Finding and repairing a fault", "why timeline check diff health net events loglevel cleanup"},
+    {"Replicated data", "data"},
+    {"Testing", "rehearse notify fence"},
+    {"Looking things up", "help explain"},
+};
+
+std::string help_entry(const std::string& name, const std::string& description) {
+    constexpr std::string_view kIndent = "                 ";
+    if (description.empty()) return "  " + name + "\n";
+    if (name.size() + 3 > kIndent.size()) return "  " + name + "\n" + wrapped(description, kIndent);
+    return wrapped(description, kIndent).replace(2, name.size(), name);
+}
+
+// CLI11 does not wrap lines.
+class NarrowFormatter final : public CLI::Formatter {
+  public:
+    std::string make_description(const CLI::App* app) const override {
+        return wrapped(app->get_description(), "");
+    }
+    std::string make_subcommand(const CLI::App* command) const override {
+        return help_entry(command->get_name(), command->get_description());
+    }
+    std::string make_option(const CLI::Option* option, bool is_positional) const override {
+        std::string name = make_option_name(option, is_positional);
+        if (option->get_items_expected_max() > 0) name += " " + option->get_type_name();
+        const std::string usual = option->get_default_str();
+        return help_entry(
+            name, option->get_description() + (usual.empty() ? "" : " (default: " + usual + ")"));
+    }
+};
+
+}  // namespace
+
+std::string wrapped(std::string_view text, std::string_view indent) {
+    constexpr std::size_t kColumns = 78;
+    std::string result;
+    std::size_t column = 0;
+    while (!text.empty()) {
+        const std::size_t end = std::min(text.find(' '), text.size());
+        if (column > 0 && column + 1 + end > kColumns) {
+            result += '\n';
+            column = 0;
+        }
+        if (column == 0) {
+            result += indent;
+            column = indent.size();
+        } else {
+            result += ' ';
+            column++;
+        }
+        result += text.substr(0, end);
+        column += end;
+        text.remove_prefix(end == text.size() ? end : end + 1);
+    }
+    return result + '\n';
+}
+
+void wrap_help(CLI::App& app) {
+    app.formatter(std::make_shared<NarrowFormatter>());
+}
+
+std::string list_of_commands(const CLI::App& app) {
+    std::string text = wrapped(app.get_description(), "") +
+                       fmt::format("Usage: {} COMMAND [OPTIONS]\n", app.get_name());
+    std::vector<const CLI::App*> left = app.get_subcommands([](const CLI::App*) { return true; });
+    for (const CommandsOfTask& task : kTasks) {
+        text += fmt::format("\n{}:\n", task.heading);
+        for (const std::string_view name : split(task.names, ' '))
+            if (const CLI::App* const command = subcommand(app, std::string(name))) {
+                text += help_entry(command->get_name(), command->get_description());
+                std::erase(left, command);
+            }
+    }
+    text += "\nSingle steps and older forms:\n";
+    for (const CLI::App* command : left)
+        text += help_entry(command->get_name(), command->get_description());
+    text += "\nOptions:\n";
+    for (const CLI::Option* option : app.get_options())
+        text += help_entry(option->get_name(), option->get_description());
+    return text;
+}
+
+std::string unexpected_word(const CLI::App& app) {
+    const std::vector<std::string> words = app.remaining(true);
+    const std::string word = words.empty() ? std::string() : words.front();
+    const CLI::App& command = parsed(app);
+    std::vector<std::string> known;
+    if (word.starts_with('-'))
+        for (const CLI::App* from = &command; from != nullptr; from = from->get_parent())
+            for (const CLI::Option* option : from->get_options())
+                for (const std::string& name : option->get_lnames())
+                    known.push_back("--" + name);
+    else
+        for (const CLI::App* each : command.get_subcommands([](const CLI::App*) { return true; }))
+            known.push_back(each->get_name());
+    const std::vector<std::string_view> names(known.begin(), known.end());
+    const std::string name = whole_name(command);
+    const std::string option = word.substr(0, word.find('='));
+    if (const CLI::App* const owner = option.starts_with('-') ? owner_of(command, option) : nullptr)
+        return fmt::format(
+            "{}: the option '{}' must come after the command that it belongs to, as in: {} {}",
+            app.get_name(), option, whole_name(*owner), option);
+    if (!word.starts_with('-') && !known.empty())
+        return fmt::format("{}: there is no command '{}'{}", name, word,
+                           config::did_you_mean(word, names));
+    return fmt::format("{}: '{}' is not expected here{}", name, word,
+                       config::did_you_mean(word, names));
+}
+
+std::string help_of(const CLI::App& app, const std::vector<std::string>& command) {
+    const CLI::App* found = &app;
+    for (const std::string& word : command) {
+        found = subcommand(*found, word);
+        if (found == nullptr) return {};
+    }
+    return found == &app ? list_of_commands(app) : found->help(whole_name(*found->get_parent()));
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,210 @@
+// hactl import.
+#include "tools/keepalived/import.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <glob.h>
+#include <pwd.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <deque>
+#include <filesystem>
+
+#include "common/config/host/load.hpp"
+#include "common/config/values.hpp"
+#include "common/net/local_interfaces.hpp"
+#include "common/runtime/file_access.hpp"
+#include "common/runtime/state_file.hpp"
+#include "tools/hactl/files.hpp"
+#include "tools/hactl/setup/set_up.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+using keepalived::ConfFile;
+using keepalived::ConfTree;
+
+ConfFile read_conf_file(const std::string& path) {
+    const auto text = runtime::read_state_file(path);
+    if (!text) return {path, {}, text.error().text};
+    if (!*text) return {path, {}, "there is no such file"};
+    return {path, **text};
+}
+
+std::vector<ConfFile> find_files(const std::string& pattern, const std::string& from) {
+    const std::string path = (std::filesystem::path(from).parent_path() / pattern).string();
+    std::vector<ConfFile> files;
+    std::size_t bytes = 0;  // the reader refuses the file that passes its limit
+    glob_t found{};
+    if (::glob(path.c_str(), GLOB_BRACE, nullptr, &found) == 0)
+        for (std::size_t i = 0; i < found.gl_pathc && bytes <= keepalived::kMostConfBytes; ++i) {
+            const std::string name = found.gl_pathv[i];
+            std::error_code error;
+            if (std::filesystem::is_directory(name, error)) continue;
+            // Opening a FIFO would wait for ever.
+            files.push_back(std::filesystem::is_other(name, error)
+                                ? ConfFile{name, {}, "it is not a regular file"}
+                                : read_conf_file(name));
+            bytes += files.back().text.size();
+        }
+    ::globfree(&found);
+    return files;
+}
+
+// The order is that of the PATH which systemd gives keepalived.
+std::string find_program(const std::string& name) {
+    for (const char* directory :
+         {"/usr/local/sbin/", "/usr/local/bin/", "/usr/sbin/", "/usr/bin/", "/sbin/", "/bin/"})
+        if (::access((directory + name).c_str(), X_OK) == 0) return directory + name;
+    return {};
+}
+
+// Reads the keepalived.conf of each node.
+class ConfReader {
+  public:
+    const ConfTree& of_this_host(const ImportOptions& options, const std::string& node) {
+        own_file_ = noted(read_conf_file(std::filesystem::absolute(options.file)));
+        if (!options.instance.empty()) return read(own_file_, options.instance);
+        struct utsname host{};
+        ::uname(&host);
+        const ConfTree& conf = read(own_file_, keepalived::instance_of_host(host.nodename));
+        // The file `nodeinfo` may give the node another name than its host has.
+        if (config::to_lower(host.nodename) == node || names(conf, conf.instance)) return conf;
+        const std::string instance = keepalived::instance_of_host(node);
+        return names(conf, instance) ? read(own_file_, instance) : conf;
+    }
+
+    // Without a file of its own, a peer shares that of this host if lines there are meant for it.
+    const ConfTree* of_peer(const ImportOptions& options, std::size_t index, const ConfTree& ours) {
+        const std::string instance = keepalived::instance_of_host(options.peers[index]);
+        if (index < options.peer_files.size())
+            return &read(
+                noted(read_conf_file(std::filesystem::absolute(options.peer_files[index]))),
+                instance);
+        const bool is_shared = std::ranges::any_of(ours.host_lines, [&](const auto& line) {
+            return line.host == instance || (line.host == ours.instance && !line.applies);
+        });
+        return is_shared && !ours.diagnostics.has_errors() ? &read(own_file_, instance) : nullptr;
+    }
+
+    // Commands and their passwords go from the files that are read into those that are written.
+    [[nodiscard]] bool all_were_open() const { return all_were_open_; }
+
+  private:
+    static bool names(const ConfTree& conf, const std::string& host) {
+        return std::ranges::find(conf.host_lines, host, &keepalived::HostLine::host) !=
+               conf.host_lines.end();
+    }
+    ConfFile noted(ConfFile file) {
+        if (runtime::mode_for_copy(file.path) != runtime::kOpenFile) all_were_open_ = false;
+        return file;
+    }
+    const ConfTree& read(const ConfFile& file, const std::string& instance) {
+        const auto find = [this](const std::string& pattern, const std::string& from) {
+            std::vector<ConfFile> files = find_files(pattern, from);
+            for (ConfFile& one : files)
+                one = noted(std::move(one));
+            return files;
+        };
+        return trees_.emplace_back(keepalived::read_conf(file, instance, find));
+    }
+
+    ConfFile own_file_;
+    std::deque<ConfTree> trees_;
+    bool all_were_open_ = true;
+};
+
+ExitCode write_imported(const keepalived::Imported& imported, const ImportOptions& options,
+                        bool is_open) {
+    Files files = {{"ha.cf", {imported.ha_cf, is_open}},
+                   {"haresources", {imported.haresources, is_open}},
+                   {"authkeys", {new_authkeys("hmac-sha256", 1), false}}};
+    for (const auto& [name, text] : imported.balancers)
+        files[name] = {text, is_open};
+    for (const auto& [name, file] : files)
+        if (::access((options.config_dir + "/" + name).c_str(), F_OK) == 0) {
+            fmt::print(stderr,
+                       "hactl import: {}/{} already exists and will not be overwritten. Use "
+                       "--print to see what the import would write\n",
+                       options.config_dir, name);
+            return ExitCode::kRefused;
+        }
+    if (options.dry_run) {
+        const std::vector<std::string> problems = write_problems(files, options.config_dir, "");
+        if (problems.empty())
+            fmt::print(
+                "Dry run: {} files would be written to {}; --print shows them. Nothing has "
+                "changed.\n",
+                files.size(), options.config_dir);
+        else
+            fmt::print(stderr, "hactl import: {}\n", problems.front());
+        return problems.empty() ? ExitCode::kDone : ExitCode::kBadConfig;
+    }
+    if (const auto written = write_files(files, options.config_dir); !written) {
+        fmt::print(stderr, "hactl import: {}\n", written.error().text);
+        return ExitCode::kBadConfig;
+    }
+    fmt::print(
+        "ha.cf, haresources and authkeys have been written to {}. Next, run 'hactl check', then {} "
+        "to {}\n",
+        options.config_dir,
+        options.peers.size() == 1 ? "run 'hactl init --no-start' to send the files"
+                                  : "copy the files",
+        fmt::join(options.peers, ", "));
+    for (const auto& [name, text] : imported.balancers)
+        fmt::print(
+            "{}/{} contains your virtual_server definitions. Run keepalived with this file from "
+            "now on, so that keepalived does only the load balancing\n",
+            options.config_dir, name);
+    return ExitCode::kDone;
+}
+
+}  // namespace
+
+ExitCode run_import(const ImportOptions& options) {
+    if (options.peer_files.size() > options.peers.size()) {
+        fmt::print(stderr,
+                   "hactl import: give one --peer-file for each --peer, in the same order\n");
+        return ExitCode::kUsage;
+    }
+    keepalived::Site site{.nodes = {},
+                          .find_program = &find_program,
+                          .find_files = &find_files,
+                          .libexec_dir = options.libexec_dir};
+    if (::getpwnam("keepalived_script") != nullptr) site.script_user = "keepalived_script";
+    for (const LocalInterface& interface :
+         read_local_interfaces().value_or(std::vector<LocalInterface>()))
+        for (const LocalAddress& own : interface.addresses)
+            site.own_addresses.emplace(interface.name, own.address.to_string());
+    ConfReader reader;
+    const std::string here = config::load_directory(options.config_dir).own_node;
+    const ConfTree& ours = reader.of_this_host(options, here);
+    site.nodes.push_back({here, &ours});
+    for (std::size_t i = 0; i < options.peers.size(); ++i) {
+        const std::string name = config::to_lower(options.peers[i]);
+        if (std::ranges::find(site.nodes, name, &keepalived::Node::name) != site.nodes.end()) {
+            fmt::print(stderr,
+                       "hactl import: '--peer {}' refers to this host, or was given twice. Give "
+                       "each of the other hosts once\n",
+                       name);
+            return ExitCode::kUsage;
+        }
+        site.nodes.push_back({name, reader.of_peer(options, i, ours)});
+    }
+
+    const keepalived::Imported imported = keepalived::import(site);
+    for (const config::Diagnostic& d : imported.remarks.sorted())
+        fmt::print(stderr, "{}\n", config::to_string(d));
+    if (imported.remarks.has_errors()) return ExitCode::kBadConfig;
+    if (!options.print) return write_imported(imported, options, reader.all_were_open());
+    fmt::print("{}\n{}", imported.ha_cf, imported.haresources);
+    for (const auto& [name, text] : imported.balancers)
+        fmt::print("\n# {}\n{}", name, text);
+    return ExitCode::kDone;
+}
+
+}  // namespace hb::hactl

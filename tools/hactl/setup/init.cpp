@@ -1,0 +1,373 @@
+// hactl init: the first of two hosts, which waits for the second.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <fstream>
+#include <iostream>
+
+#include "common/base/version.hpp"
+#include "common/config/checks/check_addresses.hpp"
+#include "common/config/data_spec.hpp"
+#include "common/config/files_lines.hpp"
+#include "common/config/host/load.hpp"
+#include "common/config/lexer.hpp"
+#include "common/config/values.hpp"
+#include "common/runtime/program.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "common/wire/witness_key.hpp"
+#include "daemons/control/client.hpp"
+#include "tools/hactl/change/node_edits.hpp"
+#include "tools/hactl/data/wanted_data.hpp"
+#include "tools/hactl/diagnose/address_in_use.hpp"
+#include "tools/hactl/diagnose/check_agents.hpp"
+#include "tools/hactl/diagnose/known_services.hpp"
+#include "tools/hactl/files.hpp"
+#include "tools/hactl/setup/invitation.hpp"
+#include "tools/hactl/setup/link_trial.hpp"
+#include "tools/hactl/setup/set_up.hpp"
+#include "tools/hactl/setup/wanted_checks.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+ExitCode cannot_init(const std::string& why, ExitCode code) {
+    fmt::print(stderr, "hactl init: {}\n", why);
+    return code;
+}
+
+void add_problems(std::vector<std::string>& all, const std::vector<std::string>& more) {
+    all.insert(all.end(), more.begin(), more.end());
+}
+
+// A container is paused together with the virtual machine around it, so that counts too.
+bool runs_in_virtual_machine() {
+    std::string word;
+    const int code = runtime::run_program({"systemd-detect-virt", "--vm"}, &word);
+    if (code != runtime::kNotStarted) return code == 0;
+    for (std::ifstream processors("/proc/cpuinfo"); processors >> word;)
+        if (word == "hypervisor") return true;
+    return false;
+}
+
+class FirstHost {
+  public:
+    FirstHost(const InitOptions& options, HostFacts here, Files there_already)
+        : options_(options), here_(std::move(here)), files_(std::move(there_already)) {}
+
+    // What stands in the way before the other host is invited.
+    [[nodiscard]] std::vector<std::string> problems() {
+        if (const auto message = files_message(files_); !message) return {message.error().text};
+        std::vector<std::string> all = is_new() ? problems_of_new_files() : problems_of_old_files();
+        if (options_.peer.empty())
+            add_problems(all, LinkTrial(settings_, /*with_unicast=*/true).problems());
+        if (all.empty()) warn_of_containers(settings_, here_.name, options_.config_dir, "init");
+        return all;
+    }
+
+    ExitCode wait_for_the_other_host() {
+        Invitation invitation("init", here_, options_.config_dir, options_.port);
+        if (is_new()) invitation.drop_silent_links();
+        if (const auto opened = invitation.open(settings_); !opened)
+            return cannot_init(opened.error().text, ExitCode::kRefused);
+        for (const config::DataSpec& data : config::data_specs(settings_)) {
+            fmt::print(
+                "To replicate {}, the two hosts must be able to connect to each other's "
+                "database.\n",
+                data.name);
+            if (config::failover_of(data, settings_, node_id(0)) == DataFailover::kByAdmin)
+                fmt::print(
+                    "Without --witness, {} will not fail over automatically: if the primary dies, "
+                    "an admin must promote the replica.\n",
+                    data.name);
+        }
+        const bool has_come = invitation.wait(
+            [this](const Joiner& other) -> Result<std::pair<Files, Files>> {
+                if (const auto fits = check_release(other, settings_); !fits)
+                    return std::unexpected(fits.error());
+                if (is_new()) plan_files_lines(other.keeps_group_files ? "" : other.facts.name);
+                return files_for(other.facts, other.tries_unicast ? FirstLinks::kUnicast
+                                                                  : FirstLinks::kBroadcast);
+            },
+            [this](control::PrivateLine& line, const Joiner& other, const Files& files) {
+                if (auto kept = keep(files, other.facts.name); !kept) return kept;
+                if (!other.keeps_closed) warn_of_open_copies(other.facts.name);
+                return line.send(start_message(), runtime::now() + kTalk);
+            });
+        return has_come ? ExitCode::kDone
+                        : cannot_init(
+                              "no host has joined; run this command again to get a new 'hactl "
+                              "join' command",
+                              ExitCode::kNotYet);
+    }
+
+    // The peer is taken to have interfaces of the same names.
+    ExitCode write_without_peer() {
+        if (options_.peer.find_first_of(" \t\n,#") != std::string::npos ||
+            IpAddress::parse(options_.peer)) {
+            fmt::print(
+                stderr,
+                "hactl init: --peer '{}' must be the name of one host, as 'uname -n' prints it\n",
+                options_.peer);
+            return ExitCode::kUsage;
+        }
+        const bool was_new = is_new();
+        if (was_new) plan_files_lines("");
+        const auto files =
+            files_for({config::to_lower(options_.peer), here_.interfaces}, FirstLinks::kGuessed);
+        if (!files) return cannot_init(files.error().text, ExitCode::kBadConfig);
+        if (const auto errors = check_files(files->first, options_.config_dir).problems;
+            !errors.empty())
+            return cannot_init(errors.front(), ExitCode::kBadConfig);
+        if (options_.dry_run) return show_plan();
+        if (const auto kept = keep(files->first, options_.peer); !kept)
+            return cannot_init(kept.error().text, ExitCode::kRefused);
+        if (was_new)
+            fmt::print("The files are written. Copy {} to {}, and start ha-suite on both hosts.\n",
+                       options_.config_dir, options_.peer);
+        else
+            fmt::print("Nothing has changed: {} already contains these files.\n",
+                       options_.config_dir);
+        print_firewall_advice(settings_, kSetUpPort);
+        return ExitCode::kDone;
+    }
+
+    [[nodiscard]] ExitCode show_plan() const {
+        for (const config::Group& group : settings_.groups)
+            fmt::print("The cluster would run the group {}.\n", group.shown());
+        fmt::print("Dry run: this host would {} the configuration in {}. Nothing has changed.\n",
+                   is_new() ? "create" : "keep", options_.config_dir);
+        return ExitCode::kDone;
+    }
+
+    [[nodiscard]] ExitCode start() const {
+        return start_suite(check_files(files_, options_.config_dir).settings, options_.run_dir);
+    }
+
+  private:
+    [[nodiscard]] bool is_new() const { return files_.empty(); }
+
+    void plan_files_lines(const std::string& older_host) {
+        files_lines_ = first_files_lines(
+            settings_, {config::agent_directories(options_.config_dir)}, older_host);
+    }
+
+    // An earlier `hactl join` may have marked this host's files as the ones to be replaced.
+    void forget_group_files() const {
+        if (options_.config_dir != kConfigDir) return;
+        for (const config::Group& group : settings_.groups)
+            ::unlink(config::files_record_path(kStateDir, config::files_key(group.name)).c_str());
+    }
+
+    std::vector<std::string> problems_of_old_files() {
+        Checked checked = check_files(files_, options_.config_dir, options_.run_dir);
+        settings_ = std::move(checked.settings);
+        if (const auto ignored = not_configured(options_.wanted, settings_); !ignored.empty())
+            checked.problems.push_back(
+                fmt::format("{0} already contains a configuration, which does not match your "
+                            "arguments ({1}). Edit the configuration and run 'hactl apply'. To "
+                            "start over instead, run 'hactl node reset' on both hosts",
+                            options_.config_dir, fmt::join(ignored, ", ")));
+        return checked.problems;
+    }
+
+    // This host stands in for the other one, which is not known yet.
+    std::vector<std::string> problems_of_new_files() {
+        std::vector<std::string> all = heartbeat_problems(options_.wanted, here_);
+        Wanted wanted = options_.wanted;
+        if (!all.empty()) wanted.heartbeats.clear();  // so that the rest is checked in this run
+        for (const std::string& word : wanted.resources)
+            if (word.find_first_of("#\n") != std::string::npos)
+                all.push_back(
+                    fmt::format("the resource '{}' must not contain '#' or a line break, because "
+                                "the rest of its line in haresources would be ignored",
+                                config::printable(word)));
+        for (const std::string& word : {wanted.replicated, wanted.witness})
+            if (word.find_first_of("#\n\t ") != std::string::npos)
+                all.push_back(
+                    fmt::format("the value '{}' is not valid: --replicated and --witness do not "
+                                "accept spaces or '#'",
+                                config::printable(word)));
+        if (const auto address = config::parse_address_spec(wanted.address); !address) {
+            all.push_back(
+                fmt::format("the value of --address is not valid: {}. Write the address in the "
+                            "form 10.0.0.5/24",
+                            address.error().text));
+            return all;
+        }
+        const auto files =
+            compose(wanted, {"the-other-host", here_.interfaces}, FirstLinks::kGuessed);
+        if (!files) {
+            all.push_back(files.error().text);
+            return all;
+        }
+        Checked checked = check_files(files->first, options_.config_dir);
+        settings_ = std::move(checked.settings);
+        add_problems(all, checked.problems);
+        add_problems(all, problems_on(here_));
+        if (checked.problems.empty())
+            add_problems(
+                all, data_problems_here(settings_, options_.config_dir, /*is_first_host=*/true));
+        add_problems(all, addresses_in_use(config::group_addresses(settings_), here_));
+        const bool is_for_elsewhere = !options_.peer.empty() && options_.config_dir != kConfigDir;
+        add_problems(all, write_problems(files->first, options_.config_dir,
+                                         is_for_elsewhere ? "" : options_.run_dir));
+        return all;
+    }
+
+    [[nodiscard]] std::vector<std::string> problems_on(const HostFacts& host) const {
+        std::vector<std::string> all;
+        for (const config::AddressSpec& spec : config::group_addresses(settings_))
+            for (config::AddressProblem& problem : address_problems(spec, host))
+                all.push_back(std::move(problem.text));
+        return all;
+    }
+
+    // Of this host, and of the other one.
+    [[nodiscard]] Result<std::pair<Files, Files>> compose(const Wanted& wanted,
+                                                          const HostFacts& other,
+                                                          FirstLinks links) const {
+        const auto made = first_files(wanted, here_, other, links);
+        if (!made) return std::unexpected(made.error());
+        const auto with = [&](const std::string& ha_cf) {
+            Files files{{"ha.cf", {ha_cf + files_lines_.ha_cf, true}},
+                        {"haresources", {made->haresources, true}},
+                        {"authkeys", {keys_, false}}};
+            if (!wanted.witness.empty())
+                files[config::kWitnessKeyFile] = {witness_key_ + "\n", false};
+            return files;
+        };
+        return std::pair(with(made->ha_cf), with(made->ha_cf_there));
+    }
+
+    Result<std::pair<Files, Files>> files_for(const HostFacts& other, FirstLinks links) const {
+        if (other.name == here_.name)
+            return failure(fmt::format(
+                "both hosts are named {}, but they need different host names (see 'uname -n')",
+                other.name));
+        if (is_new()) {
+            const std::vector<std::string> problems = problems_on(other);
+            if (!problems.empty()) return failure(fmt::format("{}", fmt::join(problems, "; ")));
+            return compose(options_.wanted, other, links);
+        }
+        const config::Loaded loaded = config::load_directory(options_.config_dir);
+        if (!loaded.settings.find_node(other.name))
+            return failure(fmt::format("{} is not listed in ha.cf on {}. The listed nodes are {}",
+                                       other.name, here_.name,
+                                       fmt::join(loaded.settings.nodes, ", ")));
+        Files files = files_;
+        if (links != FirstLinks::kGuessed)
+            files["ha.cf"].text = ha_cf_readdressed(files["ha.cf"].text, settings_, here_, other);
+        return std::pair(files, files);
+    }
+
+    // The other host must not start before this one sends heartbeats to its new addresses.
+    Result<void> take_new_addresses(const Files& files, const std::string& other) const {
+        if (read_files(options_.config_dir) != files_)
+            return failure(fmt::format(
+                "the configuration on {} has changed. Run 'hactl init' there again", here_.name));
+        const auto write_ha_cf = [this](const Files& from) {
+            return write_files({{"ha.cf", from.at("ha.cf")}}, options_.config_dir);
+        };
+        if (auto written = write_ha_cf(files); !written) return written;
+        if (auto client = control::Client::connect(options_.run_dir))
+            if (const auto outcome = client->reload(false); !outcome || !outcome->ok) {
+                std::ignore = write_ha_cf(files_);
+                return failure(fmt::format("{} cannot load the new addresses of {}: {}", here_.name,
+                                           other, outcome ? outcome->text : outcome.error().text));
+            }
+        fmt::print(
+            "The ucast lines in ha.cf now have the new addresses of {}.{}\n", other,
+            settings_.nodes.size() > 2 ? " Run 'hactl apply' here to tell the other nodes." : "");
+        return {};
+    }
+
+    Result<void> keep(const Files& files, const std::string& other) {
+        const bool is_made = is_new();
+        if (is_made) {
+            forget_group_files();
+            if (auto written = write_files(files, options_.config_dir); !written) return written;
+        } else if (files != files_) {
+            if (auto taken = take_new_addresses(files, other); !taken) return taken;
+        }
+        files_ = files;
+        if (is_made && options_.wanted.is_virtual)
+            fmt::print(
+                "This host is a virtual machine, which a snapshot can pause. ha.cf therefore has "
+                "'deadtime {}': a failover begins after that time.\n",
+                kVirtualDeadtime);
+        if (is_made) fmt::print("{}", files_lines_.said);
+        if (options_.peer.empty()) fmt::print("{} has joined\n", other);
+        if (is_made && !options_.wanted.witness.empty())
+            fmt::print(
+                "\nInstall the package ha-suite-witness on the witness host, then run this command "
+                "there as root:\n\n"
+                "  hb-witness add {} {},{} {}\n\n",
+                options_.wanted.witness, here_.name, other, witness_key_);
+        std::fflush(stdout);
+        return {};
+    }
+
+    void warn_of_open_copies(const std::string& host) const {
+        for (const auto& [name, file] : files_)
+            if (!file.is_open && !holds_keys(name))
+                fmt::print(
+                    stderr,
+                    "hactl init: {0} runs an older version of ha-suite, which leaves the file {1} "
+                    "readable by all users. To fix this, run 'chmod 600 {2}/{1}*' on {0}\n",
+                    host, name, options_.config_dir);
+    }
+
+    const InitOptions& options_;
+    HostFacts here_;
+    Files files_;                // empty: they are made when the other host is known
+    config::Settings settings_;  // of those files, as far as they are known before that
+    FirstFilesLines files_lines_;
+    std::string keys_ = new_authkeys("xchacha20-poly1305", 1);
+    std::string witness_key_ = wire::new_witness_key();
+};
+
+}  // namespace
+
+ExitCode run_init(InitOptions options) {
+    if (::geteuid() != 0)
+        return cannot_init("this command must be run as root", ExitCode::kRefused);
+    auto here = facts_of_this_host(options.config_dir);
+    if (!here) return cannot_init(here.error().text, ExitCode::kRefused);
+    const Files there = read_files(options.config_dir);
+    if (there.contains("ha.cf")) {
+        if (options.peer.empty())
+            fmt::print(
+                "{} already contains a configuration. It will be kept and copied to the other "
+                "host\n",
+                options.config_dir);
+    } else if (options.wanted.address.empty() && ::isatty(STDIN_FILENO) == 1) {
+        fmt::print(
+            "Which floating IP address should move with the service (such as 10.0.0.5/24)? ");
+        std::fflush(stdout);
+        std::getline(std::cin, options.wanted.address);
+    }
+    if (!there.contains("ha.cf") && options.wanted.address.empty())
+        return cannot_init(
+            "--address is missing: give the floating IP address, such as 10.0.0.5/24",
+            ExitCode::kUsage);
+    const Result<std::string> data = with_instance(options.wanted.replicated);
+    if (!data) return cannot_init(data.error().text, ExitCode::kBadConfig);
+    options.wanted.replicated = *data;
+    options.wanted.is_virtual = runs_in_virtual_machine();
+    FirstHost first(options, std::move(*here), there.contains("ha.cf") ? there : Files{});
+    if (const std::vector<std::string> problems = first.problems(); !problems.empty()) {
+        std::fflush(stdout);
+        for (const std::string& problem : problems)
+            fmt::print(stderr, "{}\n", problem);
+        return ExitCode::kBadConfig;
+    }
+    if (!options.peer.empty()) return first.write_without_peer();
+    if (options.dry_run) return first.show_plan();
+    const ExitCode waited = first.wait_for_the_other_host();
+    return waited != ExitCode::kDone || options.no_start ? waited : first.start();
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,332 @@
+// hactl join: the second of two hosts.
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <netdb.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <filesystem>
+#include <iostream>
+#include <limits>
+#include <memory>
+
+#include "common/base/fingerprint.hpp"
+#include "common/change/cluster_change.hpp"
+#include "common/config/address_spec.hpp"
+#include "common/config/checks/check_addresses.hpp"
+#include "common/config/files_lines.hpp"
+#include "common/model/file_tree.hpp"
+#include "common/model/state_table.hpp"
+#include "common/runtime/state_file.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "daemons/control/client.hpp"
+#include "proto/codec.hpp"
+#include "tools/control/private_line.hpp"
+#include "tools/hactl/data/wanted_data.hpp"
+#include "tools/hactl/diagnose/check_agents.hpp"
+#include "tools/hactl/diagnose/known_services.hpp"
+#include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/setup/link_trial.hpp"
+#include "tools/hactl/setup/own_files.hpp"
+#include "tools/hactl/setup/set_up.hpp"
+#include "tools/hactl/setup/wanted_checks.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+ExitCode cannot_join(const std::string& why, ExitCode code) {
+    fmt::print(stderr, "hactl join: {}\n", why);
+    return code;
+}
+
+struct Place {
+    std::string host;
+    std::string port = std::to_string(kSetUpPort);
+};
+// "10.0.0.1", "10.0.0.1:1694", "[fd00::1]:1694", "fd00::1"
+Place place_of(const std::string& text) {
+    const std::size_t end = text.starts_with('[') ? text.find(']') : std::string::npos;
+    if (end != std::string::npos) {
+        Place place{.host = text.substr(1, end - 1)};
+        if (text.substr(end + 1).starts_with(':')) place.port = text.substr(end + 2);
+        return place;
+    }
+    const std::size_t colon = text.find(':');
+    if (colon == std::string::npos || text.find(':', colon + 1) != std::string::npos)
+        return {.host = text};
+    return {text.substr(0, colon), text.substr(colon + 1)};
+}
+
+Result<runtime::UniqueFd> connect_to(const Place& place) {
+    const addrinfo wanted{.ai_socktype = SOCK_STREAM};
+    addrinfo* found = nullptr;
+    const int rc = ::getaddrinfo(place.host.c_str(), place.port.c_str(), &wanted, &found);
+    if (rc != 0)
+        return failure(
+            fmt::format("cannot resolve the host '{}': {}", place.host, ::gai_strerror(rc)));
+    const std::unique_ptr<addrinfo, void (*)(addrinfo*)> list(found, &::freeaddrinfo);
+    int error = EADDRNOTAVAIL;
+    for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
+        runtime::UniqueFd fd(
+            ::socket(one->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+        if (!fd) continue;
+        if (::connect(fd.get(), one->ai_addr, one->ai_addrlen) == 0) return fd;
+        if (errno == EINPROGRESS) {
+            pollfd waiting{fd.get(), POLLOUT, 0};
+            socklen_t size = sizeof error;
+            error = ETIMEDOUT;
+            if (::poll(&waiting, 1, 10000) > 0)
+                ::getsockopt(fd.get(), SOL_SOCKET, SO_ERROR, &error, &size);
+            if (error == 0) return fd;
+        } else {
+            error = errno;
+        }
+    }
+    return failure(
+        fmt::format("cannot connect to {} on tcp/{}: {}. Check that 'hactl init' or 'hactl node "
+                    "add' is waiting on that host, and that its firewall allows this port",
+                    place.host, place.port, std::strerror(error)));
+}
+
+struct Offer {
+    Files files;
+    Trial trial;
+    std::vector<std::uint64_t> group_files;
+};
+
+// What the first host has for this one.
+Result<Offer> ask_for_files(control::PrivateLine& line, const HostFacts& here) {
+    const MonoTime by = runtime::now() + kTalk;
+    if (auto sent = line.send(joiner_message(here), by); !sent)
+        return std::unexpected(sent.error());
+    const auto answer = line.receive(by);
+    if (!answer) return std::unexpected(answer.error());
+    auto files = parse_files(*answer);
+    if (!files) return std::unexpected(files.error());
+    return Offer{std::move(*files), parse_trial(*answer), parse_group_files(*answer)};
+}
+
+Checked check_offer(const Offer& offer, const JoinOptions& options) {
+    Checked checked = check_files(offer.files, options.config_dir, options.run_dir);
+    for (const std::vector<std::string>& more :
+         {write_problems(offer.files, options.config_dir, options.run_dir),
+          LinkTrial(checked.settings, offer.trial.tries_unicast).problems()})
+        checked.problems.insert(checked.problems.end(), more.begin(), more.end());
+    if (const auto status = control::present_status(options.run_dir);
+        status && is_open(status->nodes.at(rank(status->self)).record.change_phase))
+        checked.problems.emplace_back(
+            "this host is still busy with an earlier 'hactl node remove' or 'hactl join'. Wait "
+            "about a minute for ha-suite to stop, then try again");
+    if (checked.problems.empty() && !options.keeps_data)
+        checked.problems =
+            data_problems_here(checked.settings, options.config_dir, /*is_first_host=*/false);
+    return checked;
+}
+
+// Tries the links, and waits for the first host's word to go on.
+ExitCode agree_to_start(control::PrivateLine& line, Offer& offer, const config::Settings& settings,
+                        const HostFacts& here, std::uint64_t& change) {
+    LinkVerdict verdict;
+    if (const Trial& trial = offer.trial; !trial.word.empty()) {
+        const auto heard = LinkTrial(settings, trial.tries_unicast)
+                               .run(line, control::LineEnd::kConnects, trial.word);
+        if (!heard) return cannot_join(heard.error().text, ExitCode::kLost);
+        verdict = judge_links(settings, *heard, here.name, "the first host");
+    }
+    const auto said = line.receive(runtime::now() + kTalk);
+    if (!said) return cannot_join(said.error().text, ExitCode::kLost);
+    const auto start = parse_start(*said);
+    if (!verdict.all_work) print_firewall_advice(settings, kSetUpPort);
+    if (!start)
+        return cannot_join(start.error().text,
+                           verdict.is_hopeless ? ExitCode::kRefused : ExitCode::kLost);
+    change = *start;
+    accept_verdict(verdict, offer.trial, "join", offer.files);
+    if (const std::string ports = heartbeat_ports(settings); !verdict.all_work && !ports.empty())
+        fmt::print("For heartbeats, both firewalls have to allow incoming {}.\n", ports);
+    return ExitCode::kDone;
+}
+
+// N2: it is on disk before ha.cf, so the suite never starts here without knowing of the change.
+Result<void> note_change(const std::string& state_dir, std::uint64_t id, const std::string& self,
+                         const Files& files) {
+    if (::mkdir(state_dir.c_str(), 0700) != 0 && errno != EEXIST) return errno_failure(state_dir);
+    config::ClusterChange change{.notice = {.id = id, .author = {}, .joining = self},
+                                 .phase = ChangePhase::kSwitched};
+    for (const auto& [name, file] : files)
+        if (std::ranges::find(config::kSharedFiles, name) != config::kSharedFiles.end())
+            change.after.put({.name = name, .text = file.text});
+    change.before = change.after;  // hactl writes the files itself
+    return runtime::replace_durably(config::change_path(state_dir), to_text(change));
+}
+
+// Also makes the missing directories above it. Each one is on disk when this returns.
+Result<void> make_closed_directory(const std::filesystem::path& path) {
+    if (::access(path.c_str(), F_OK) == 0) return {};
+    const std::filesystem::path above = path.has_parent_path() ? path.parent_path() : ".";
+    if (auto made = make_closed_directory(above); !made) return made;
+    if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return errno_failure(path.string());
+    const runtime::UniqueFd parent(::open(above.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (!parent || ::fsync(parent.get()) != 0) return errno_failure(above.string());
+    return {};
+}
+
+// The marks are on disk before ha.cf, so a group never starts here without the cluster's files.
+Result<void> mark_group_files_as_new(const config::Settings& settings,
+                                     const std::vector<std::string>& kept,
+                                     const std::string& state_dir) {
+    TreeRecord record{.is_new = true};
+    for (const std::string& path : kept)
+        if (record.own_paths.size() < limits::kTreeEntries)
+            record.own_paths.push_back(fingerprint64(path));
+    std::vector<std::string> paths;
+    for (const config::Group& group : settings.groups) {
+        const std::vector<config::FilesLine> lines = config::files_of(settings, group);
+        if (lines.empty()) continue;
+        const std::uint64_t key = config::files_key(group.name);
+        Result<void> done = make_closed_directory(config::files_directory(state_dir, key));
+        if (done)
+            done = runtime::replace_durably(config::files_record_path(state_dir, key),
+                                            proto::encode(record));
+        if (!done) return done;
+        for (const config::FilesLine& line : lines) {
+            paths.insert(paths.end(), line.paths.begin(), line.paths.end());
+            if (const std::string why = why_files_are_refused(line); !why.empty())
+                fmt::print(stderr,
+                           "hactl join: warning: {} cannot run on this host yet, because {}\n",
+                           group.shown(), why);
+        }
+    }
+    if (!paths.empty())
+        fmt::print(
+            "This host gets the cluster's files in {}. What they replace is saved in "
+            "{}/replaced-files for 30 days.\n",
+            fmt::join(paths, ", "), state_dir);
+    return {};
+}
+
+// H8: nobody has seen the services work on this host, so they do not fail back to it.
+Result<void> mark_groups_as_untried(const config::Settings& settings, const std::string& self,
+                                    const std::string& run_dir) {
+    if (settings.auto_failback == config::AutoFailback::kOff) return {};
+    std::string names;
+    for (const config::Group& group : settings.groups) {
+        if (group.preferred != settings.find_node(self)) continue;
+        names += group.name + "\n";
+        fmt::print(
+            "{0} prefers this host, but does not move here by itself before this host's next boot. "
+            "When the service is ready here, run: hactl move {0} --back\n",
+            group.shown());
+    }
+    if (names.empty()) return {};
+    if (::mkdir(run_dir.c_str(), 0755) == 0) ::chmod(run_dir.c_str(), 0755);  // whatever the umask
+    return runtime::replace_durably(state_path(run_dir, StateFile::kUntried), names);
+}
+
+// The suite would stop a service that runs here without its address. While it did so, it would
+// defend that address, and the other host would log a conflict.
+void stop_units_without_address(config::Settings settings, const HostFacts& here) {
+    const auto is_absent = [&](const config::Resource& resource) {
+        const auto spec = config::address_of(resource);
+        return spec && config::holder_of(spec->address, here) == nullptr;
+    };
+    std::erase_if(settings.groups, [&](const config::Group& group) {
+        return std::ranges::none_of(group.resources, is_absent);
+    });
+    stop_units(settings);
+}
+
+// Every user of this host can see an argument in the process list.
+std::string secret_of(const JoinOptions& options) {
+    if (!options.secret.empty() && options.secret != "-") return options.secret;
+    if (::isatty(STDIN_FILENO) != 0) fmt::print(stderr, "Secret: ");
+    std::string secret;
+    std::cin >> secret;
+    // The rest of the line must not answer a later question.
+    if (has_terminal()) std::cin.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
+    return secret;
+}
+
+ExitCode with_secret_used_up(ExitCode code) {
+    fmt::print(stderr, "To try again, use the newest command that the first host has printed.\n");
+    return code;
+}
+
+// The first host goes on unless it hears an objection, so the links cannot be tried.
+ExitCode end_dry_join(control::PrivateLine& line, const config::Settings& settings) {
+    std::ignore = line.send(problems_message({"this was only a dry run"}), runtime::now() + kTalk);
+    fmt::print(
+        "Dry run: this host would accept the files of the cluster of {}. Nothing has changed. To "
+        "join, use the new command that the first host has printed.\n",
+        fmt::join(settings.nodes, ", "));
+    return ExitCode::kDone;
+}
+
+}  // namespace
+
+ExitCode run_join(const JoinOptions& options) {
+    if (::geteuid() != 0)
+        return cannot_join("this command must be run as root", ExitCode::kRefused);
+    const auto here = facts_of_this_host(options.config_dir);
+    if (!here) return cannot_join(here.error().text, ExitCode::kRefused);
+    const std::string secret = secret_of(options);
+    if (secret.empty())
+        return cannot_join("give the secret as an argument or on standard input", ExitCode::kUsage);
+    auto socket = connect_to(place_of(options.host));
+    if (!socket) return cannot_join(socket.error().text, ExitCode::kRefused);
+    auto line = control::PrivateLine::begin(std::move(*socket), secret, control::LineEnd::kConnects,
+                                            runtime::now() + kTalk);
+    if (!line) return cannot_join(line.error().text, ExitCode::kRefused);
+    auto offer = ask_for_files(*line, *here);
+    if (!offer) return with_secret_used_up(cannot_join(offer.error().text, ExitCode::kRefused));
+    Checked checked = check_offer(*offer, options);
+    Result<std::vector<std::string>> kept;
+    if (checked.problems.empty() && !control::present_status(options.run_dir))
+        kept = files_to_keep(checked.settings, offer->group_files, options);
+    if (!kept) checked.problems.push_back(kept.error().text);
+    if (options.dry_run && checked.problems.empty()) return end_dry_join(*line, checked.settings);
+    const auto sent = line->send(problems_message(checked.problems), runtime::now() + kTalk);
+    for (const std::string& problem : checked.problems)
+        fmt::print(stderr, "{}\n", problem);
+    if (!checked.problems.empty()) return with_secret_used_up(ExitCode::kBadConfig);
+    if (!sent) return with_secret_used_up(cannot_join(sent.error().text, ExitCode::kLost));
+    std::uint64_t change = 0;
+    const ExitCode agreed = agree_to_start(*line, *offer, checked.settings, *here, change);
+    if (agreed != ExitCode::kDone) return with_secret_used_up(agreed);
+    warn_of_containers(checked.settings, here->name, options.config_dir, "join");
+    // A suite that runs here has these same files, so this host is a member already.
+    if (!control::present_status(options.run_dir)) {
+        // An order from an earlier cluster would stop a group of this one.
+        ::unlink(state_path(options.state_dir, StateFile::kOrders).c_str());
+        auto marked = mark_group_files_as_new(checked.settings, *kept, options.state_dir);
+        if (marked) marked = mark_groups_as_untried(checked.settings, here->name, options.run_dir);
+        if (!marked) return cannot_join(marked.error().text, ExitCode::kRefused);
+    }
+    if (change != 0) {
+        if (const auto noted = note_change(options.state_dir, change, here->name, offer->files);
+            !noted)
+            return cannot_join(noted.error().text, ExitCode::kRefused);
+        stop_units(checked.settings);
+    }
+    if (const auto written = write_files(offer->files, options.config_dir); !written)
+        return cannot_join(written.error().text, ExitCode::kRefused);
+    if (change != 0 && (options.no_start || !has_systemd()))
+        fmt::print(
+            "Start ha-suite on this host within {} s. After that, the other nodes go on without "
+            "it, and you have to invite it again.\n",
+            to_ms(config::change_patience(checked.settings.deadtime)) / 1000);
+    if (options.no_start) return ExitCode::kDone;
+    if (!control::present_status(options.run_dir))
+        stop_units_without_address(checked.settings, *here);
+    return start_suite(checked.settings, options.run_dir);
+}
+
+}  // namespace hb::hactl

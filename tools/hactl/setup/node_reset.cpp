@@ -1,0 +1,85 @@
+// hactl node reset: sets the configuration and the stored state of this host aside.
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <cstdio>
+
+#include "common/config/data_spec.hpp"
+#include "common/model/state_table.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "common/runtime/unique_fd.hpp"
+#include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/setup/node.hpp"
+
+namespace hb::hactl {
+namespace {
+
+ExitCode cannot_reset(const std::string& why) {
+    std::fflush(stdout);
+    fmt::print(stderr, "hactl node reset: {}\n", why);
+    return ExitCode::kRefused;
+}
+
+// ha.cf comes first, so that the suite does not start after an interruption.
+std::vector<std::string> files_of_cluster(const NodeOptions& options) {
+    std::vector<std::string> paths;
+    for (const std::string_view name : kGivenFiles)
+        paths.push_back(fmt::format("{}/{}", options.config_dir, name));
+    for (const StateRow& row : kStateTable) {
+        // These describe what stays on the host: copies of data, and resources that may still run.
+        using enum StateFile;
+        if (row.file == kData || row.file == kDataMarks || row.file == kGroups ||
+            row.file == kCalls || row.file == kRoutes)
+            continue;
+        paths.push_back(state_path(
+            row.survives == Survives::kPowerLoss ? options.state_dir : options.run_dir, row.file));
+    }
+    std::erase_if(paths, [](const std::string& path) { return ::access(path.c_str(), F_OK) != 0; });
+    return paths;
+}
+
+}  // namespace
+
+ExitCode run_node_reset(const NodeOptions& options) {
+    if (::geteuid() != 0) return cannot_reset("this command must be run as root");
+    const config::Settings settings = config::load_directory(options.config_dir).settings;
+    if (const auto data = config::data_specs(settings); !data.empty())
+        return cannot_reset(fmt::format(
+            "this cluster replicates {}. Run 'hactl data remove GROUP' first, while ha-suite runs",
+            data.front().name));
+    const runtime::UniqueFd lock(
+        ::open((options.run_dir + "/suite.lock").c_str(), O_RDONLY | O_CLOEXEC));
+    if (lock && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0)
+        return cannot_reset(
+            "ha-suite is running on this host. Run 'systemctl stop ha-suite' first, which also "
+            "stops the groups here");
+    const std::vector<std::string> paths = files_of_cluster(options);
+    if (paths.empty()) {
+        fmt::print("Nothing has changed: this host belongs to no cluster.\n");
+        return ExitCode::kDone;
+    }
+    const std::string suffix = fmt::format(".before-reset-{}", runtime::wall_time().seconds);
+    fmt::print("This host will forget its cluster. These files will get the suffix {}:\n", suffix);
+    for (const std::string& path : paths)
+        fmt::print("  {}\n", path);
+    if (options.dry_run) {
+        fmt::print("Dry run: nothing has changed.\n");
+        return ExitCode::kDone;
+    }
+    if (const auto agreed = ask_admin(options.is_sure); !agreed)
+        return cannot_reset(agreed.error().text);
+    for (const std::string& path : paths)
+        if (std::rename(path.c_str(), (path + suffix).c_str()) != 0)
+            return cannot_reset(errno_failure("cannot rename " + path).error().text);
+    for (const config::Group& group : settings.groups)
+        for (const config::Resource& resource : group.resources)
+            if (resource.word.ends_with(".service"))
+                fmt::print("To run {0} without a cluster: systemctl enable --now {0}\n",
+                           resource.word);
+    fmt::print("This host is ready for 'hactl init' or 'hactl join'.\n");
+    return ExitCode::kDone;
+}
+
+}  // namespace hb::hactl

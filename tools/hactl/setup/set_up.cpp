@@ -1,0 +1,280 @@
+#include "tools/hactl/setup/set_up.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <filesystem>
+#include <set>
+#include <thread>
+
+#include "common/config/checks/assess.hpp"
+#include "common/config/data_spec.hpp"
+#include "common/log/secret_values.hpp"
+#include "common/runtime/file_access.hpp"
+#include "common/runtime/firewall.hpp"
+#include "common/runtime/program.hpp"
+#include "common/runtime/state_file.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "daemons/control/client.hpp"
+#include "tools/hactl/change/node_edits.hpp"
+#include "tools/hactl/data/wanted_data.hpp"
+#include "tools/hactl/show/show.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kSystemdRuns = "/run/systemd/system";
+constexpr Duration kGroupsRunWithin = 60s;  // until the groups run
+constexpr Duration kAskStatusAgain = 100ms;
+
+bool all_run(const ClusterStatus& status) {
+    return std::ranges::all_of(
+               status.nodes,
+               [](const NodeSummary& n) { return n.status == NodeStatus::kActive; }) &&
+           std::ranges::all_of(status.groups,
+                               [](const GroupSummary& g) {
+                                   return g.state == GroupState::kRunning || g.is_stopped;
+                               }) &&
+           std::ranges::all_of(status.data, [](const DataSummary& data) {
+               return data.record.set.size() == 2 ||
+                      std::ranges::any_of(data.copies, [](const CopySummary& copy) {
+                          return copy.report && copy.report->needs_admin;
+                      });
+           });
+}
+
+bool awaits_consent(const DataSummary& data) {
+    const auto has_caution = [](const CopySummary& copy) {
+        return copy.report && !copy.report->caution.empty();
+    };
+    return !data.record.exists() && std::ranges::any_of(data.copies, has_caution);
+}
+
+// Other problems, such as a witness that has no key yet, are shown but are no failure of the
+// set-up.
+bool is_set_up(const ClusterStatus& status) {
+    return std::ranges::count_if(status.nodes, &NodeSummary::in_view) > 1 &&
+           !is_open(status.nodes.at(rank(status.self)).record.change_phase) &&
+           std::ranges::none_of(status.data, awaits_consent) &&
+           std::ranges::none_of(status.groups, [&](const GroupSummary& group) {
+               return group.state != GroupState::kRunning && lacks_service(status, group);
+           });
+}
+
+// Files that `hactl join` has kept go on differing until the admin decides.
+bool is_at_rest(ClusterStatus status) {
+    for (NodeSummary& node : status.nodes)
+        for (GroupFilesState& files : node.record.group_files.groups)
+            if (!files.is_new && !files.is_on_trial && !files.differences.empty()) files.digest = 1;
+    return in_progress(status).empty();
+}
+
+bool awaits_witness(const ClusterStatus& status) {
+    return status.witness && status.witness->heard && !status.witness->counts();
+}
+
+void disable_unit(const std::string& unit) {
+    std::string unknown_unit;
+    if (runtime::run_program({"systemctl", "is-enabled", "--quiet", unit}, &unknown_unit) == 0 &&
+        runtime::run_program({"systemctl", "disable", "--quiet", unit}) == 0)
+        fmt::print("{} will no longer start at boot; ha-suite starts it from now on\n", unit);
+}
+
+// A service of a group is the suite's to start, on one host.
+void disable_units(const config::Settings& settings) {
+    std::set<std::string> seen;
+    for (const config::Group& group : settings.groups)
+        for (const config::Resource& resource : group.resources)
+            if (resource.word.ends_with(".service") && seen.insert(resource.word).second)
+                disable_unit(resource.word);
+}
+
+// If the driver stopped the server, systemd would keep its unit as failed until the next boot.
+void stop_database_units(const config::Settings& settings) {
+    for (const config::DataSpec& spec : config::data_specs(settings)) {
+        const std::string unit = unit_of_database(spec);
+        if (unit.empty()) continue;
+        // Debian starts its clusters by start.conf, which the driver changes.
+        if (spec.instance.starts_with('/')) disable_unit(unit);
+        // The database serves its clients until the admin has answered.
+        if (const auto status = status_of_copy(spec, ""); status && !status->caution.empty())
+            continue;
+        if (runtime::run_program({"systemctl", "is-active", "--quiet", unit}) == 0 &&
+            runtime::run_program({"systemctl", "stop", unit}) == 0)
+            fmt::print("{} has been stopped; ha-suite manages this database from now on\n", unit);
+    }
+}
+
+}  // namespace
+
+Result<HostFacts> facts_of_this_host(const std::string& config_dir) {
+    auto interfaces = read_local_interfaces();
+    if (!interfaces) return std::unexpected(interfaces.error());
+    return HostFacts{config::own_node_name(config_dir), std::move(*interfaces)};
+}
+
+Checked check_files(const Files& files, const std::string& config_dir, const std::string& run_dir) {
+    config::FileSet texts;
+    for (const auto& [name, file] : files)
+        texts.put({.name = name, .text = file.text});
+    config::Loaded loaded = config::assess({.purpose = config::Purpose::kCheck,
+                                            .config_dir = config_dir,
+                                            .run_dir = run_dir,
+                                            .texts = {&texts}})
+                                .loaded;
+    Checked checked;
+    for (const config::Diagnostic& d : loaded.diagnostics)
+        if (d.severity == config::Severity::kError) checked.problems.push_back(to_string(d));
+    checked.settings = std::move(loaded.settings);
+    return checked;
+}
+
+Files read_files(const std::string& config_dir) {
+    Files files;
+    for (const std::string_view name : kGivenFiles) {
+        const std::string path = fmt::format("{}/{}", config_dir, name);
+        const bool is_open = runtime::mode_for_copy(path) == runtime::kOpenFile;
+        if (const auto text = runtime::read_state_file(path); text && *text)
+            files.emplace(name, GivenFile{**text, is_open});
+    }
+    return files;
+}
+
+std::vector<std::string> write_problems(const Files& files, const std::string& config_dir,
+                                        const std::string& run_dir) {
+    std::vector<std::string> problems;
+    std::error_code error;
+    fs::path nearest = fs::absolute(config_dir, error);
+    while (!fs::exists(nearest, error) && nearest.has_relative_path())
+        nearest = nearest.parent_path();
+    if (::access((nearest / ".").c_str(), W_OK) != 0)
+        problems.push_back(
+            fmt::format("cannot write to {}: {}. The configuration directory must be writable",
+                        nearest.string(), std::strerror(errno)));
+    const Files there = read_files(config_dir);
+    const auto is_there = [&](const Files::value_type& file) {
+        const auto found = there.find(file.first);
+        return found != there.end() && found->second.text == file.second.text;
+    };
+    if (!std::ranges::all_of(files, is_there) && !run_dir.empty() &&
+        control::Client::connect(run_dir))
+        problems.emplace_back(
+            "ha-suite is already running on this host with a different configuration: run "
+            "'systemctl stop ha-suite' first");
+    return problems;
+}
+
+Result<void> write_files(const Files& files, const std::string& config_dir) {
+    std::error_code error;
+    // Who can write to the directory can run commands as root.
+    const mode_t mask = ::umask(S_IRWXG | S_IRWXO);
+    ::umask(mask | S_IWGRP | S_IWOTH);
+    fs::create_directories(config_dir, error);
+    ::umask(mask);
+    if (error) return failure("cannot create the directory " + config_dir + ": " + error.message());
+    for (const auto& [name, file] : files) {
+        const std::string path = fmt::format("{}/{}", config_dir, name);
+        const auto before = runtime::read_state_file(path);
+        const bool has_secret = name == "haresources" && !log::secret_values(file.text).empty();
+        const mode_t mode = file.is_open && !has_secret ? runtime::kOpenFile : runtime::kClosedFile;
+        if (auto done = runtime::replace_keeping(path, file.text, ".before-join", mode); !done)
+            return done;
+        if (before && *before && **before != file.text)
+            fmt::print("the previous {0} has been saved as {0}.before-join\n", path);
+    }
+    return {};
+}
+
+void print_firewall_advice(const config::Settings& settings, unsigned set_up_port) {
+    std::set<std::string> openings;
+    const auto open = [&](unsigned port, const char* protocol) {
+        openings.insert(port == kSetUpPort ? "ha-suite" : fmt::format("{}/{}", port, protocol));
+    };
+    open(set_up_port, "tcp");
+    for (const config::Medium& medium : settings.media)
+        if (medium.kind != config::MediumKind::kSerial) open(medium.port, "udp");
+    fmt::print("{}", runtime::firewall_advice(runtime::active_firewall(), openings));
+}
+
+void accept_verdict(const LinkVerdict& verdict, const Trial& trial, const char* command,
+                    Files& files) {
+    if (!verdict.working.empty())
+        fmt::print("Heartbeats get through in both directions on these links: {}\n",
+                   fmt::join(verdict.working, ", "));
+    for (const std::string& fault : verdict.faults)
+        fmt::print(stderr, "hactl {}: warning: {}\n", command, fault);
+    if (!trial.drops_silent || verdict.silent.empty()) return;
+    files["ha.cf"].text = ha_cf_without_links(files["ha.cf"].text, verdict.silent);
+    fmt::print("These links do not work, and are commented out in ha.cf: {}\n",
+               fmt::join(verdict.silent, ", "));
+}
+
+bool has_systemd() {
+    return ::access(kSystemdRuns, F_OK) == 0;
+}
+
+void stop_units(const config::Settings& settings) {
+    if (!has_systemd()) return;
+    for (const config::Group& group : settings.groups)
+        for (const config::Resource& resource : group.resources)
+            if (resource.word.ends_with(".service") &&
+                runtime::run_program({"systemctl", "is-active", "--quiet", resource.word}) == 0 &&
+                runtime::run_program({"systemctl", "stop", resource.word}) == 0)
+                fmt::print(
+                    "{} has been stopped on this host; the cluster now decides where it runs\n",
+                    resource.word);
+}
+
+ExitCode start_suite(const config::Settings& settings, const std::string& run_dir) {
+    if (!has_systemd()) {
+        fmt::print(
+            "systemd is not running on this host: start ha-suite with this host's service "
+            "manager\n");
+        return ExitCode::kDone;
+    }
+    disable_units(settings);
+    stop_database_units(settings);
+    if (runtime::run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0) {
+        fmt::print(stderr, "hactl: ha-suite did not start: see journalctl -u ha-suite\n");
+        return ExitCode::kNotRunning;
+    }
+    const MonoTime deadline = runtime::now() + kGroupsRunWithin;
+    std::optional<ClusterStatus> last;
+    while (runtime::now() < deadline) {
+        if (auto client = control::Client::connect(run_dir))
+            if (auto status = client->status()) {
+                last = std::move(*status);
+                if (all_run(*last) && is_at_rest(*last) && !awaits_witness(*last)) break;
+                if (std::ranges::any_of(last->data, awaits_consent)) break;
+            }
+        std::this_thread::sleep_for(kAskStatusAgain);
+    }
+    if (!last) {
+        fmt::print(stderr, "hactl: ha-suite does not answer: see journalctl -u ha-suite\n");
+        return ExitCode::kLost;
+    }
+    const std::vector<Problem> problems = find_problems(*last);
+    fmt::print("{}", show_verdict(*last, problems));
+    for (const GroupSummary& group : last->groups)
+        if (group.state == GroupState::kRunning && group.owner)
+            fmt::print(
+                "{} is running on {}. To try moving it to another node, run: hactl move {} NODE\n",
+                group.shown(), name_of(*last, *group.owner), group.shown());
+    if (last->witness && !last->witness->heard)
+        fmt::print(
+            "If the other host printed an 'hb-witness add' command, run that command on the "
+            "witness "
+            "now.\n");
+    return problems.empty() || is_set_up(*last) ? ExitCode::kDone : ExitCode::kNotYet;
+}
+
+}  // namespace hb::hactl

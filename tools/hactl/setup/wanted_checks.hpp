@@ -1,0 +1,23 @@
+// What is wrong with the words that `hactl init` was given, by what a host says of itself. Pure.
+//
+// Each function returns whole sentences that name the value and what would be right; none: it fits.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/config/address_spec.hpp"
+#include "common/config/settings.hpp"
+#include "tools/hactl/setup/first_files.hpp"
+
+namespace hb::hactl {
+
+// Of --heartbeat, on the first host.
+[[nodiscard]] std::vector<std::string> heartbeat_problems(const Wanted& wanted,
+                                                          const HostFacts& host);
+
+// What was asked for and is not in a configuration that is there already, as it was written.
+[[nodiscard]] std::vector<std::string> not_configured(const Wanted& wanted,
+                                                      const config::Settings& settings);
+
+}  // namespace hb::hactl

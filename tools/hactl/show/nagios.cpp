@@ -1,0 +1,58 @@
+#include "tools/hactl/show/nagios.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "common/status/verdict.hpp"
+#include "daemons/control/client.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+// What is behind a '|' would be performance data.
+std::string plain(std::string text) {
+    std::ranges::replace(text, '|', '/');
+    std::ranges::replace(text, '\n', ' ');
+    return text;
+}
+
+std::string performance(const ClusterStatus& status, std::size_t problems) {
+    const auto active = std::ranges::count(status.nodes, NodeStatus::kActive, &NodeSummary::status);
+    const auto running =
+        std::ranges::count(status.groups, GroupState::kRunning, &GroupSummary::state);
+    return fmt::format("active_nodes={};;;0;{} running_groups={};;;0;{} problems={};;;0", active,
+                       status.nodes.size(), running, status.groups.size(), problems);
+}
+
+}  // namespace
+
+NagiosAnswer nagios(const ClusterStatus& status) {
+    const std::vector<Problem> problems = find_problems(status);
+    const std::string numbers = performance(status, problems.size());
+    if (problems.empty())
+        return {NagiosState::kOk,
+                fmt::format("HA OK: {} | {}\n", verdict(status, problems), numbers)};
+    const bool is_outage = problems.front().is_outage;
+    std::string text = fmt::format("HA {}: {} | {}\n", is_outage ? "CRITICAL" : "WARNING",
+                                   plain(problems.front().text), numbers);
+    for (const Problem& problem : problems)
+        text += fmt::format("{}. What to do: {}\n", plain(problem.text), plain(problem.remedy));
+    return {is_outage ? NagiosState::kCritical : NagiosState::kWarning, text};
+}
+
+NagiosState run_nagios(const std::string& run_dir) {
+    auto client = control::Client::connect(run_dir);
+    const auto status =
+        client ? client->status() : std::unexpected<control::Trouble>(client.error());
+    const NagiosAnswer answer =
+        status ? nagios(*status)
+               : NagiosAnswer{NagiosState::kCritical,
+                              fmt::format("HA CRITICAL: {}\n", plain(status.error().text))};
+    std::fputs(answer.text.c_str(), stdout);
+    return answer.state;
+}
+
+}  // namespace hb::hactl

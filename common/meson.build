@@ -1,6 +1,8 @@
 subdir('base')
+subdir('model')
 subdir('status')
 subdir('config')
+subdir('change')
 subdir('wire')
 subdir('runtime')
 subdir('net')

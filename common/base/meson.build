@@ -1,6 +1,8 @@
 common_sources += files(
-  '../model/cluster_status.cpp', '../model/data_history.cpp', '../model/data_record.cpp', 'fingerprint.cpp', '../model/group_change.cpp', '../model/mirror.cpp', 'text.cpp', '../model/to_string.cpp',
-  '../model/transition.cpp', 'ip_address.cpp', 'markup.cpp', '../model/cause.cpp', '../model/obstacle.cpp', '../model/reload_outcome.cpp',
+  'fingerprint.cpp',
+  'ip_address.cpp',
+  'markup.cpp',
+  'text.cpp',
 )
 
 # Included as "common/base/version.hpp".

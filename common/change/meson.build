@@ -1,0 +1,4 @@
+common_sources += files(
+  'change_steps.cpp',
+  'cluster_change.cpp',
+)

@@ -14,7 +14,7 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-agent/marker.hpp"
-#include "daemons/hb-resource/host/announcer.hpp"
+#include "daemons/shared/network/announcer.hpp"
 
 namespace hb::agent {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "daemons/hb-agent/agent.hpp"
-#include "daemons/hb-resource/addresses/address_agent.hpp"
+#include "daemons/shared/addresses/address_agent.hpp"
 
 namespace hb::agent {
 

@@ -9,7 +9,7 @@
 
 #include "common/base/result.hpp"
 #include "common/runtime/event_loop.hpp"
-#include "daemons/hb-resource/host/address_service.hpp"
+#include "daemons/shared/network/address_service.hpp"
 
 namespace hb::agent {
 

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "daemons/hb-comm/comm_core.hpp"
+#include "daemons/hb-comm/core/comm_core.hpp"
 #include "daemons/hb-comm/network.hpp"
 #include "daemons/skeleton/shell.hpp"
 

@@ -18,8 +18,8 @@
 #include "daemons/hb-comm/media/medium.hpp"
 #include "daemons/hb-comm/media/witness_socket.hpp"
 #include "daemons/hb-comm/network.hpp"
-#include "daemons/hb-comm/probes/ping_hosts.hpp"
 #include "daemons/hb-comm/probes/probe_sockets.hpp"
+#include "daemons/shared/network/ping_hosts.hpp"
 #include "daemons/skeleton/daemon_main.hpp"
 
 namespace hb::comm {

@@ -8,7 +8,7 @@
 
 #include "common/ipc/master.hpp"
 #include "common/runtime/unique_fd.hpp"
-#include "daemons/hb-comm/comm_core.hpp"
+#include "daemons/hb-comm/core/comm_core.hpp"
 #include "daemons/hb-comm/links/link_plan.hpp"
 
 namespace hb::comm {

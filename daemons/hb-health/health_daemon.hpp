@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "daemons/hb-health/checks.hpp"
 #include "daemons/hb-health/health_core.hpp"
+#include "daemons/shared/checks.hpp"
 #include "daemons/skeleton/shell.hpp"
 
 namespace hb::health {

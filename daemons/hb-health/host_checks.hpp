@@ -11,11 +11,11 @@
 
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
-#include "daemons/hb-health/checks.hpp"
 #include "daemons/hb-health/child_checks.hpp"
 #include "daemons/hb-health/http_checks.hpp"
 #include "daemons/hb-health/running_check.hpp"
 #include "daemons/hb-health/unit_states.hpp"
+#include "daemons/shared/checks.hpp"
 
 namespace hb::health {
 

@@ -7,9 +7,9 @@
 #include <string_view>
 
 #include "daemons/hb-health/checker.hpp"
-#include "daemons/hb-health/checker_link.hpp"
 #include "daemons/hb-health/health_daemon.hpp"
 #include "daemons/hb-health/host_checks.hpp"
+#include "daemons/shared/checker_link.hpp"
 #include "daemons/skeleton/checker_start.hpp"
 #include "daemons/skeleton/daemon_main.hpp"
 

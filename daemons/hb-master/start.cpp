@@ -28,10 +28,10 @@
 #include "common/runtime/cgroup_tree.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/hb-master/change/host_disk.hpp"
+#include "daemons/hb-master/core/topology.hpp"
+#include "daemons/hb-master/host_disk.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
 #include "daemons/hb-master/state/call_record.hpp"
-#include "daemons/hb-master/topology.hpp"
 
 namespace hb::master {
 

@@ -12,10 +12,10 @@
 #include "common/log/logger.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/unique_fd.hpp"
-#include "daemons/hb-master/clients.hpp"
 #include "daemons/hb-master/log_files.hpp"
 #include "daemons/hb-master/run_lock.hpp"
 #include "daemons/hb-master/state/generation_store.hpp"
+#include "daemons/shared/clients.hpp"
 
 namespace hb::master {
 

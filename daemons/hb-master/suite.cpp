@@ -10,7 +10,7 @@
 #include "common/config/redaction.hpp"
 #include "common/wire/data_password.hpp"
 #include "common/wire/page_seal.hpp"
-#include "daemons/hb-master/supervisor.hpp"
+#include "daemons/hb-master/core/supervisor.hpp"
 
 namespace hb::master {
 

@@ -10,10 +10,10 @@
 #include "common/runtime/sd_service.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/sealed_text.hpp"
+#include "daemons/hb-master/core/supervisor_core.hpp"
 #include "daemons/hb-master/daemon_process.hpp"
+#include "daemons/hb-master/node_memory.hpp"
 #include "daemons/hb-master/start.hpp"
-#include "daemons/hb-master/state/node_memory.hpp"
-#include "daemons/hb-master/supervisor_core.hpp"
 
 namespace hb::master {
 

@@ -9,8 +9,8 @@
 #include <optional>
 #include <vector>
 
-#include "daemons/hb-master/change/files_watch.hpp"
-#include "daemons/hb-master/silence_core.hpp"
+#include "daemons/hb-master/core/silence_core.hpp"
+#include "daemons/hb-master/files_watch.hpp"
 #include "daemons/hb-master/suite.hpp"
 #include "daemons/skeleton/supervisor_link.hpp"
 

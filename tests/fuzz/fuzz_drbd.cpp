@@ -3,7 +3,7 @@
 #include "daemons/hb-drbd/events.hpp"
 #include "daemons/hb-drbd/options.hpp"
 #include "daemons/hb-drbd/orders.hpp"
-#include "daemons/hb-resource/data/driver.hpp"
+#include "daemons/shared/data/driver.hpp"
 
 int fuzz_drbd(const std::uint8_t* data, std::size_t size) {
     namespace drbd = hb::drbd;

@@ -9,7 +9,7 @@
 #include "daemons/hb-master/group_files/tree_rules.hpp"
 #include "proto/codec.hpp"
 #include "tests/fuzz/input.hpp"
-#include "tests/unit/daemons/hb-master/tree_values.hpp"
+#include "tests/unit/daemons/hb-master/group_files/tree_values.hpp"
 
 namespace hb::master {
 namespace {

@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "tests/lab/cluster_test.hpp"
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/serial_cable.hpp"
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 namespace {

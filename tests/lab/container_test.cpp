@@ -5,7 +5,7 @@
 
 #include "common/config/values.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 namespace {

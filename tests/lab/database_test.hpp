@@ -10,8 +10,8 @@
 #include <string>
 
 #include "tests/lab/cluster_test.hpp"
-#include "tests/lab/commit_writers.hpp"
-#include "tests/lab/shared_disk.hpp"
+#include "tools/ha-lab/lab/commit_writers.hpp"
+#include "tools/ha-lab/lab/shared_disk.hpp"
 
 namespace hb::lab {
 

@@ -11,8 +11,8 @@
 #include <iterator>
 #include <sstream>
 
-#include "tests/lab/cluster.hpp"
-#include "tests/lab/lab.hpp"
+#include "tools/ha-lab/lab/cluster.hpp"
+#include "tools/ha-lab/lab/lab.hpp"
 
 namespace hb::lab {
 namespace {

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "tests/lab/replicated_postgresql.hpp"
+#include "tools/ha-lab/lab/replicated_postgresql.hpp"
 
 namespace hb::lab {
 

@@ -1,8 +1,8 @@
 // Nodes that switch each other off: Debian's fence agents against simulated BMCs, and humans.
 #include <fmt/format.h>
 
-#include "tests/lab/bmc.hpp"
 #include "tests/lab/cluster_test.hpp"
+#include "tools/ha-lab/lab/bmc.hpp"
 
 namespace hb::lab {
 namespace {

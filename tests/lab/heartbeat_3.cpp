@@ -7,7 +7,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 namespace {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "tests/lab/lab.hpp"
+#include "tools/ha-lab/lab/lab.hpp"
 
 namespace hb::lab {
 

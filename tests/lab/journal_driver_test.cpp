@@ -6,8 +6,8 @@
 #include <sstream>
 
 #include "tests/lab/cluster_test.hpp"
-#include "tests/lab/witness_host.hpp"
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

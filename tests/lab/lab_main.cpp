@@ -3,7 +3,7 @@
 
 #include <cstdio>
 
-#include "tests/lab/lab.hpp"
+#include "tools/ha-lab/lab/lab.hpp"
 
 int main(int argc, char** argv) {
     ::testing::InitGoogleTest(&argc, argv);

@@ -9,9 +9,9 @@
 #include <sstream>
 
 #include "tests/lab/cluster_test.hpp"
-#include "tests/lab/web_service.hpp"
-#include "tests/paths.hpp"
 #include "tools/ha-lab/keepalived.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
+#include "tools/ha-lab/lab/web_service.hpp"
 
 namespace hb::lab {
 namespace {

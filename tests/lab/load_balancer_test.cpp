@@ -4,7 +4,7 @@
 
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/recipe.hpp"
-#include "tests/lab/witness_host.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

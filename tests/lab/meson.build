@@ -2,26 +2,26 @@
 # by side, more of them than there are processors (meson test --num-processes 6).
 threads_dep = dependency('threads')
 
-lab_os_lib = static_library('lab_os', 'os.cpp',
+lab_os_lib = static_library('lab_os', '../../tools/ha-lab/lab/os.cpp',
   include_directories: root_inc, dependencies: [fmt_dep, threads_dep])
 
-lab_init = executable('hb-lab-init', 'node_init.cpp',
+lab_init = executable('hb-lab-init', '../../tools/ha-lab/lab/node_init.cpp',
   include_directories: root_inc, link_with: lab_os_lib, dependencies: [fmt_dep, nlohmann_dep])
 
 # Stands in for the ioctls of a watchdog device, inside hb-master.
 # Loaded before everything else, so no sanitizer's.
-watchdog_shim = shared_library('watchdog_shim', 'watchdog_shim.cpp',
+watchdog_shim = shared_library('watchdog_shim', '../../tools/ha-lab/lab/watchdog_shim.cpp',
   cpp_args: get_option('fuzz') ? ['-fno-sanitize=all'] : [])
 
 # All that may run in a lab.
 lab_programs = [lab_init, watchdog_shim, hactl] + suite_programs + heartbeat_commands
 
-commit_judge_lib = static_library('commit_judge', 'commit_judge.cpp',
+commit_judge_lib = static_library('commit_judge', '../../tools/ha-lab/lab/commit_judge.cpp',
   include_directories: root_inc, dependencies: fmt_dep)
 
 lab_lib = static_library('lab',
-  'address_watch.cpp', 'arp_packet.cpp', 'arp_watch.cpp', 'bgp_network.cpp', 'bmc.cpp', 'cluster.cpp', 'commit_writers.cpp', 'disk_watch.cpp', 'heartbeat_3.cpp', 'init_link.cpp', 'lab.cpp', 'log_book.cpp', 'loop_device.cpp',
-  'net_namespace.cpp', 'node.cpp', 'node_cgroup.cpp', 'probe.cpp', 'pump.cpp', 'replicated_postgresql.cpp', 'rtnl.cpp', 'serial_cable.cpp', 'shared_disk.cpp', 'sql_session.cpp', 'stranger.cpp', 'vault.cpp', 'waiting_clients.cpp', 'watchdog_stand_in.cpp', 'web_service.cpp', 'witness_host.cpp',
+  '../../tools/ha-lab/lab/address_watch.cpp', '../../tools/ha-lab/lab/arp_packet.cpp', '../../tools/ha-lab/lab/arp_watch.cpp', '../../tools/ha-lab/lab/bgp_network.cpp', '../../tools/ha-lab/lab/bmc.cpp', '../../tools/ha-lab/lab/cluster.cpp', '../../tools/ha-lab/lab/commit_writers.cpp', '../../tools/ha-lab/lab/disk_watch.cpp', 'heartbeat_3.cpp', '../../tools/ha-lab/lab/init_link.cpp', '../../tools/ha-lab/lab/lab.cpp', '../../tools/ha-lab/lab/log_book.cpp', '../../tools/ha-lab/lab/loop_device.cpp',
+  '../../tools/ha-lab/lab/net_namespace.cpp', '../../tools/ha-lab/lab/node.cpp', '../../tools/ha-lab/lab/node_cgroup.cpp', '../../tools/ha-lab/lab/probe.cpp', '../../tools/ha-lab/lab/pump.cpp', '../../tools/ha-lab/lab/replicated_postgresql.cpp', '../../tools/ha-lab/lab/rtnl.cpp', 'serial_cable.cpp', '../../tools/ha-lab/lab/shared_disk.cpp', '../../tools/ha-lab/lab/sql_session.cpp', 'stranger.cpp', '../../tools/ha-lab/lab/vault.cpp', '../../tools/ha-lab/lab/waiting_clients.cpp', '../../tools/ha-lab/lab/watchdog_stand_in.cpp', '../../tools/ha-lab/lab/web_service.cpp', '../../tools/ha-lab/lab/witness_host.cpp',
   include_directories: root_inc, link_with: lab_os_lib,
   dependencies: [nlohmann_dep, threads_dep, tool_dep, paths_dep, dependency('libpq')],
 )
@@ -29,7 +29,7 @@ lab_dep = declare_dependency(link_with: [lab_lib, lab_os_lib, commit_judge_lib],
   dependencies: [nlohmann_dep, threads_dep, tool_dep, paths_dep])
 
 # What `ha-lab scenario` tells (tools/ha-lab).
-scenario_files = files('narrator.cpp', 'scenario_needs.cpp', 'scenarios.cpp', 'scenarios_data.cpp', 'scenarios_rolling.cpp')
+scenario_files = files('../../tools/ha-lab/scenarios/narrator.cpp', '../../tools/ha-lab/scenarios/scenario_needs.cpp', '../../tools/ha-lab/scenarios/scenarios.cpp', '../../tools/ha-lab/scenarios/scenarios_data.cpp', '../../tools/ha-lab/scenarios/scenarios_rolling.cpp')
 
 # The plans and judges of `ha-lab chaos`. They need no lab, and the unit tests use them too.
 chaos_core_files = []

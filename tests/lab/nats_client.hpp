@@ -10,7 +10,7 @@
 #include <string>
 #include <thread>
 
-#include "tests/lab/lab.hpp"
+#include "tools/ha-lab/lab/lab.hpp"
 
 namespace hb::lab {
 

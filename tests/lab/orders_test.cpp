@@ -2,7 +2,7 @@
 #include "common/base/text.hpp"
 #include "common/change/cluster_change.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tests/lab/witness_host.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

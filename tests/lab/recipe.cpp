@@ -2,8 +2,8 @@
 
 #include <fstream>
 
-#include "tests/lab/os.hpp"
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/os.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 

@@ -2,7 +2,7 @@
 // recipes that need systemd are played by tests/systemd/recipes.py.
 #include "tests/lab/database_test.hpp"
 #include "tests/lab/recipe.hpp"
-#include "tests/lab/replicated_postgresql.hpp"
+#include "tools/ha-lab/lab/replicated_postgresql.hpp"
 
 namespace hb::lab {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <random>
 
-#include "tests/lab/bmc.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tests/lab/witness_host.hpp"
+#include "tools/ha-lab/lab/bmc.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

@@ -12,7 +12,7 @@
 #include <mutex>
 #include <thread>
 
-#include "tests/lab/lab.hpp"
+#include "tools/ha-lab/lab/lab.hpp"
 
 namespace hb::lab {
 

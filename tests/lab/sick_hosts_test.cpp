@@ -7,8 +7,8 @@
 #include <random>
 
 #include "tests/lab/cluster_test.hpp"
-#include "tests/lab/replicated_postgresql.hpp"
-#include "tests/lab/shared_disk.hpp"
+#include "tools/ha-lab/lab/replicated_postgresql.hpp"
+#include "tools/ha-lab/lab/shared_disk.hpp"
 
 namespace hb::lab {
 namespace {

@@ -10,10 +10,10 @@
 #include "common/base/version.hpp"
 #include "common/model/release.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tests/lab/replicated_postgresql.hpp"
-#include "tests/lab/waiting_clients.hpp"
-#include "tests/lab/witness_host.hpp"
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
+#include "tools/ha-lab/lab/replicated_postgresql.hpp"
+#include "tools/ha-lab/lab/waiting_clients.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

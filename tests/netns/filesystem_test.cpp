@@ -18,8 +18,8 @@
 #include <map>
 
 #include "tests/netns/netns_test.hpp"
-#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::netns {
 namespace {

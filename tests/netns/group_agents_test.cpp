@@ -14,8 +14,8 @@
 #include "daemons/hb-resource/release_all.hpp"
 #include "tests/netns/groups_in_test.hpp"
 #include "tests/netns/netns_test.hpp"
-#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::resource {
 namespace {

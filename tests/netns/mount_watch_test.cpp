@@ -8,8 +8,8 @@
 #include <fstream>
 
 #include "tests/netns/groups_in_test.hpp"
-#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::resource {
 namespace {

@@ -15,8 +15,8 @@
 #include "daemons/hb-agent/agent.hpp"
 #include "tests/lab/engine_stand_in.hpp"
 #include "tests/netns/netns_test.hpp"
-#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::agent {
 namespace {

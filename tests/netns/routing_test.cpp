@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "tests/netns/netns_test.hpp"
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::agent {
 namespace {

@@ -8,7 +8,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "tests/netns/groups_in_test.hpp"
 #include "tests/netns/netns_test.hpp"
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::resource {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "daemons/hb-witness/disk_share.hpp"
 #include "tests/netns/netns_test.hpp"
-#include "tests/paths.hpp"
 #include "tests/test_directory.hpp"
 #include "tests/witness_client.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::witness {
 namespace {

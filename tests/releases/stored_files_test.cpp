@@ -17,13 +17,13 @@
 #include "common/status/incident.hpp"
 #include "daemons/hb-connections/page.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
-#include "daemons/hb-master/state/data_file.hpp"
 #include "daemons/hb-master/state/generation_store.hpp"
 #include "daemons/hb-master/state/marks_file.hpp"
 #include "daemons/hb-postgresql/config_text.hpp"
 #include "daemons/hb-witness/witness_store.hpp"
+#include "daemons/shared/data/data_file.hpp"
 #include "proto/codec.hpp"
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb {
 namespace {

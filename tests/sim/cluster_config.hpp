@@ -15,9 +15,9 @@
 #include "daemons/hb-membership/views/membership_core.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
 #include "daemons/hb-witness/witness_core.hpp"
-#include "tests/sim/prng.hpp"
 #include "tests/sim/service_net.hpp"
 #include "tests/sim/sim_network.hpp"
+#include "tools/ha-lab/lab/prng.hpp"
 
 namespace hb::sim {
 

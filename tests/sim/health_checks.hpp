@@ -2,7 +2,7 @@
 // moment, or hang.
 #pragma once
 
-#include "daemons/hb-health/checks.hpp"
+#include "daemons/shared/checks.hpp"
 
 namespace hb::sim {
 

@@ -4,7 +4,7 @@
 #include <cstddef>
 
 #include "common/ipc/program.hpp"
-#include "daemons/hb-master/topology.hpp"
+#include "daemons/hb-master/core/topology.hpp"
 
 namespace hb::sim {
 

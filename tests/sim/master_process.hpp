@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "daemons/hb-master/change/file_orders.hpp"
-#include "daemons/hb-master/silence_core.hpp"
-#include "daemons/hb-master/supervisor.hpp"
-#include "daemons/hb-master/watchdog/watchdog_core.hpp"
+#include "daemons/hb-master/core/silence_core.hpp"
+#include "daemons/hb-master/core/supervisor.hpp"
+#include "daemons/hb-master/core/watchdog_core.hpp"
 #include "tests/sim/master_files.hpp"
 #include "tests/sim/node.hpp"
 #include "tests/sim/process.hpp"

@@ -21,7 +21,7 @@
 #include "common/model/ids.hpp"
 #include "daemons/hb-comm/compat/old_heartbeats.hpp"
 #include "daemons/hb-comm/links/announced_deadtimes.hpp"
-#include "daemons/hb-master/supervisor_core.hpp"
+#include "daemons/hb-master/core/supervisor_core.hpp"
 #include "tests/sim/clock.hpp"
 #include "tests/sim/cluster_config.hpp"
 #include "tests/sim/kind.hpp"

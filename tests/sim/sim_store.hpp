@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "daemons/hb-resource/data/driver.hpp"
+#include "daemons/shared/data/driver.hpp"
 #include "tests/sim/world.hpp"
 
 namespace hb::sim {

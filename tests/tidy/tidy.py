@@ -43,9 +43,9 @@ OUTSIDE = re.compile(r'#include *[<"](event2/|sys/|unistd|netlink/|systemd/|net/
                      r'|arpa/|fcntl|signal|poll|filesystem|fstream|thread)')
 # These files take only constants and types from the system; core_symbols.py shows that they call nothing.
 CONSTANTS_ONLY = {
-    'daemons/hb-comm/media/interface_table.cpp': {'<linux/if_addr.h>'},
-    'daemons/hb-resource/addresses/address_agent.cpp': {'<linux/if_addr.h>', '<net/if.h>'},
-    'daemons/hb-resource/addresses/address_words.cpp': {'<linux/if_addr.h>'},
+    'daemons/hb-comm/links/interface_table.cpp': {'<linux/if_addr.h>'},
+    'daemons/shared/addresses/address_agent.cpp': {'<linux/if_addr.h>', '<net/if.h>'},
+    'daemons/shared/addresses/address_words.cpp': {'<linux/if_addr.h>'},
     'daemons/hb-resource/group_agents.hpp': {'<sys/types.h>'},
 }
 NOW = re.compile(r'(steady_clock|system_clock)::now\(|clock_gettime\(')

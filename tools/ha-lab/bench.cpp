@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <thread>
 
-#include "tests/lab/arp_watch.hpp"
-#include "tests/lab/cluster.hpp"
-#include "tests/lab/probe.hpp"
-#include "tests/lab/scenarios.hpp"
 #include "tools/ha-lab/bench_table.hpp"
+#include "tools/ha-lab/lab/arp_watch.hpp"
+#include "tools/ha-lab/lab/cluster.hpp"
+#include "tools/ha-lab/lab/probe.hpp"
+#include "tools/ha-lab/scenarios/scenarios.hpp"
 
 namespace hb::lab {
 namespace {

@@ -13,9 +13,9 @@
 #include <set>
 #include <thread>
 
-#include "tests/lab/arp_watch.hpp"
 #include "tools/ha-lab/bench_table.hpp"
 #include "tools/ha-lab/keepalived.hpp"
+#include "tools/ha-lab/lab/arp_watch.hpp"
 
 namespace hb::lab {
 namespace {

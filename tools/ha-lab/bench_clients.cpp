@@ -5,10 +5,10 @@
 
 #include <thread>
 
-#include "tests/lab/replicated_postgresql.hpp"
-#include "tests/lab/waiting_clients.hpp"
 #include "tools/ha-lab/bench_table.hpp"
 #include "tools/ha-lab/keepalived.hpp"
+#include "tools/ha-lab/lab/replicated_postgresql.hpp"
+#include "tools/ha-lab/lab/waiting_clients.hpp"
 
 namespace hb::lab {
 namespace {

@@ -3,9 +3,9 @@
 // the same check as often; its shortest interval is a second.
 #include <fmt/format.h>
 
-#include "tests/lab/web_service.hpp"
 #include "tools/ha-lab/bench_table.hpp"
 #include "tools/ha-lab/keepalived.hpp"
+#include "tools/ha-lab/lab/web_service.hpp"
 
 namespace hb::lab {
 namespace {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "tests/lab/probe.hpp"
 #include "tools/ha-lab/bench_table.hpp"
+#include "tools/ha-lab/lab/probe.hpp"
 
 namespace hb::lab {
 namespace {

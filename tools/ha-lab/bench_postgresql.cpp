@@ -15,10 +15,10 @@
 #include <thread>
 #include <utility>
 
-#include "tests/lab/loop_device.hpp"
-#include "tests/lab/replicated_postgresql.hpp"
-#include "tests/lab/sql_session.hpp"
 #include "tools/ha-lab/bench_table.hpp"
+#include "tools/ha-lab/lab/loop_device.hpp"
+#include "tools/ha-lab/lab/replicated_postgresql.hpp"
+#include "tools/ha-lab/lab/sql_session.hpp"
 #include "tools/ha-lab/patroni.hpp"
 
 namespace hb::lab {

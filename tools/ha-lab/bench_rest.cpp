@@ -13,9 +13,9 @@
 #include <set>
 #include <thread>
 
-#include "tests/lab/waiting_clients.hpp"
 #include "tools/ha-lab/bench_table.hpp"
 #include "tools/ha-lab/keepalived.hpp"
+#include "tools/ha-lab/lab/waiting_clients.hpp"
 
 namespace hb::lab {
 namespace {

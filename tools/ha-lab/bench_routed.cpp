@@ -2,10 +2,10 @@
 // has a witness. keepalived puts the address on lo, from where the same daemon exports it.
 #include <thread>
 
-#include "tests/lab/bgp_network.hpp"
-#include "tests/lab/witness_host.hpp"
 #include "tools/ha-lab/bench_table.hpp"
 #include "tools/ha-lab/keepalived.hpp"
+#include "tools/ha-lab/lab/bgp_network.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "tests/lab/cluster.hpp"
-#include "tests/lab/probe.hpp"
 #include "tools/ha-lab/bench.hpp"
+#include "tools/ha-lab/lab/cluster.hpp"
+#include "tools/ha-lab/lab/probe.hpp"
 
 namespace hb::lab {
 

@@ -3,8 +3,8 @@
 // configured.
 #include <string>
 
-#include "tests/lab/witness_host.hpp"
 #include "tools/ha-lab/bench_table.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

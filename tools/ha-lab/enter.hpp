@@ -1,7 +1,7 @@
 // Running a command of a person's terminal inside a node.
 #pragma once
 
-#include "tests/lab/os.hpp"
+#include "tools/ha-lab/lab/os.hpp"
 #include "tools/ha-lab/lab_server.hpp"
 
 namespace hb::lab {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/lab/node.hpp"
+#include "tools/ha-lab/lab/node.hpp"
 
 namespace hb::lab {
 

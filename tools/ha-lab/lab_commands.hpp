@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/lab/cluster.hpp"
+#include "tools/ha-lab/lab/cluster.hpp"
 #include "tools/ha-lab/lab_server.hpp"
 
 namespace hb::lab {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/lab/cluster.hpp"
+#include "tools/ha-lab/lab/cluster.hpp"
 
 namespace hb::lab {
 

@@ -1,14 +1,14 @@
-// ha-lab: a cluster to break, on this machine. See `ha-lab --help` and tests/lab/lab.hpp.
+// ha-lab: a cluster to break, on this machine. See `ha-lab --help` and tools/ha-lab/lab/lab.hpp.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
-#include "tests/lab/scenarios.hpp"
 #include "tools/ha-lab/bench.hpp"
 #include "tools/ha-lab/chaos/campaign.hpp"
 #include "tools/ha-lab/enter.hpp"
 #include "tools/ha-lab/lab_server.hpp"
+#include "tools/ha-lab/scenarios/scenarios.hpp"
 #include "tools/hactl/frame/usage.hpp"
 
 namespace hb::lab {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "tests/lab/lab.hpp"
+#include "tools/ha-lab/lab/lab.hpp"
 
 namespace hb::lab {
 

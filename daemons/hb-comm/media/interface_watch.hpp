@@ -11,7 +11,7 @@
 #include "common/config/settings.hpp"
 #include "common/net/kernel_watch.hpp"
 #include "common/runtime/events.hpp"
-#include "daemons/hb-comm/media/interface_table.hpp"
+#include "daemons/hb-comm/links/interface_table.hpp"
 
 namespace hb::comm {
 

@@ -17,9 +17,9 @@
 #include "common/model/ids.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-comm/links/interface_table.hpp"
 #include "daemons/hb-comm/links/link_plan.hpp"
 #include "daemons/hb-comm/media/datagrams.hpp"
-#include "daemons/hb-comm/media/interface_table.hpp"
 
 namespace hb::comm {
 

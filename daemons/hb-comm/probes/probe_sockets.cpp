@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "common/runtime/interface_names.hpp"
-#include "daemons/hb-comm/probes/ndp_seen.hpp"
+#include "daemons/hb-comm/core/ndp_seen.hpp"
 
 namespace hb::comm {
 

@@ -9,8 +9,8 @@
 
 #include "common/log/rate_limiter.hpp"
 #include "common/net/packet_socket.hpp"
-#include "daemons/hb-comm/comm_core.hpp"
-#include "daemons/hb-comm/media/interface_table.hpp"
+#include "daemons/hb-comm/core/comm_core.hpp"
+#include "daemons/hb-comm/links/interface_table.hpp"
 #include "daemons/hb-comm/probes/ndp_groups.hpp"
 #include "daemons/skeleton/daemon_main.hpp"
 

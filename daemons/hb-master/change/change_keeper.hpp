@@ -12,7 +12,7 @@
 
 #include "common/model/host_trouble.hpp"
 #include "daemons/hb-master/change/files_host.hpp"
-#include "daemons/hb-master/supervisor.hpp"
+#include "daemons/hb-master/core/supervisor.hpp"
 
 namespace hb::master {
 

@@ -18,8 +18,8 @@
 #include "common/runtime/clock.hpp"
 #include "daemons/hb-master/change/change_keeper.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
+#include "daemons/hb-master/core/supervisor.hpp"
 #include "daemons/hb-master/group_files/group_orders.hpp"
-#include "daemons/hb-master/supervisor.hpp"
 
 namespace hb::master {
 

@@ -10,7 +10,7 @@
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
 #include "common/runtime/unique_fd.hpp"
-#include "daemons/hb-master/watchdog/watchdog_core.hpp"
+#include "daemons/hb-master/core/watchdog_core.hpp"
 
 namespace hb::master {
 

@@ -13,8 +13,8 @@
 #include "common/log/logger.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
-#include "daemons/hb-master/supervisor_core.hpp"
-#include "daemons/hb-master/watchdog/watchdog_core.hpp"
+#include "daemons/hb-master/core/supervisor_core.hpp"
+#include "daemons/hb-master/core/watchdog_core.hpp"
 #include "daemons/hb-master/watchdog/watchdog_device.hpp"
 
 namespace hb::master {

@@ -11,8 +11,8 @@
 
 #include "common/base/event.hpp"
 #include "common/ipc/data.hpp"
-#include "daemons/hb-resource/data/driver.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
+#include "daemons/shared/data/driver.hpp"
 
 namespace hb::resource {
 

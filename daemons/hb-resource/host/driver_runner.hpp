@@ -12,8 +12,8 @@
 
 #include "common/config/host/find_agent.hpp"
 #include "common/runtime/child_process.hpp"
-#include "daemons/hb-resource/data/driver.hpp"
 #include "daemons/hb-resource/host/call_cgroups.hpp"
+#include "daemons/shared/data/driver.hpp"
 
 namespace hb::resource {
 

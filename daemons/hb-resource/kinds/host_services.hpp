@@ -14,7 +14,6 @@
 #include "common/config/host/find_agent.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "daemons/hb-resource/group_agents.hpp"
-#include "daemons/hb-resource/host/address_service.hpp"
 #include "daemons/hb-resource/host/driver_runner.hpp"
 #include "daemons/hb-resource/host/kernel_routes.hpp"
 #include "daemons/hb-resource/host/script_agent.hpp"
@@ -22,6 +21,7 @@
 #include "daemons/hb-resource/host/unit_agent.hpp"
 #include "daemons/hb-resource/observers/mount_watch.hpp"
 #include "daemons/hb-resource/observers/routing_watch.hpp"
+#include "daemons/shared/network/address_service.hpp"
 
 namespace hb::resource {
 

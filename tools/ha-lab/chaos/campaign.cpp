@@ -7,12 +7,12 @@
 #include <charconv>
 #include <stdexcept>
 
-#include "tests/lab/replicated_postgresql.hpp"
 #include "tools/ha-lab/chaos/clock.hpp"
 #include "tools/ha-lab/chaos/coverage.hpp"
 #include "tools/ha-lab/chaos/known_faults.hpp"
 #include "tools/ha-lab/chaos/story.hpp"
 #include "tools/ha-lab/chaos/workers.hpp"
+#include "tools/ha-lab/lab/replicated_postgresql.hpp"
 
 namespace hb::chaos {
 namespace {

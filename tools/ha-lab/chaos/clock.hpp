@@ -3,8 +3,8 @@
 
 #include <ctime>
 
-#include "tests/lab/os.hpp"
 #include "tools/ha-lab/chaos/profile.hpp"
+#include "tools/ha-lab/lab/os.hpp"
 
 namespace hb::chaos {
 

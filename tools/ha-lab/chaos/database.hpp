@@ -6,10 +6,10 @@
 
 #include <optional>
 
-#include "tests/lab/replicated_postgresql.hpp"
 #include "tools/ha-lab/chaos/clock.hpp"
 #include "tools/ha-lab/chaos/disks.hpp"
 #include "tools/ha-lab/chaos/record.hpp"
+#include "tools/ha-lab/lab/replicated_postgresql.hpp"
 
 namespace hb::chaos {
 

@@ -6,10 +6,10 @@
 #include <map>
 #include <string>
 
-#include "tests/lab/lab.hpp"
 #include "tools/ha-lab/chaos/drive.hpp"
 #include "tools/ha-lab/chaos/hands.hpp"
 #include "tools/ha-lab/chaos/profile.hpp"
+#include "tools/ha-lab/lab/lab.hpp"
 
 namespace hb::chaos {
 

@@ -9,8 +9,8 @@
 
 #include <string>
 
-#include "tests/lab/loop_device.hpp"
-#include "tests/lab/vault.hpp"
+#include "tools/ha-lab/lab/loop_device.hpp"
+#include "tools/ha-lab/lab/vault.hpp"
 
 namespace hb::chaos {
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "daemons/control/exit_code.hpp"
-#include "tests/lab/commit_judge.hpp"
 #include "tools/ha-lab/chaos/circumstances.hpp"
 #include "tools/ha-lab/chaos/judges.hpp"
+#include "tools/ha-lab/lab/commit_judge.hpp"
 
 namespace hb::chaos {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "tests/sim/prng.hpp"
+#include "tools/ha-lab/lab/prng.hpp"
 
 namespace hb::chaos {
 namespace {

@@ -3,7 +3,7 @@
 #include <cstring>
 #include <sstream>
 
-#include "tests/lab/lab.hpp"
+#include "tools/ha-lab/lab/lab.hpp"
 
 namespace hb::chaos {
 

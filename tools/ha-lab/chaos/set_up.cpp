@@ -5,8 +5,8 @@
 #include <map>
 #include <sstream>
 
-#include "tests/lab/replicated_postgresql.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
+#include "tools/ha-lab/lab/replicated_postgresql.hpp"
 
 namespace hb::chaos {
 namespace {

@@ -5,9 +5,9 @@
 #include <array>
 #include <string>
 
-#include "tests/lab/witness_host.hpp"
 #include "tools/ha-lab/chaos/plan.hpp"
 #include "tools/ha-lab/chaos/programs.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::chaos {
 

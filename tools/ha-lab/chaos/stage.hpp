@@ -10,14 +10,14 @@
 #include <string>
 #include <utility>
 
-#include "tests/lab/bgp_network.hpp"
-#include "tests/lab/cluster.hpp"
-#include "tests/lab/witness_host.hpp"
 #include "tools/ha-lab/chaos/clock.hpp"
 #include "tools/ha-lab/chaos/database.hpp"
 #include "tools/ha-lab/chaos/plan.hpp"
 #include "tools/ha-lab/chaos/record.hpp"
 #include "tools/ha-lab/chaos/set_up.hpp"
+#include "tools/ha-lab/lab/bgp_network.hpp"
+#include "tools/ha-lab/lab/cluster.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::chaos {
 

@@ -7,8 +7,8 @@
 #include <set>
 #include <string>
 
-#include "tests/lab/os.hpp"
 #include "tools/ha-lab/chaos/player.hpp"
+#include "tools/ha-lab/lab/os.hpp"
 
 namespace hb::chaos {
 

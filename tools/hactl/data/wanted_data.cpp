@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/config/data_spec.hpp"
-#include "daemons/hb-resource/data/driver.hpp"
+#include "daemons/shared/data/driver.hpp"
 #include "tools/hactl/diagnose/ask_driver.hpp"
 
 namespace hb::hactl {

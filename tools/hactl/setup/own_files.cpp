@@ -18,7 +18,7 @@
 #include "common/config/values.hpp"
 #include "common/runtime/package_manager.hpp"
 #include "common/runtime/program.hpp"
-#include "daemons/hb-master/group_files/tree_access.hpp"
+#include "daemons/shared/tree_access.hpp"
 #include "tools/hactl/data/wanted_data.hpp"
 #include "tools/hactl/diagnose/known_services.hpp"
 #include "tools/hactl/frame/consent.hpp"

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::bgp {
 namespace {

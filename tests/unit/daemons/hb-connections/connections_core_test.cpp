@@ -9,7 +9,7 @@
 
 #include "common/wire/page_seal.hpp"
 #include "daemons/hb-connections/wake_failures.hpp"
-#include "tests/sim/prng.hpp"
+#include "tools/ha-lab/lab/prng.hpp"
 
 namespace hb::connections {
 namespace {

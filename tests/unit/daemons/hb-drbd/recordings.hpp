@@ -7,7 +7,7 @@
 #include <sstream>
 #include <string>
 
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::drbd {
 

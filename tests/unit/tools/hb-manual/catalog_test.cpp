@@ -7,7 +7,7 @@
 #include <set>
 
 #include "common/log/format.hpp"
-#include "tests/paths.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::manual {
 namespace {

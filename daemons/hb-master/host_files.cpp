@@ -1,0 +1,76 @@
+#include "daemons/hb-master/host_files.hpp"
+
+#include <signal.h>
+#include <unistd.h>
+
+#include <utility>
+
+#include "common/config/secrets.hpp"
+#include "common/runtime/state_file.hpp"
+#include "daemons/hb-master/host_disk.hpp"
+
+namespace hb::master {
+
+HostFiles::HostFiles(Suite& suite)
+    : suite_(suite), program_(find_program(suite.prepared.options.libexec_dir, "hb-master")) {}
+
+void HostFiles::check() noexcept {
+    if (writer_) writer_->check();
+}
+
+Result<config::FileSet> HostFiles::read_files() {
+    return read_config_files(host_disk(), suite_.prepared.options.config_dir);
+}
+
+Result<config::FileSet> HostFiles::take_proposal(std::uint64_t number) {
+    const std::string path = config::proposal_path(suite_.prepared.options.run_dir, number);
+    std::string text = runtime::read_state_file(path).value_or(std::nullopt).value_or("");
+    ::unlink(path.c_str());
+    Result<config::FileSet> set = config::parse_file_set(text);
+    config::wipe(text);
+    if (!set) return failure(path + " is missing or cannot be read: try again");
+    return set;
+}
+
+Result<void> HostFiles::write(Write how, const config::FileSet& set, Written written) {
+    last_line_.clear();
+    const Options& options = suite_.prepared.options;
+    runtime::ChildSpec spec{
+        .argv = {program_, "--state-dir", options.state_dir, "--config-dir", options.config_dir,
+                 how == Write::kTrial ? "--try-files" : "--keep-files"},
+        .program = program_file(program_),
+        .input = to_text(set),
+        .death_signal = SIGKILL};
+    auto ended = [this, written = std::move(written)](const runtime::ExitStatus& status) noexcept {
+        const std::unique_ptr<runtime::ChildProcess> process = std::move(writer_);
+        if (status.ok()) return written({});
+        written(failure(last_line_.empty() ? status.to_string() : last_line_));
+    };
+    auto started = runtime::ChildProcess::start(
+        suite_.loop, spec,
+        {.on_line = [this](std::string_view line) noexcept { last_line_ = line; },
+         .on_exit = std::move(ended)});
+    config::wipe(spec.input);
+    if (!started) return std::unexpected(started.error());
+    writer_ = std::move(*started);
+    return {};
+}
+
+void HostFiles::save_change(const config::ClusterChange& change, std::function<void()> saved) {
+    suite_.state.save(StateFile::kChange, to_text(change),
+                      [saved = std::move(saved)](const std::string&) { saved(); });
+}
+
+bool HostFiles::is_cancelled(const ChangeNotice& notice) const {
+    return ::access(config::cancel_path(suite_.prepared.options.run_dir, notice).c_str(), F_OK) ==
+           0;
+}
+
+config::Settings HostFiles::settings_of(const config::FileSet& texts) const {
+    config::Loaded loaded =
+        config::load_directory(suite_.prepared.options.config_dir, running().own_node, {&texts});
+    wipe(loaded);
+    return loaded.settings;
+}
+
+}  // namespace hb::master

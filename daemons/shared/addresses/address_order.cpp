@@ -1,0 +1,33 @@
+#include "daemons/shared/addresses/address_order.hpp"
+
+#include <algorithm>
+
+namespace hb::resource {
+
+std::vector<AddressRequest> steps_behind(std::vector<KernelAddress> ours) {
+    using What = AddressRequest::What;
+    std::vector<AddressRequest> steps;
+    if (ours.empty()) return steps;
+    // The primary goes last: else the kernel would promote one of ours, not the host's.
+    std::ranges::stable_partition(ours, &KernelAddress::secondary);
+    const auto alone = [](KernelAddress address) {
+        address.prefix = 32;
+        address.broadcast.reset();
+        address.secondary = false;
+        return address;
+    };
+    steps.push_back({0, What::kPromote, alone(ours.front())});
+    for (const KernelAddress& each : ours)
+        steps.push_back({0, What::kAdd, alone(each)});
+    for (const KernelAddress& each : ours)
+        steps.push_back({0, What::kDelete, each});
+    for (KernelAddress again : ours) {
+        again.secondary = false;
+        steps.push_back({0, What::kAdd, std::move(again)});
+    }
+    for (const KernelAddress& each : ours)
+        steps.push_back({0, What::kDelete, alone(each)});
+    return steps;
+}
+
+}  // namespace hb::resource

@@ -1,0 +1,71 @@
+#include "daemons/shared/network/client_reset.hpp"
+
+#include <linux/sock_diag.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <tuple>
+#include <vector>
+
+#include "common/net/tcp_table.hpp"
+#include "common/runtime/unique_fd.hpp"
+#include "daemons/shared/network/kernel_order.hpp"
+#include "daemons/shared/network/tcp_block.hpp"
+
+namespace hb::resource {
+
+namespace {
+
+// The kernel would drop a half-open connection without a reset, so that is left to hb-connections.
+constexpr std::uint32_t kConnected =
+    (1U << TCP_ESTABLISHED) | (1U << TCP_SYN_SENT) | (1U << TCP_FIN_WAIT1) | (1U << TCP_FIN_WAIT2) |
+    (1U << TCP_CLOSE_WAIT) | (1U << TCP_LAST_ACK) | (1U << TCP_CLOSING);
+
+bool close_connection(const inet_diag_msg& connection, int kernel) {
+    return order_kernel(kernel, SOCK_DESTROY,
+                        inet_diag_req_v2{.sdiag_family = connection.idiag_family,
+                                         .sdiag_protocol = IPPROTO_TCP,
+                                         .id = connection.id});
+}
+
+}  // namespace
+
+std::map<IpAddress, std::size_t> ClientReset::reset(const std::set<IpAddress>& leaving,
+                                                    MonoTime now,
+                                                    const std::function<void()>& remove) {
+    std::map<IpAddress, std::size_t> closed;
+    const auto may_have_clients = [&](const IpAddress& address) {
+        return now >= looked_ + kLookHolds || connected_.contains(address);
+    };
+    if (std::ranges::none_of(leaving, may_have_clients)) {
+        remove();
+        return closed;
+    }
+    const runtime::UniqueFd kernel(
+        ::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
+    looked_ = now;
+    connected_.clear();
+    bool has_local_clients = false;
+    const auto close_all = [&](bool only_local) {
+        std::vector<inet_diag_msg> found;
+        std::ignore = for_each_tcp_socket(kConnected, [&](const inet_diag_msg& socket, nlmsghdr&) {
+            const TcpConnection connection = connection_of(socket);
+            const bool is_local = connection.client == connection.address;
+            connected_.insert(connection.address);
+            if (!leaving.contains(connection.address) || (only_local && !is_local)) return;
+            has_local_clients = has_local_clients || is_local;
+            found.push_back(socket);
+        });
+        for (const inet_diag_msg& socket : found)
+            if (close_connection(socket, kernel.get())) ++closed[connection_of(socket).address];
+    };
+    const TcpBlock block(leaving);
+    close_all(/*only_local=*/false);
+    remove();
+    // A client on this host may have connected again, but it needs no packet to be told.
+    if (has_local_clients) close_all(/*only_local=*/true);
+    return closed;
+}
+
+}  // namespace hb::resource

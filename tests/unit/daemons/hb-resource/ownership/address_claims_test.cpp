@@ -1,0 +1,95 @@
+// AddressClaims: what hb-comm is told to answer for, and to ask for.
+#include "daemons/hb-resource/ownership/address_claims.hpp"
+
+#include "tests/unit/daemons/hb-resource/ownership/ownership_parts.hpp"
+
+namespace hb::resource::test {
+namespace {
+
+std::optional<ipc::Watch> told(Parts& a, MonoTime now) {
+    std::vector<OwnershipAction> out;
+    a.claims.tell_comm(now, std::nullopt, out);
+    return out.empty() ? std::nullopt : std::optional(std::get<ipc::Watch>(out.front()));
+}
+
+// Node b owns the group, and a could take it over.
+struct Successor : Parts {
+    static OwnershipSettings prefers_b() {
+        OwnershipSettings s = settings(kA);
+        s.groups.front().preferred = kB;
+        return s;
+    }
+    Successor() : Parts(prefers_b()) {
+        enter({kB, kA});
+        hears(kB);
+        reports(kB, GroupState::kRunning);
+        claims.places_are({.group = "g", .places = {kVip}});
+        becomes(GroupState::kStopped);
+        accepts({.version = 1, .owner = kB});
+        acknowledges(kB, kStart);
+    }
+};
+
+TEST(AddressClaims, NothingIsClaimedBeforeItIsKnownWhatIsHere) {
+    Parts a;
+    EXPECT_FALSE(a.claims.are_known(kStart));
+    EXPECT_EQ(told(a, kStart), std::nullopt);
+    EXPECT_EQ(a.claims.next_deadline(kStart), kStart + kUnknownLimit);
+    EXPECT_TRUE(a.claims.are_known(kStart + kUnknownLimit));
+}
+
+TEST(AddressClaims, WhatIsActiveHereIsClaimed) {
+    Successor a;
+    for (const GroupState state : {GroupState::kStarting, GroupState::kRunning,
+                                   GroupState::kStopping, GroupState::kFailed}) {
+        a.becomes(state);
+        a.claims.comm_is_there();
+        const auto watch = told(a, kStart);
+        ASSERT_TRUE(watch);
+        EXPECT_EQ(watch->claims, std::vector{kVip}) << to_string(state);
+        EXPECT_TRUE(watch->probes.empty());
+    }
+}
+
+TEST(AddressClaims, OnlyWhatHasNoAddressStartsWithoutHbComm) {
+    Successor a;
+    EXPECT_FALSE(a.claims.can_claim(a.g())) << "there was none yet";
+    a.claims.comm_is_there();
+    EXPECT_TRUE(a.claims.can_claim(a.g()));
+    a.claims.comm_is_gone();
+    EXPECT_FALSE(a.claims.can_claim(a.g()));
+    a.claims.places_are({.group = "g", .places = {}});
+    EXPECT_TRUE(a.claims.can_claim(a.g()));
+}
+
+TEST(AddressClaims, TheAddressIsAskedForAsSoonAsItsOwnerIsLate) {
+    Successor a;
+    auto watch = told(a, kStart);
+    ASSERT_TRUE(watch);
+    EXPECT_TRUE(watch->probes.empty() && watch->claims.empty());
+    EXPECT_EQ(told(a, kStart), std::nullopt) << "it is told once";
+    const MonoTime late = a.claims.next_deadline(kStart);
+    EXPECT_LT(late, kStart + a.known.s.config.deadtime);
+    watch = told(a, late);
+    ASSERT_TRUE(watch);
+    EXPECT_EQ(watch->probes, std::vector{kVip});
+    EXPECT_EQ(a.claims.questions().asked_since(kVip), late);
+}
+
+TEST(AddressClaims, AConflictIsNamedWhileTheGroupIsHere) {
+    Successor a;
+    a.becomes(GroupState::kRunning);
+    const ipc::AddressConflict conflict{.where = kVip,
+                                        .by = *MacAddress::parse("52:54:00:00:00:02")};
+    a.claims.heard(conflict, kStart);
+    a.claims.heard(conflict, kStart + 100ms);
+    EXPECT_EQ(a.events(), std::vector<std::string>{"address-conflict"});
+    EXPECT_TRUE(a.g().addresses.conflict.starts_with("address conflict: "));
+    a.claims.forget_conflicts(kStart + 1s);
+    EXPECT_FALSE(a.g().addresses.conflict.empty());
+    a.claims.forget_conflicts(kStart + 2min);
+    EXPECT_TRUE(a.g().addresses.conflict.empty());
+}
+
+}  // namespace
+}  // namespace hb::resource::test

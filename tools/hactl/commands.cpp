@@ -22,8 +22,8 @@
 #include "tools/control/subscription.hpp"
 #include "tools/hactl/change/group_files.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
-#include "tools/hactl/frame/not_running.hpp"
 #include "tools/hactl/frame/terminal.hpp"
+#include "tools/hactl/host/not_running.hpp"
 #include "tools/hactl/show/json.hpp"
 #include "tools/hactl/show/show.hpp"
 

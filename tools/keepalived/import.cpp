@@ -7,7 +7,7 @@
 #include <set>
 
 #include "common/config/parser.hpp"
-#include "tools/hactl/setup/first_files.hpp"
+#include "tools/hactl/change/first_files.hpp"
 #include "tools/keepalived/balancer.hpp"
 #include "tools/keepalived/ha_cf_lines.hpp"
 #include "tools/keepalived/keywords.hpp"

@@ -12,8 +12,8 @@
 #include "tools/hactl/change/change_run.hpp"
 #include "tools/hactl/change/group_files.hpp"
 #include "tools/hactl/change/proposal.hpp"
-#include "tools/hactl/diagnose/address_in_use.hpp"
 #include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/host/address_in_use.hpp"
 
 namespace hb::hactl {
 namespace {

@@ -17,7 +17,7 @@
 #include "tools/control/names.hpp"
 #include "tools/hactl/change/group_files.hpp"
 #include "tools/hactl/files.hpp"
-#include "tools/hactl/frame/private_directory.hpp"
+#include "tools/hactl/host/private_directory.hpp"
 #include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {

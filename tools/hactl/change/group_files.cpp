@@ -20,7 +20,7 @@
 #include "proto/codec.hpp"
 #include "tools/control/names.hpp"
 #include "tools/hactl/change/proposal.hpp"
-#include "tools/hactl/diagnose/known_services.hpp"
+#include "tools/hactl/host/known_services.hpp"
 
 namespace hb::hactl {
 namespace {

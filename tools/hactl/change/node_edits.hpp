@@ -9,7 +9,7 @@
 
 #include "common/config/settings.hpp"
 #include "common/model/cluster_status.hpp"
-#include "tools/hactl/setup/first_files.hpp"
+#include "tools/hactl/change/first_files.hpp"
 
 namespace hb::hactl {
 

@@ -9,7 +9,7 @@
 #include "tools/hactl/change/change_run.hpp"
 #include "tools/hactl/change/group_files.hpp"
 #include "tools/hactl/commands.hpp"
-#include "tools/hactl/diagnose/address_in_use.hpp"
+#include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/show/json.hpp"
 
 namespace hb::hactl {

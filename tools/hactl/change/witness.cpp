@@ -19,10 +19,10 @@
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/witness_key.hpp"
 #include "daemons/control/client.hpp"
+#include "tools/hactl/change/first_files.hpp"
 #include "tools/hactl/change/node_edits.hpp"
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/frame/consent.hpp"
-#include "tools/hactl/setup/first_files.hpp"
 
 namespace hb::hactl {
 

@@ -11,9 +11,9 @@
 #include "common/runtime/system_clock.hpp"
 #include "tools/hactl/change/apply.hpp"
 #include "tools/hactl/data/data.hpp"
-#include "tools/hactl/data/wanted_data.hpp"
-#include "tools/hactl/diagnose/ask_driver.hpp"
 #include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/host/ask_driver.hpp"
+#include "tools/hactl/host/wanted_data.hpp"
 
 namespace hb::hactl {
 namespace {

@@ -10,9 +10,9 @@
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/data/data.hpp"
 #include "tools/hactl/data/restore_rival.hpp"
-#include "tools/hactl/diagnose/ask_driver.hpp"
 #include "tools/hactl/frame/consent.hpp"
 #include "tools/hactl/frame/uninterrupted.hpp"
+#include "tools/hactl/host/ask_driver.hpp"
 #include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {

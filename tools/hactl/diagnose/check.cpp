@@ -15,13 +15,13 @@
 #include "common/config/coverage.hpp"
 #include "common/config/host/find_agent.hpp"
 #include "common/runtime/program.hpp"
-#include "tools/hactl/change/candidate.hpp"
-#include "tools/hactl/diagnose/ask_driver.hpp"
-#include "tools/hactl/diagnose/check_agents.hpp"
-#include "tools/hactl/diagnose/check_pings.hpp"
-#include "tools/hactl/diagnose/check_rights.hpp"
-#include "tools/hactl/diagnose/known_services.hpp"
+#include "tools/hactl/diagnose/candidate.hpp"
 #include "tools/hactl/files.hpp"
+#include "tools/hactl/host/ask_driver.hpp"
+#include "tools/hactl/host/check_agents.hpp"
+#include "tools/hactl/host/check_pings.hpp"
+#include "tools/hactl/host/check_rights.hpp"
+#include "tools/hactl/host/known_services.hpp"
 
 namespace hb::hactl {
 

@@ -15,10 +15,10 @@
 #include "common/wire/envelope.hpp"
 #include "common/wire/heartbeat_frame.hpp"
 #include "daemons/control/client.hpp"
-#include "tools/hactl/diagnose/net_listen.hpp"
 #include "tools/hactl/diagnose/net_packets.hpp"
 #include "tools/hactl/diagnose/net_report.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
+#include "tools/hactl/host/net_listen.hpp"
 
 namespace hb::hactl {
 

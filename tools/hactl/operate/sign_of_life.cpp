@@ -10,8 +10,8 @@
 #include "common/base/text.hpp"
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/shown_names.hpp"
-#include "tools/hactl/diagnose/address_in_use.hpp"
-#include "tools/hactl/diagnose/check_pings.hpp"
+#include "tools/hactl/host/address_in_use.hpp"
+#include "tools/hactl/host/check_pings.hpp"
 #include "tools/hactl/setup/set_up.hpp"
 
 namespace hb::hactl {

@@ -24,7 +24,7 @@
 
 #include "common/base/result.hpp"
 #include "common/config/host/load.hpp"
-#include "tools/hactl/setup/first_files.hpp"
+#include "tools/hactl/change/first_files.hpp"
 
 namespace hb::hactl {
 

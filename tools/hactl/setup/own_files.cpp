@@ -19,9 +19,9 @@
 #include "common/runtime/package_manager.hpp"
 #include "common/runtime/program.hpp"
 #include "daemons/shared/tree_access.hpp"
-#include "tools/hactl/data/wanted_data.hpp"
-#include "tools/hactl/diagnose/known_services.hpp"
 #include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/wanted_data.hpp"
 
 namespace hb::hactl {
 namespace {

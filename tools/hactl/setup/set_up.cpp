@@ -23,7 +23,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "daemons/control/client.hpp"
 #include "tools/hactl/change/node_edits.hpp"
-#include "tools/hactl/data/wanted_data.hpp"
+#include "tools/hactl/host/wanted_data.hpp"
 #include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {

@@ -10,7 +10,7 @@
 #include "common/base/result.hpp"
 #include "common/config/settings.hpp"
 #include "daemons/control/exit_code.hpp"
-#include "tools/hactl/setup/first_files.hpp"
+#include "tools/hactl/change/first_files.hpp"
 #include "tools/hactl/setup/join_talk.hpp"
 #include "tools/hactl/setup/link_verdict.hpp"
 

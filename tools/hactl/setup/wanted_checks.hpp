@@ -8,7 +8,7 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/settings.hpp"
-#include "tools/hactl/setup/first_files.hpp"
+#include "tools/hactl/change/first_files.hpp"
 
 namespace hb::hactl {
 

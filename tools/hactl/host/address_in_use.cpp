@@ -1,4 +1,4 @@
-#include "tools/hactl/diagnose/address_in_use.hpp"
+#include "tools/hactl/host/address_in_use.hpp"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/host/load.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "tools/hactl/diagnose/net_listen.hpp"
+#include "tools/hactl/host/net_listen.hpp"
 #include "tools/hactl/setup/set_up.hpp"
 
 namespace hb::hactl {

@@ -1,4 +1,4 @@
-#include "tools/hactl/diagnose/check_agents.hpp"
+#include "tools/hactl/host/check_agents.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>

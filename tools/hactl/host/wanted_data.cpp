@@ -1,10 +1,10 @@
-#include "tools/hactl/data/wanted_data.hpp"
+#include "tools/hactl/host/wanted_data.hpp"
 
 #include <fmt/format.h>
 
 #include "common/config/data_spec.hpp"
 #include "daemons/shared/data/driver.hpp"
-#include "tools/hactl/diagnose/ask_driver.hpp"
+#include "tools/hactl/host/ask_driver.hpp"
 
 namespace hb::hactl {
 

@@ -1,4 +1,4 @@
-#include "tools/hactl/change/candidate.hpp"
+#include "tools/hactl/diagnose/candidate.hpp"
 
 #include <filesystem>
 

@@ -1,4 +1,4 @@
-#include "tools/hactl/frame/not_running.hpp"
+#include "tools/hactl/host/not_running.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "tools/hactl/diagnose/check_pings.hpp"
+#include "tools/hactl/host/check_pings.hpp"
 
 #include <fmt/format.h>
 

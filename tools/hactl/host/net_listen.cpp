@@ -1,4 +1,4 @@
-#include "tools/hactl/diagnose/net_listen.hpp"
+#include "tools/hactl/host/net_listen.hpp"
 
 #include <arpa/inet.h>
 #include <linux/filter.h>

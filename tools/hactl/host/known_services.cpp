@@ -1,4 +1,4 @@
-#include "tools/hactl/diagnose/known_services.hpp"
+#include "tools/hactl/host/known_services.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

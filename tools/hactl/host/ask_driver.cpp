@@ -1,4 +1,4 @@
-#include "tools/hactl/diagnose/ask_driver.hpp"
+#include "tools/hactl/host/ask_driver.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "tools/hactl/setup/first_files.hpp"
+#include "tools/hactl/change/first_files.hpp"
 
 #include <fmt/format.h>
 

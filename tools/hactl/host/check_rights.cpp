@@ -1,4 +1,4 @@
-#include "tools/hactl/diagnose/check_rights.hpp"
+#include "tools/hactl/host/check_rights.hpp"
 
 #include <fmt/format.h>
 #include <signal.h>

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/words.hpp"
+#include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 #include "common/status/server_problems.hpp"
 
@@ -16,7 +17,7 @@ namespace {
 class DataSearch {
   public:
     DataSearch(const ClusterStatus& status, const DataSummary& data, Problems& out)
-        : status_(status), data_(data), shown_(shown_name(status, data)), out_(out) {}
+        : status_(status), data_(data), shown_(shown_name(status, data)), out_{out, data.group} {}
 
     void run() {
         const CopySummary* const primary = data_.primary();
@@ -24,25 +25,17 @@ class DataSearch {
         if (data_.record.set.size() == 1 || has_lone_mirror()) has_one_copy();
         for (const CopySummary& copy : data_.copies)
             if (copy.report) look_at(copy, *copy.report);
-        add_server_problems(status_, data_, out_);
+        add_server_problems(status_, data_, out_.all);
         if (data_.copies.size() > 1) look_at_failover(primary);
         if (has_weak_key())
-            warn("data-weak-key",
-                 fmt::format("the replication password of {} is derived from a key in authkeys "
-                             "that might be guessed",
-                             shown_),
-                 "run 'hactl key rotate'");
+            out_.add("data-weak-key",
+                     fmt::format("the replication password of {} is derived from a key in authkeys "
+                                 "that might be guessed",
+                                 shown_),
+                     "run 'hactl key rotate'");
     }
 
   private:
-    void warn(std::string id, std::string text, std::string remedy) {
-        out_.push_back({std::move(id), data_.group, std::move(text), std::move(remedy), false});
-    }
-    // The newest finding is a step of a change at first.
-    void allow(std::string progress) {
-        out_.back().grace = kStepTime;
-        out_.back().progress = std::move(progress);
-    }
     [[nodiscard]] const std::string& name(NodeId node) const {
         return status_.nodes.at(rank(node)).name;
     }
@@ -78,9 +71,7 @@ class DataSearch {
         const std::string whom = other == nullptr ? "a second copy" : name(other->node);
         const std::string text =
             fmt::format("writes to {} are blocked while the primary waits for {}", shown_, whom);
-        warn("data-waits", text, how_to_unblock(primary.node, other));
-        out_.back().is_outage = true;
-        allow(text);
+        out_.add("data-waits", text, how_to_unblock(primary.node, other)).allow(kStepTime);
     }
 
     // No copy leaves the in-sync set while there is no record, or while the primary's disk has
@@ -114,35 +105,36 @@ class DataSearch {
             return copy.report && copy.report->mirror &&
                    copy.report->mirror->link == MirrorLink::kStandAlone;
         };
-        warn("data-one-copy", text,
-             needs_admin ? "this warning clears when the other copy is rebuilt"
-             : std::ranges::any_of(data_.copies, stands_alone)
-                 ? "this warning clears when DRBD is connected again on both nodes"
-                 : "if a node or link is down, bring it back; the other copy then catches up "
-                   "automatically while the group runs (see 'hactl data')");
-        out_.back().details = std::move(others);
+        out_.add("data-one-copy", text,
+                 needs_admin ? "this warning clears when the other copy is rebuilt"
+                 : std::ranges::any_of(data_.copies, stands_alone)
+                     ? "this warning clears when DRBD is connected again on both nodes"
+                     : "if a node or link is down, bring it back; the other copy then catches up "
+                       "automatically while the group runs (see 'hactl data')");
+        out_.all.back().details = std::move(others);
     }
 
     void split_brain(const CopySummary& copy) {
+        if (std::exchange(is_split_, true)) return;
         const std::string text = fmt::format(
             "{} has a split brain: {}", shown_,
             copy.report && copy.report->mirror
                 ? "both nodes changed the data while they were disconnected from each other"
                 : "after a restore or a start by hand, each copy may have writes that the other "
                   "lacks");
-        if (std::ranges::find(out_, text, &Problem::text) != out_.end()) return;
         const std::string& node = name(copy.node);
-        warn("data-split-brain", text,
-             data_.primary() == nullptr
-                 ? fmt::format("run 'hactl data force {0}' on the node whose data you want to "
-                               "keep, then run 'hactl data rebuild {0}' on the other node",
-                               shown_)
-                 : fmt::format(
-                       "to discard the changes made on {0}, run {1}. To keep those changes, {2}",
-                       node, data_command("rebuild", copy.node),
-                       copy.report && copy.report->mirror
-                           ? "see drbd.md"
-                           : "save them first, or choose that copy with 'hactl data force'"));
+        out_.add(
+            "data-split-brain", text,
+            data_.primary() == nullptr
+                ? fmt::format("run 'hactl data force {0}' on the node whose data you want to "
+                              "keep, then run 'hactl data rebuild {0}' on the other node",
+                              shown_)
+                : fmt::format(
+                      "to discard the changes made on {0}, run {1}. To keep those changes, {2}",
+                      node, data_command("rebuild", copy.node),
+                      copy.report && copy.report->mirror
+                          ? "see drbd.md"
+                          : "save them first, or choose that copy with 'hactl data force'"));
     }
 
     void look_at_mirror(const std::string& node, CopyState state, const MirrorState& mirror) {
@@ -159,15 +151,15 @@ class DataSearch {
         if (mirror.disk == DiskState::kDown)
             std::tie(what, command) = std::pair("DRBD is not up", "up");
         if (what == nullptr) return;
-        warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, what),
-             fmt::format(
-                 "on {}, find the cause in the kernel log and repair it, then run 'drbdadm {} {}'",
-                 node, command, data_.name.substr(data_.name.rfind(':') + 1)));
-        allow(fmt::format("DRBD on {} is changing its state", node));
+        out_.add("data-trouble", fmt::format("{} on {}: {}", shown_, node, what),
+                 fmt::format("on {}, find the cause in the kernel log and repair it, then run "
+                             "'drbdadm {} {}'",
+                             node, command, data_.name.substr(data_.name.rfind(':') + 1)))
+            .allow(kStepTime, fmt::format("DRBD on {} is changing its state", node));
     }
 
     void went_back(const std::string& node, const DataReport& report) {
-        warn(
+        out_.add(
             "data-outdated",
             fmt::format("{} cannot be the primary of {}, because {}", node, shown_, report.problem),
             data_.primary() != nullptr
@@ -179,13 +171,14 @@ class DataSearch {
 
     void awaits_consent(NodeId id, const DataReport& report) {
         const std::string& node = name(id);
-        warn("data-needs-admin",
-             fmt::format("ha-suite has not taken over the database of {} on {}, because {}", shown_,
-                         node, report.caution),
-             data_.primary() != nullptr ? "save any data that you need from that copy, then run " +
-                                              data_command("rebuild", id)
-                                        : fmt::format("save what you need, then run {} to agree",
-                                                      data_command("force", id)));
+        out_.add("data-needs-admin",
+                 fmt::format("ha-suite has not taken over the database of {} on {}, because {}",
+                             shown_, node, report.caution),
+                 data_.primary() != nullptr
+                     ? "save any data that you need from that copy, then run " +
+                           data_command("rebuild", id)
+                     : fmt::format("save what you need, then run {} to agree",
+                                   data_command("force", id)));
     }
 
     void awaits_rebuild(NodeId id, const DataReport& report) {
@@ -193,17 +186,18 @@ class DataSearch {
         const CopySummary* const primary = data_.primary();
         const bool is_fuller = report.is_empty == false && primary != nullptr && primary->report &&
                                primary->report->is_empty == true;
-        warn("data-needs-admin",
-             fmt::format(
-                 "the copy of {} on {} {}; ha-suite will not rebuild this copy automatically",
-                 shown_, node, describe(report.state)),
-             is_fuller ? fmt::format("the primary's database is empty, and this one is not. To "
-                                     "serve this one, run {}",
-                                     data_command("force", id))
-             : primary == nullptr
-                 ? fmt::format("run 'hactl data force {}' on the node whose data you want", shown_)
-                 : "save any data that you need from that copy, then run " +
-                       data_command("rebuild", id));
+        out_.add(
+            "data-needs-admin",
+            fmt::format(
+                "the copy of {} on {} {}; ha-suite will not rebuild this copy automatically",
+                shown_, node, describe(report.state)),
+            is_fuller ? fmt::format("the primary's database is empty, and this one is not. To "
+                                    "serve this one, run {}",
+                                    data_command("force", id))
+            : primary == nullptr
+                ? fmt::format("run 'hactl data force {}' on the node whose data you want", shown_)
+                : "save any data that you need from that copy, then run " +
+                      data_command("rebuild", id));
     }
 
     void look_at(const CopySummary& copy, const DataReport& report) {
@@ -216,36 +210,41 @@ class DataSearch {
         if (report.needs_admin) return awaits_rebuild(copy.node, report);
         if (!report.caution.empty()) return awaits_consent(copy.node, report);
         if (report.entry.is_relearned && data_.record.names(copy.node) && report.mirror &&
-            report.mirror->is_connected())
-            return warn("data-trouble",
-                        fmt::format("{} has lost track of which copies of {} are up to date. This "
-                                    "information will be restored once DRBD is in sync",
-                                    node, shown_),
-                        "wait for the resync; 'hactl data' shows its progress");
+            report.mirror->is_connected()) {
+            out_.add("data-trouble",
+                     fmt::format("{} has lost track of which copies of {} are up to date. This "
+                                 "information will be restored once DRBD is in sync",
+                                 node, shown_),
+                     "wait for the resync; 'hactl data' shows its progress");
+            return;
+        }
         if (report.entry.is_relearned && data_.record.names(copy.node) &&
             !data_.record.yielded.contains(copy.node)) {
-            warn("data-needs-admin",
-                 fmt::format("{} has lost track of which copies of {} are up to date, so the "
-                             "cluster cannot choose the newer copy",
-                             node, shown_),
-                 fmt::format("run 'hactl data force {}' on the node that has the newer copy",
-                             shown_));
+            out_.add("data-needs-admin",
+                     fmt::format("{} has lost track of which copies of {} are up to date, so the "
+                                 "cluster cannot choose the newer copy",
+                                 node, shown_),
+                     fmt::format("run 'hactl data force {}' on the node that has the newer copy",
+                                 shown_));
             // A new replica is in this state until it has saved the primary's record.
             if (data_.primary() != nullptr)
-                allow(fmt::format("{} is recording which copies of {} are in sync", node, shown_));
+                out_.all.back().allow(
+                    kStepTime,
+                    fmt::format("{} is recording which copies of {} are in sync", node, shown_));
             return;
         }
         if (report.problem.empty()) return;
-        warn("data-trouble",
-             fmt::format("the replication of {} has a problem on {}: {}", shown_, node,
-                         report.problem),
-             fmt::format("repair the cause on {}; ha-suite will retry automatically", node));
-        allow(fmt::format("retrying the last replication operation for {} on {}", shown_, node));
+        out_.add("data-trouble",
+                 fmt::format("the replication of {} has a problem on {}: {}", shown_, node,
+                             report.problem),
+                 fmt::format("repair the cause on {}; ha-suite will retry automatically", node))
+            .allow(kStepTime, fmt::format("retrying the last replication operation for {} on {}",
+                                          shown_, node));
     }
 
     void look_at_failover(const CopySummary* primary) {
-        if (data_.failover == DataFailover::kByAdmin)
-            return warn(
+        if (data_.failover == DataFailover::kByAdmin) {
+            out_.add(
                 "data-no-failover",
                 fmt::format("{} has no automatic failover: if the primary dies, an admin has to "
                             "promote the replica",
@@ -253,6 +252,8 @@ class DataSearch {
                 status_.nodes.size() == 2
                     ? "add a witness ('hactl witness add HOST') or a fence device (stonith_host)"
                     : "add a third node to the resource's nodes= option in haresources");
+            return;
+        }
         const DataMember* const other =
             primary == nullptr ? nullptr : data_.record.beside(primary->node);
         if (other == nullptr || data_.failover == DataFailover::kRisky ||
@@ -266,19 +267,22 @@ class DataSearch {
         if (!data_.record.yielded.contains(other->node) &&
             std::ranges::none_of(data_.copies, is_unable))
             return;
-        warn("data-no-failover",
-             fmt::format("{1} cannot fail over automatically at the moment: if {0} dies, an admin "
-                         "has to promote the replica",
-                         name(primary->node), shown_),
-             "this warning clears when the witness is able to vote and every node has recorded "
-             "which copies are in sync");
-        allow(fmt::format("the nodes are recording which copies of {} are in sync", shown_));
+        out_.add("data-no-failover",
+                 fmt::format(
+                     "{1} cannot fail over automatically at the moment: if {0} dies, an admin "
+                     "has to promote the replica",
+                     name(primary->node), shown_),
+                 "this warning clears when the witness is able to vote and every node has recorded "
+                 "which copies are in sync")
+            .allow(kStepTime,
+                   fmt::format("the nodes are recording which copies of {} are in sync", shown_));
     }
 
     const ClusterStatus& status_;
     const DataSummary& data_;
     std::string shown_;
-    Problems& out_;
+    ProblemsOf out_;
+    bool is_split_ = false;
 };
 
 // The other member is not heard, and may have written a record that does not name this copy.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/text.hpp"
+#include "common/status/problem_table.hpp"
 
 namespace hb {
 namespace {
@@ -18,7 +19,7 @@ constexpr Duration kEditTime = 60s;
 class FilesSearch {
   public:
     FilesSearch(const ClusterStatus& status, const GroupSummary& group, Problems& out)
-        : status_(status), group_(group), shown_(group.shown()), out_(out) {}
+        : status_(status), group_(group), shown_(group.shown()), out_{out, group.name} {}
 
     void run() {
         std::vector<Side> sides;
@@ -51,43 +52,43 @@ class FilesSearch {
         [[nodiscard]] bool has_edit() const { return state.digest != state.agreed.digest; }
     };
 
-    void add(const char* id, std::string text, std::string remedy, Duration grace,
-             std::string progress) {
-        out_.push_back({id, group_.name, std::move(text), std::move(remedy), false, grace,
-                        std::move(progress)});
-    }
     [[nodiscard]] std::string checking(const std::string& node) const {
         return fmt::format("{} is checking the files of {}", node, shown_);
     }
 
     void lacks_line(const NodeSummary& node) {
-        add("group-files-unchecked",
-            fmt::format("{} does not compare or test the files of {}", node.name, shown_),
-            keeps_group_files(node.release)
-                ? "run 'hactl diff', and give all nodes the same files lines in ha.cf"
-                : fmt::format("upgrade {}, which runs ha-suite {}", node.name,
-                              node.release.version),
-            keeps_group_files(node.release) ? kLongCall : Duration(), checking(node.name));
+        out_.add("group-files-unchecked",
+                 fmt::format("{} does not compare or test the files of {}", node.name, shown_),
+                 keeps_group_files(node.release)
+                     ? "run 'hactl diff', and give all nodes the same files lines in ha.cf"
+                     : fmt::format("upgrade {}, which runs ha-suite {}", node.name,
+                                   node.release.version))
+            .allow(keeps_group_files(node.release) ? kLongCall : Duration(), checking(node.name));
     }
 
     void look_at(const Side& side) {
-        if (!side.state.unusable.empty())
-            return add("group-files-unusable",
-                       fmt::format("{} cannot use the files of {}: {}", side.name, shown_,
-                                   side.state.unusable),
-                       fmt::format("repair the cause on {}", side.name), {}, {});
-        if (side.state.digest == 0)
-            return add("group-files-unchecked",
-                       fmt::format("{} has not read the files of {} yet", side.name, shown_),
-                       fmt::format("run 'journalctl -u ha-suite' on {}", side.name), kLongCall,
-                       checking(side.name));
+        if (!side.state.unusable.empty()) {
+            out_.add("group-files-unusable",
+                     fmt::format("{} cannot use the files of {}: {}", side.name, shown_,
+                                 side.state.unusable),
+                     fmt::format("repair the cause on {}", side.name));
+            return;
+        }
+        if (side.state.digest == 0) {
+            out_.add("group-files-unchecked",
+                     fmt::format("{} has not read the files of {} yet", side.name, shown_),
+                     fmt::format("run 'journalctl -u ha-suite' on {}", side.name))
+                .allow(kLongCall, checking(side.name));
+            return;
+        }
         if (!side.state.test_failure.empty() && !side.state.is_on_trial)
-            add("group-files-test-fails",
-                fmt::format("{} would fail to start on {}, because the test of its files fails: {}",
-                            shown_, side.name, side.state.test_failure),
-                fmt::format("repair the cause on {}; 'hactl diff' shows how its files differ",
-                            side.name),
-                {}, {});
+            out_.add("group-files-test-fails",
+                     fmt::format(
+                         "{} would fail to start on {}, because the test of its files fails: {}",
+                         shown_, side.name, side.state.test_failure),
+                     fmt::format("repair the cause on {}; 'hactl diff' shows how its files differ",
+                                 side.name))
+                .on(side.node);
     }
 
     // As `side` would report it, from the node that has compared the present files.
@@ -121,7 +122,8 @@ class FilesSearch {
                 text += fmt::format(". {} reports: {}", side->name, side->state.not_copied);
                 grace = {};
             }
-        add("group-files-differ", std::move(text), remedy_for(first, second), grace, progress);
+        out_.add("group-files-differ", std::move(text), remedy_for(first, second))
+            .allow(grace, progress);
     }
 
     [[nodiscard]] std::string remedy_for(const Side& first, const Side& second) const {
@@ -161,7 +163,7 @@ class FilesSearch {
     const ClusterStatus& status_;
     const GroupSummary& group_;
     const std::string& shown_;
-    Problems& out_;
+    ProblemsOf out_;
 };
 
 }  // namespace

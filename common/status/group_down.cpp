@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 
+#include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 
 namespace hb {
@@ -39,7 +40,15 @@ class DownGroup {
         return head + ": " + (group_.waits_for.empty() ? group_.reason : group_.waits_for);
     }
 
+    [[nodiscard]] bool quotes_reason() const {
+        return !has_failed() && cause().empty() && group_.waits_for.empty();
+    }
+
     [[nodiscard]] std::string remedy() const {
+        if (group_.maintenance)
+            return fmt::format("{}run 'hactl maintenance off {}'",
+                               unheard_.empty() ? "" : start_or_give_up(status_) + ". Then ",
+                               shown_);
         if (has_failed()) return after_failure();
         if (all_stand_by()) return "run " + command_for(status_, status_.self, "active");
         if (is_only_cut_off(status_)) return start_or_give_up(status_);
@@ -150,6 +159,7 @@ class DownGroup {
     }
 
     [[nodiscard]] std::string cause() const {
+        if (group_.maintenance) return "nothing starts or fails over in maintenance";
         if (all_stand_by()) return "every reachable node is on standby";
         if (lacks_data()) return "no reachable copy of its data is known to be up to date";
         if (!waits_for_unheard()) return {};
@@ -215,8 +225,10 @@ bool lacks_majority(const ClusterStatus& status, const GroupSummary& group) {
 
 Problem why_down(const ClusterStatus& status, const GroupSummary& group) {
     const DownGroup down(status, group);
-    Problem problem{"group-down", group.name, down.sentence(), down.remedy(), true};
-    if (!problem.text.ends_with(group.reason)) problem.details = group.reason;
+    Problem problem = group.state == GroupState::kFailed
+                          ? make_problem("group-failed", group.name, down.sentence(), down.remedy())
+                          : make_problem("group-down", group.name, down.sentence(), down.remedy());
+    if (!down.quotes_reason()) problem.details = group.reason;
     if (!problem.details.empty() && !group.cannot_run.empty())
         problem.details += ". The output of resource scripts is in 'journalctl -u ha-suite'";
     return problem;

@@ -15,7 +15,7 @@ namespace hb {
     return id == "group-down" || id == "group-failed" || id == "group-retrying";
 }
 
-// `group-down`, for a group that no reachable node holds.
+// `group-down` or `group-failed`, for a group that no reachable node holds.
 [[nodiscard]] Problem why_down(const ClusterStatus& status, const GroupSummary& group);
 
 // The group waits for quorum, or for the witness's vote.

@@ -8,16 +8,19 @@
 
 #include "common/status/group_down.hpp"
 #include "common/status/obstacle.hpp"
+#include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 
 namespace hb {
 
 namespace {
 
+constexpr Duration kRestartOfSuite = 60s;
+
 class GroupSearch {
   public:
     GroupSearch(const ClusterStatus& status, const GroupSummary& group, Problems& out)
-        : status_(status), group_(group), shown_(group.shown()), out_(out) {}
+        : status_(status), group_(group), shown_(group.shown()), out_{out, group.name} {}
 
     void run() {
         for (const GroupTroubleOn& trouble : group_.troubles)
@@ -27,43 +30,33 @@ class GroupSearch {
                 lacks_unit(obstacle);
             else
                 look_at_host(obstacle);
-        if (group_.is_stopped && !group_.maintenance) return look_at_stop();
-        if (group_.maintenance || !runs_or_will()) return;
+        if (group_.maintenance) return look_at_maintenance();
+        if (group_.is_stopped) return look_at_stop();
+        if (!runs_or_will()) return;
         if (group_.state == GroupState::kRunning) look_at_service();
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
             if (node_id(r) != group_.owner) look_at_spare(node_id(r));
         if (group_.may_run_twice)
-            warn("may-run-twice",
-                 fmt::format("if the nodes lose contact with each other, {} may run on two nodes "
-                             "at once (split brain)",
-                             shown_),
-                 status_.nodes.size() == 2
-                     ? "add a witness ('hactl witness add HOST') or a fence device (stonith_host)"
-                     : "turn quorum on, or add fence devices (stonith_host)");
+            out_.add(
+                "may-run-twice",
+                fmt::format("if the nodes lose contact with each other, {} may run on two nodes "
+                            "at once (split brain)",
+                            shown_),
+                status_.nodes.size() == 2
+                    ? "add a witness ('hactl witness add HOST') or a fence device (stonith_host)"
+                    : "turn quorum on, or add fence devices (stonith_host)");
         if (group_.shares.empty()) return;
-        warn("shared-resource",
-             fmt::format(
-                 "several groups share the resource {}, so moving {} would stop it for the others",
-                 group_.shares, shown_),
-             "put everything that needs this resource on one line with 'hactl edit haresources'");
+        out_.add(
+            "shared-resource",
+            fmt::format(
+                "several groups share the resource {}, so moving {} would stop it for the others",
+                group_.shares, shown_),
+            "put everything that needs this resource on one line with 'hactl edit haresources'");
     }
 
   private:
-    void warn(std::string id, std::string text, std::string remedy) {
-        out_.push_back({std::move(id), group_.name, std::move(text), std::move(remedy), false});
-    }
-    void outage(std::string id, std::string text, std::string remedy) {
-        out_.push_back({std::move(id), group_.name, std::move(text), std::move(remedy), true});
-        explain(group_.reason);
-    }
-    void explain(std::string details) { out_.back().details = std::move(details); }
     [[nodiscard]] std::string cleanup_on(NodeId node) const {
         return command_for(status_, node, "cleanup " + shown_);
-    }
-    // The newest finding is a step of a change at first.
-    void allow(Duration grace, std::string progress) {
-        out_.back().grace = grace;
-        out_.back().progress = std::move(progress);
     }
     [[nodiscard]] const std::string& name(NodeId node) const {
         return status_.nodes.at(rank(node)).name;
@@ -83,12 +76,13 @@ class GroupSearch {
             !group_.owner)
             return;
         const bool obeys = status_.nodes.at(rank(*group_.owner)).takes_orders;
-        warn("group-not-stopped",
-             fmt::format("an admin has stopped {}, but it is still {} {}", shown_,
-                         to_string(group_.state), where()),
-             obeys ? "run 'journalctl -u ha-suite' on " + owner_name()
-                   : fmt::format("upgrade {}, or run 'hactl start {}'", owner_name(), shown_));
-        if (obeys) allow(kLongCall, fmt::format("{} is stopping {}", shown_, where()));
+        out_.add("group-not-stopped",
+                 fmt::format("an admin has stopped {}, but it is still {} {}", shown_,
+                             to_string(group_.state), where()),
+                 obeys ? "run 'journalctl -u ha-suite' on " + owner_name()
+                       : fmt::format("upgrade {}, or run 'hactl start {}'", owner_name(), shown_));
+        if (obeys)
+            out_.all.back().allow(kLongCall, fmt::format("{} is stopping {}", shown_, where()));
     }
 
     // False: it is down, and that has been noted.
@@ -112,22 +106,45 @@ class GroupSearch {
     }
 
     void has_failed() {
-        if (group_.cause.kind == CauseKind::kStartFailed) {
-            out_.push_back(why_down(status_, group_));
-            out_.back().id = "group-failed";
-            return;
-        }
-        outage("group-failed",
-               fmt::format("{} has failed {}, and no node may start it", shown_, where()),
-               "repair the cause that 'hactl status --details' shows, then run " +
-                   cleanup_on(group_.owner.value_or(status_.self)));
+        if (group_.cause.kind == CauseKind::kStartFailed)
+            return out_.all.push_back(why_down(status_, group_));
+        out_.add("group-failed",
+                 fmt::format("{} has failed {}, and no node may start it", shown_, where()),
+                 "repair the cause that 'hactl status --details' shows, then run " +
+                     cleanup_on(group_.owner.value_or(status_.self)))
+            .explain(group_.reason);
     }
 
+    // A node that leaves in order hands its groups over, like one that stays.
     void is_down() {
-        out_.push_back(why_down(status_, group_));
+        Problem& down = out_.all.emplace_back(why_down(status_, group_));
+        const auto is_orderly = [](const NodeSummary& n) { return n.in_view || n.leaving; };
         if (group_.cannot_run.empty() && group_.failed_before.empty() &&
-            std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
-            allow(kStepTime, fmt::format("{} is about to start", shown_));
+            std::ranges::all_of(status_.nodes, is_orderly))
+            down.allow(kStepTime, fmt::format("{} is about to start", shown_));
+    }
+
+    // Maintenance excuses what an admin does to the service, but not that no node has the group. A
+    // suite that is stopped leaves it running, and looks just like a host that was shut down.
+    void look_at_maintenance() {
+        if (group_.is_stopped || !status_.view || runs_by_hand() ||
+            (group_.state != GroupState::kStopped && group_.state != GroupState::kUnknown))
+            return;
+        const bool has_crashed = std::ranges::any_of(status_.nodes, [](const NodeSummary& n) {
+            return n.status == NodeStatus::kDead && !n.leaving;
+        });
+        if (!has_crashed && has_open_change(status_)) return;
+        Problem& down = out_.all.emplace_back(why_down(status_, group_));
+        if (has_crashed && group_.cause.kind != CauseKind::kAsking) return;
+        const bool is_sure =
+            group_.state == GroupState::kStopped && group_.by_node.size() == status_.nodes.size();
+        down.suspect_for(is_sure ? kStepTime : kRestartOfSuite,
+                         fmt::format("waiting for a node to report that it runs {}", shown_));
+    }
+
+    [[nodiscard]] bool runs_by_hand() const {
+        return std::ranges::count(group_.troubles, TroubleKind::kCopyRuns, &GroupTroubleOn::kind) >
+               0;
     }
 
     [[nodiscard]] bool is_retrying() const {
@@ -149,42 +166,48 @@ class GroupSearch {
     void look_at_change() {
         const std::string step =
             fmt::format("{} is {} {}", shown_, to_string(group_.state), where());
-        if (is_retrying())
-            return outage("group-retrying", failed_starts_text(status_, group_),
-                          fmt::format("{} is trying again. If that fails, look for the cause in "
-                                      "its log with 'journalctl -u ha-suite'",
-                                      owner_name()));
+        if (is_retrying()) {
+            out_.add("group-retrying", failed_starts_text(status_, group_),
+                     fmt::format("{} is trying again. If that fails, look for the cause in "
+                                 "its log with 'journalctl -u ha-suite'",
+                                 owner_name()))
+                .explain(group_.reason);
+            return;
+        }
         std::string text = fmt::format("{} has been {} {} for more than {}", shown_,
                                        to_string(group_.state), where(), to_string(kLongCall));
         for (const GroupTroubleOn& trouble : group_.troubles)
             if (trouble.kind == TroubleKind::kSlow) text += ": " + trouble.text;
-        outage("group-slow", text,
-               fmt::format("run 'journalctl -u ha-suite' on {} to see which script is still "
-                           "running. The script will be killed after agent_timeout",
-                           owner_name()));
-        allow(kLongCall, step);
+        out_.add("group-slow", text,
+                 fmt::format("run 'journalctl -u ha-suite' on {} to see which script is still "
+                             "running. The script will be killed after agent_timeout",
+                             owner_name()))
+            .explain(group_.reason)
+            .allow(kLongCall, step);
     }
 
     void look_at_service() {
         const std::optional<NodeId> spare = group_.unreachable ? able_spare() : std::nullopt;
         if (group_.unreachable && std::ranges::count(group_.no_session, group_.owner) == 0)
-            outage(
-                "group-unreachable",
-                fmt::format("{} runs {}, but clients cannot reach it, because the group's network "
-                            "interface has no carrier",
-                            shown_, where()),
-                "check the network cable of " + owner_name() +
-                    (spare ? ", or run " + move_to(*spare) : ""));
+            out_.add("group-unreachable",
+                     fmt::format(
+                         "{} runs {}, but clients cannot reach it, because the group's network "
+                         "interface has no carrier",
+                         shown_, where()),
+                     "check the network cable of " + owner_name() +
+                         (spare ? ", or run " + move_to(*spare) : ""))
+                .explain(group_.reason);
         std::vector<std::string_view> running;
         // In a move the new owner begins only when the old one has stopped.
         for (const auto& [node, state] : group_.by_node)
             if (state == GroupState::kRunning || state == GroupState::kStopping)
                 running.push_back(name(node));
         if (running.size() > 1)
-            outage(
-                "group-twice",
-                fmt::format("{} runs on {} at the same time", shown_, fmt::join(running, " and ")),
-                "hactl why " + shown_);
+            out_.add("group-twice",
+                     fmt::format("{} runs on {} at the same time", shown_,
+                                 fmt::join(running, " and ")),
+                     "hactl why " + shown_)
+                .explain(group_.reason);
         if (!group_.owner) return;
         if (group_.ill.contains(*group_.owner)) fails_on_owner(*group_.owner);
         if (std::ranges::count(group_.unchecked, *group_.owner) > 0) is_unchecked(*group_.owner);
@@ -212,9 +235,9 @@ class GroupSearch {
             if (entry.first == owner || is_ill_like_owner(entry.first))
                 nodes.push_back(entry.first);
         const std::optional<NodeId> spare = able_spare();
-        outage("health-fails", fmt::format("{} is down, because {}", shown_, illness_on(nodes)),
-               spare ? "run " + move_to(*spare) : kRepairOrEditCheck);
-        explain(fmt::format("{}. {}", group_.reason, why_it_stays(spare)));
+        out_.add("health-fails", fmt::format("{} is down, because {}", shown_, illness_on(nodes)),
+                 spare ? "run " + move_to(*spare) : kRepairOrEditCheck)
+            .explain(fmt::format("{}. {}", group_.reason, why_it_stays(spare)));
     }
 
     [[nodiscard]] std::string why_it_stays(std::optional<NodeId> spare) const {
@@ -232,8 +255,8 @@ class GroupSearch {
         if (!group_.routed.empty() && !status_.nodes.at(rank(node)).routing.bgp) return;
         const std::string text =
             fmt::format("{} is waiting for a health check result on {}", shown_, name(node));
-        warn("health-unknown", text, fmt::format("run 'hactl health' on {}", name(node)));
-        allow(kStepTime, text);
+        out_.add("health-unknown", text, fmt::format("run 'hactl health' on {}", name(node)))
+            .allow(kStepTime, text);
     }
 
     // ---- does it run once, and is it watched?
@@ -249,70 +272,88 @@ class GroupSearch {
                 return;
             case TroubleKind::kRestarting:
                 if (group_.state != GroupState::kRunning) return;
-                outage("resource-restarting", text,
-                       fmt::format("run 'journalctl -u ha-suite' on {}", node));
-                return allow(kStepTime, fmt::format("a resource of {} is being restarted on {}",
-                                                    shown_, node));
+                out_.add("resource-restarting", text,
+                         fmt::format("run 'journalctl -u ha-suite' on {}", node))
+                    .explain(group_.reason)
+                    .allow(kStepTime,
+                           fmt::format("a resource of {} is being restarted on {}", shown_, node));
+                return;
             case TroubleKind::kFailed:
-                return warn("resource-failed", text,
-                            fmt::format("repair the resource, or run 'hactl maintenance off {}' so "
-                                        "that ha-suite handles the failure",
-                                        shown_));
+                out_.add("resource-failed", text,
+                         fmt::format("repair the resource, or run 'hactl maintenance off {}' so "
+                                     "that ha-suite handles the failure",
+                                     shown_));
+                return;
             case TroubleKind::kNotMonitored:
-                return warn("not-monitored", text,
-                            "repair the 'status' action of the resource's script. If the resource "
-                            "does not need monitoring, set 'monitor off' for it");
+                out_.add("not-monitored", text,
+                         "repair the 'status' action of the resource's script. If the resource "
+                         "does not need monitoring, set 'monitor off' for it");
+                return;
             case TroubleKind::kCopyRuns:
-                return warn(
+                out_.add(
                     "copy-runs", text,
                     fmt::format(
                         "check whether the resource is really running on {}, and stop it if it is",
                         node));
+                return;
             case TroubleKind::kCopyStays:
                 if (std::ranges::any_of(status_.nodes, [](const NodeSummary& each) {
                         return each.config_differs.haresources;
-                    }))
-                    return warn("copy-runs", text,
-                                "run 'hactl apply' on the node that has the correct haresources");
-                return warn(
+                    })) {
+                    out_.add("copy-runs", text,
+                             "run 'hactl apply' on the node that has the correct haresources");
+                    return;
+                }
+                out_.add(
                     "copy-runs", text,
                     fmt::format("stop the resource by hand on {}: it may be running on two nodes",
                                 node));
+                return;
             case TroubleKind::kPartStays:
-                return warn("not-monitored", text,
-                            "stop the resource by hand, then run " + cleanup_on(trouble.node));
+                out_.add("not-monitored", text,
+                         "stop the resource by hand, then run " + cleanup_on(trouble.node));
+                return;
             case TroubleKind::kStalled:
-                return outage(
-                    "group-stalled", text,
-                    fmt::format("on {}, look for the cause with 'dmesg' and in the service's log",
-                                node));
+                out_.add("group-stalled", text,
+                         fmt::format(
+                             "on {}, look for the cause with 'dmesg' and in the service's log",
+                             node))
+                    .explain(group_.reason);
+                return;
             case TroubleKind::kNeedsPowerOff:
-                return outage(
-                    "group-stalled", text,
-                    fmt::format("switch {} off, so that another node can take over", node));
+                out_.add("group-stalled", text,
+                         fmt::format("switch {} off, so that another node can take over", node))
+                    .explain(group_.reason);
+                return;
             case TroubleKind::kPortClosed:
-                return warn("port-closed", text,
-                            fmt::format("repair the service on {}. If the port was given up on "
-                                        "purpose, run 'hactl cleanup {}'",
-                                        node, shown_));
+                out_.add("port-closed", text,
+                         fmt::format("repair the service on {}. If the port was given up on "
+                                     "purpose, run 'hactl cleanup {}'",
+                                     node, shown_));
+                return;
             case TroubleKind::kPortBlocked:
-                return warn("port-blocked",
-                            fmt::format("{} runs {}, but {} reports that {}", shown_, where(), node,
-                                        trouble.text),
-                            fmt::format("open the port in the firewall of {}. If it is closed only "
-                                        "to {}, run 'hactl cleanup {}'",
-                                        owner_name(), node, shown_));
+                out_.add("port-blocked",
+                         fmt::format("{} runs {}, but {} reports that {}", shown_, where(), node,
+                                     trouble.text),
+                         fmt::format("open the port in the firewall of {}. If it is closed only "
+                                     "to {}, run 'hactl cleanup {}'",
+                                     owner_name(), node, shown_));
+                return;
             case TroubleKind::kProviderFails:
-                return warn("provider-fails", text,
-                            fmt::format("check the provider's API and its credentials on {}. "
-                                        "ha-suite keeps trying, and the service keeps running",
-                                        node));
+                out_.add("provider-fails", text,
+                         fmt::format("check the provider's API and its credentials on {}. "
+                                     "ha-suite keeps trying, and the service keeps running",
+                                     node));
+                return;
             case TroubleKind::kNotRouted:
-                return outage("not-routed", text, how_to_route(node));
+                out_.add("not-routed", text, how_to_route(node)).explain(group_.reason);
+                return;
             case TroubleKind::kConflict:
-                return outage("address-conflict", text,
-                              "find the host with that MAC address, and remove the conflicting IP "
-                              "address from it");
+                out_.add("address-conflict", text,
+                         "find the host with that MAC address, and remove the conflicting IP "
+                         "address from it")
+                    .explain(group_.reason);
+                return;
         }
     }
 
@@ -328,21 +369,26 @@ class GroupSearch {
 
     void lacks_unit(const ObstacleOn& obstacle) {
         const std::string& node = name(obstacle.node);
-        warn("unit-missing",
-             fmt::format("{} would fail to start on {}, because {}", shown_, node, obstacle.detail),
-             fmt::format("repair that on {}. ha-suite notices the repair by itself", node));
+        out_.add("unit-missing",
+                 fmt::format("{} would fail to start on {}, because {}", shown_, node,
+                             obstacle.detail),
+                 fmt::format("repair that on {}. ha-suite notices the repair by itself", node))
+            .on(obstacle.node);
     }
 
     // All groups of a node report these, and the node gets one finding of each kind.
     void look_at_host(const ObstacleOn& obstacle) {
         const std::string& node = name(obstacle.node);
-        const auto add = [&](const char* id, const char* advice) {
-            const auto is_same = [&](const Problem& p) { return p.id == id && p.about == node; };
-            if (std::ranges::any_of(out_, is_same)) return;
-            out_.push_back({id, node,
-                            fmt::format("{} {}{}{}", node, to_string(obstacle.kind),
-                                        obstacle.detail.empty() ? "" : ": ", obstacle.detail),
-                            fmt::format("on {}, {}", node, advice)});
+        const auto add = [&](ProblemId id, const char* advice) {
+            Problem one =
+                make_problem(id, node,
+                             fmt::format("{} {}{}{}", node, to_string(obstacle.kind),
+                                         obstacle.detail.empty() ? "" : ": ", obstacle.detail),
+                             fmt::format("on {}, {}", node, advice));
+            const auto is_same = [&](const Problem& p) {
+                return p.id == one.id && p.about == node;
+            };
+            if (std::ranges::none_of(out_.all, is_same)) out_.all.push_back(std::move(one));
         };
         if (obstacle.kind == Obstacle::kSick)
             add("host-sick",
@@ -367,22 +413,23 @@ class GroupSearch {
             return fmt::format("{0} cannot take over {1}, because {0} {2}", there, shown_,
                                to_string(obstacle));
         };
-        if (found.has(kNoUnit)) return;  // that has been noted as `unit-missing`
         if (found.has(kStartFailed) || found.has(kFailedBefore))
-            return could_not_start(node, found.has(kStartFailed));
-        if (found.has(kIll)) return fails_on_spare(node);
+            could_not_start(node, found.has(kStartFailed));
+        if (found.has(kIll)) fails_on_spare(node);
         if (found.has(kNoCarrier))
-            return warn(
-                "no-carrier", text(kNoCarrier),
-                fmt::format("on {}, check the cable of the network interface that the group uses",
-                            there));
+            out_.add("no-carrier", text(kNoCarrier),
+                     fmt::format(
+                         "on {}, check the cable of the network interface that the group uses",
+                         there))
+                .on(node);
         if (first->kind == kUnchecked) return is_unchecked(node);
         if (first->kind != kNotReported ||
             status_.nodes.at(rank(node)).config_differs.haresources || runs_too(node))
             return;
-        warn("not-ready", text(kNotReported), fmt::format("run 'hactl status' on {}", there));
-        allow(kStepTime, fmt::format("{} is checking whether any resources of {} are running there",
-                                     there, shown_));
+        out_.add("not-ready", text(kNotReported), fmt::format("run 'hactl status' on {}", there))
+            .allow(kStepTime,
+                   fmt::format("{} is checking whether any resources of {} are running there",
+                               there, shown_));
     }
 
     // That has been noted as `group-twice`.
@@ -394,13 +441,15 @@ class GroupSearch {
 
     void fails_on_spare(NodeId node) {
         if (is_ill_like_owner(node)) return;
-        warn("health-fails",
-             fmt::format("{} cannot fail over to {}, because {}", shown_, name(node),
-                         illness_on({node})),
-             fmt::format("repair the service on {}. If it is meant to run only on the active node, "
-                         "add on=owner to the check with 'hactl edit ha.cf'",
-                         name(node)));
-        explain(fmt::format("{} reports {}", name(node), group_.ill.at(node)));
+        out_.add("health-fails",
+                 fmt::format("{} cannot fail over to {}, because {}", shown_, name(node),
+                             illness_on({node})),
+                 fmt::format(
+                     "repair the service on {}. If it is meant to run only on the active node, "
+                     "add on=owner to the check with 'hactl edit ha.cf'",
+                     name(node)))
+            .on(node, true)
+            .explain(fmt::format("{} reports {}", name(node), group_.ill.at(node)));
     }
 
     void could_not_start(NodeId node, bool is_barred) {
@@ -413,15 +462,16 @@ class GroupSearch {
                         ? ", which failed there earlier: " + why
                         : fmt::format(", because the check {} failed there: {}", check->check,
                                       check->said);
-        warn("no-takeover", text, "repair the cause, then run " + cleanup_on(node));
-        if (!text.ends_with(why))
-            explain(fmt::format("at an earlier attempt on {}, {}", name(node), why));
+        out_.add("no-takeover", text, "repair the cause, then run " + cleanup_on(node)).on(node);
+        if (is_retrying() || check != group_.failing_checks.end())
+            out_.all.back().explain(
+                fmt::format("at an earlier attempt on {}, {}", name(node), why));
     }
 
     const ClusterStatus& status_;
     const GroupSummary& group_;
     const std::string& shown_;
-    Problems& out_;
+    ProblemsOf out_;
 };
 
 }  // namespace
@@ -432,7 +482,10 @@ void add_group_problems(const ClusterStatus& status, const GroupSummary& group, 
 
 void add_spare_problems(const ClusterStatus& status, const GroupSummary& group, Problems& out) {
     const auto is_mentioned = [&](const std::string& name) {
-        return std::ranges::count(out, name, &Problem::about) > 0;
+        return std::ranges::any_of(out, [&](const Problem& other) {
+            return other.about == name && (other.harm <= Harm::kNoReserve ||
+                                           problem_row(other.id).hides.contains("no-spare"));
+        });
     };
     if (group.maintenance || group.state != GroupState::kRunning) return;
     std::vector<std::string> reasons;
@@ -446,12 +499,9 @@ void add_spare_problems(const ClusterStatus& status, const GroupSummary& group, 
     if (reasons.empty() || is_mentioned(group.name)) return;
     const std::string text =
         fmt::format("no node can take over {}: {}", group.shown(), fmt::join(reasons, "; "));
-    out.push_back({.id = "no-spare",
-                   .about = group.name,
-                   .text = text,
-                   .remedy = "run 'hactl status' on the other nodes",
-                   .grace = kStepTime,
-                   .progress = text});
+    ProblemsOf{out, group.name}
+        .add("no-spare", text, "run 'hactl status' on the other nodes")
+        .allow(kStepTime);
 }
 
 }  // namespace hb

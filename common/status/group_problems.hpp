@@ -9,8 +9,8 @@ namespace hb {
 
 void add_group_problems(const ClusterStatus& status, const GroupSummary& group, Problems& out);
 
-// A group without an able spare always has a problem. This adds one if `out` has none that concerns
-// the group or its spares.
+// A group without an able spare always has a problem. This adds one if `out` has none on the
+// group or its spares that explains it.
 void add_spare_problems(const ClusterStatus& status, const GroupSummary& group, Problems& out);
 
 }  // namespace hb

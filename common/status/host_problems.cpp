@@ -3,16 +3,15 @@
 #include <fmt/format.h>
 
 #include "common/base/assert.hpp"
+#include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 
 namespace hb {
 
 Problem problem_of(const HostTrouble& trouble, const std::string& node) {
-    const auto problem = [&](const char* id, const std::string& text, const char* advice) {
-        return Problem{.id = id,
-                       .about = node,
-                       .text = trouble.detail.empty() ? text : text + ": " + trouble.detail,
-                       .remedy = fmt::format("on {}, {}", node, advice)};
+    const auto problem = [&](ProblemId id, const std::string& text, const char* advice) {
+        return make_problem(id, node, trouble.detail.empty() ? text : text + ": " + trouble.detail,
+                            fmt::format("on {}, {}", node, advice));
     };
     const std::string& about = trouble.about;
     using enum HostTrouble::Kind;
@@ -102,19 +101,18 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
 }
 
 Problem open_change_on(const ClusterStatus& status, const std::string& node) {
-    return {
-        .id = "change-open",
-        .about = node,
-        .text = fmt::format("a cluster-wide configuration change has not finished on {}; "
-                            "failover is disabled until the change finishes",
-                            node),
-        .remedy =
-            unheard_nodes(status).empty()
-                ? fmt::format("run 'journalctl -u ha-suite' on {} to see what the change waits for",
-                              node)
-                : start_or_give_up(status),
-        .grace = kLongCall,
-        .progress = fmt::format("{} is changing to a new configuration", node)};
+    return make_problem(
+               "change-open", node,
+               fmt::format("a cluster-wide configuration change has not finished on {}; "
+                           "failover is disabled until the change finishes",
+                           node),
+
+               unheard_nodes(status).empty()
+                   ? fmt::format(
+                         "run 'journalctl -u ha-suite' on {} to see what the change waits for",
+                         node)
+                   : start_or_give_up(status))
+        .allow(kLongCall, fmt::format("{} is changing to a new configuration", node));
 }
 
 }  // namespace hb

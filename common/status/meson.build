@@ -1,4 +1,5 @@
 common_sources += files(
+  'cluster_problems.cpp',
   'data_problems.cpp',
   'data_summary.cpp',
   'failing_checks.cpp',
@@ -9,6 +10,7 @@ common_sources += files(
   'node_problems.cpp',
   'obstacle.cpp',
   'passing.cpp',
+  'problem.cpp',
   'remedies.cpp',
   'route_problems.cpp',
   'server_problems.cpp',

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/status/host_problems.hpp"
+#include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 
 namespace hb {
@@ -25,7 +26,7 @@ class NodeSearch {
           node_(status.nodes.at(rank(node))),
           id_(node),
           is_self_(node == status.self),
-          out_(out) {}
+          out_{out, node_.name} {}
 
     void run() {
         const std::string& n = node_.name;
@@ -35,47 +36,44 @@ class NodeSearch {
         look_at_files();
         look_at_checks();
         for (const HostTrouble& trouble : node_.troubles)
-            out_.push_back(problem_of(trouble, n));
-        if (is_open(node_.record.change_phase)) out_.push_back(open_change_on(status_, n));
+            out_.all.push_back(problem_of(trouble, n));
+        if (is_open(node_.record.change_phase)) out_.all.push_back(open_change_on(status_, n));
         if (!is_self_ && status_.view)
             for (const LinkStatus& link : node_.links)
                 look_at(link);
     }
 
   private:
-    void warn(std::string id, std::string text, std::string remedy) {
-        out_.push_back({std::move(id), node_.name, std::move(text), std::move(remedy), false});
-    }
-    // The newest finding is a step of a change at first.
-    void allow(Duration grace, std::string progress) {
-        out_.back().grace = grace;
-        out_.back().progress = std::move(progress);
-    }
-
     void look_at_absence() {
         const std::string& n = node_.name;
         if (status_.witness && status_.witness->peer_ignores_vote)
-            warn("node-runs-apart",
-                 fmt::format("{} is cut off from this node, and may be running the same groups", n),
-                 fmt::format("switch {} off until the network between the nodes works", n));
-        if (node_.leaving)
-            return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
-                        fmt::format("run 'systemctl start ha-suite' on {}", n));
-        if (is_only_cut_off(status_))
-            return warn("node-dead",
-                        fmt::format("{} is unreachable, but the witness hears it{}", n, refused()),
-                        start_or_give_up(status_));
+            out_.add(
+                "node-runs-apart",
+                fmt::format("{} is cut off from this node, and may be running the same groups", n),
+                fmt::format("switch {} off until the network between the nodes works", n));
+        if (node_.leaving) {
+            out_.add("node-stopped", fmt::format("ha-suite was stopped on {}", n),
+                     fmt::format("run 'systemctl start ha-suite' on {}", n));
+            return;
+        }
+        if (is_only_cut_off(status_)) {
+            out_.add("node-dead",
+                     fmt::format("{} is unreachable, but the witness hears it{}", n, refused()),
+                     start_or_give_up(status_));
+            return;
+        }
         const bool is_unrecorded = node_.is_lost && status_.witness && !status_.witness->bars_peer;
-        warn("node-dead",
-             fmt::format("{} is unreachable{}{}", n,
-                         is_unrecorded ? ", and the witness has not recorded its loss" : "",
-                         refused()),
-             node_.is_lost
-                 ? fmt::format("start {0} only while it can reach this node, or run 'hactl "
-                               "node replace {0}'",
-                               n)
-                 : fmt::format("check that {} is on and runs ha-suite. If so, run 'hactl net'", n));
-        out_.back().details =
+        out_.add(
+            "node-dead",
+            fmt::format("{} is unreachable{}{}", n,
+                        is_unrecorded ? ", and the witness has not recorded its loss" : "",
+                        refused()),
+            node_.is_lost
+                ? fmt::format("start {0} only while it can reach this node, or run 'hactl "
+                              "node replace {0}'",
+                              n)
+                : fmt::format("check that {} is on and runs ha-suite. If so, run 'hactl net'", n));
+        out_.all.back().details =
             is_unrecorded ? how_to_record_loss(*status_.witness) : split_warning();
     }
 
@@ -95,36 +93,38 @@ class NodeSearch {
 
     void look_at_membership() {
         const std::string& n = node_.name;
-        if (node_.status == NodeStatus::kInit && !is_self_ && !refused().empty())
-            return warn(
-                "node-dead", fmt::format("{} is unreachable{}", n, refused()),
-                "check that authkeys is the same on both nodes; for details, run 'hactl net'");
+        if (node_.status == NodeStatus::kInit && !is_self_ && !refused().empty()) {
+            out_.add("node-dead", fmt::format("{} is unreachable{}", n, refused()),
+                     "check that authkeys is the same on both nodes; for details, run 'hactl net'");
+            return;
+        }
         if (!status_.view || (node_.in_view && node_.status == NodeStatus::kActive)) return;
-        warn("node-apart", fmt::format("{} has not joined this cluster yet", n),
-             fmt::format("run 'hactl status' on {}, and 'hactl net' on this node", n));
-        allow(kStepTime, n + " is joining");
+        out_.add("node-apart", fmt::format("{} has not joined this cluster yet", n),
+                 fmt::format("run 'hactl status' on {}, and 'hactl net' on this node", n))
+            .allow(kStepTime, n + " is joining");
     }
 
     void look_at_willingness() {
         const std::string& n = node_.name;
         if (node_.standby || node_.leaving)
-            warn("node-standby",
-                 fmt::format("{} is {}, so it will not take over any group", n,
-                             node_.leaving ? "being stopped" : "on standby"),
-                 node_.leaving
-                     ? fmt::format(
-                           "to start ha-suite again later, run 'systemctl start ha-suite' on {}", n)
-                     : "run " + command_for(status_, id_, "active"));
+            out_.add(
+                "node-standby",
+                fmt::format("{} is {}, so it will not take over any group", n,
+                            node_.leaving ? "being stopped" : "on standby"),
+                node_.leaving
+                    ? fmt::format(
+                          "to start ha-suite again later, run 'systemctl start ha-suite' on {}", n)
+                    : "run " + command_for(status_, id_, "active"));
         if (node_.isolated) {
-            warn("node-isolated",
-                 fmt::format("{} cannot reach any other node, and has stopped its groups", n),
-                 fmt::format("run 'hactl net' on {}", n));
+            out_.add("node-isolated",
+                     fmt::format("{} cannot reach any other node, and has stopped its groups", n),
+                     fmt::format("run 'hactl net' on {}", n));
         } else if (node_.no_ping_answers) {
-            warn("node-no-ping",
-                 fmt::format("{} cannot reach any ping node, so it would not take over any group",
-                             n),
-                 fmt::format("run 'hactl net' on {}", n));
-            allow(kStepTime, n + " is waiting for its ping nodes to answer");
+            out_.add("node-no-ping",
+                     fmt::format(
+                         "{} cannot reach any ping node, so it would not take over any group", n),
+                     fmt::format("run 'hactl net' on {}", n))
+                .allow(kStepTime, n + " is waiting for its ping nodes to answer");
         }
         if (!node_.fence_trouble.empty()) cannot_fence();
     }
@@ -134,57 +134,61 @@ class NodeSearch {
         for (const NodeSummary& target : status_.nodes)
             if (&target != &node_)
                 tests.push_back(fmt::format("'hactl fence test {}'", target.name));
-        warn("fence-trouble",
-             fmt::format("a fence device that {} uses is not responding: {}", node_.name,
-                         node_.fence_trouble),
-             fmt::format("repair the device, then run {} on {}", fmt::join(tests, " or "),
-                         node_.name));
+        out_.add("fence-trouble",
+                 fmt::format("a fence device that {} uses is not responding: {}", node_.name,
+                             node_.fence_trouble),
+                 fmt::format("repair the device, then run {} on {}", fmt::join(tests, " or "),
+                             node_.name));
     }
 
     void look_at_checks() {
         for (const CheckState& check : node_.checks)
             if (check.is_untried && check.fails)
-                warn("health-never-passed",
-                     fmt::format("the health check '{}' has never passed, so it restarts nothing. "
-                                 "On {} it reports: {}",
-                                 check.check, node_.name, check.said),
-                     "correct its line with 'hactl edit ha.cf', or repair the service");
+                out_.add(
+                    "health-never-passed",
+                    fmt::format("the health check '{}' has never passed, so it restarts nothing. "
+                                "On {} it reports: {}",
+                                check.check, node_.name, check.said),
+                    "correct its line with 'hactl edit ha.cf', or repair the service");
         for (const CheckState& check : node_.checks)
             if (!check.stale.empty())
-                warn("health-stale",
-                     fmt::format("the health check '{}' has no recent result on {}: {}",
-                                 check.check, node_.name, check.stale),
-                     fmt::format("run 'hactl health test' on {}", node_.name));
+                out_.add("health-stale",
+                         fmt::format("the health check '{}' has no recent result on {}: {}",
+                                     check.check, node_.name, check.stale),
+                         fmt::format("run 'hactl health test' on {}", node_.name));
     }
 
     void look_at_files() {
         const std::string& n = node_.name;
         if (node_.config_differs.any()) {
-            warn("files-differ",
-                 fmt::format("{1} does not have the same configuration ({0}) as this node",
-                             to_string(node_.config_differs), n),
-                 fmt::format("run 'hactl diff {}' to see the differences, then run 'hactl apply' "
-                             "on the node that has the correct files",
-                             n));
-            allow(kStepTime,
-                  fmt::format("the configuration files of {} still differ from those on this node",
-                              n));
+            out_.add("files-differ",
+                     fmt::format("{1} does not have the same configuration ({0}) as this node",
+                                 to_string(node_.config_differs), n),
+                     fmt::format(
+                         "run 'hactl diff {}' to see the differences, then run 'hactl apply' "
+                         "on the node that has the correct files",
+                         n))
+                .allow(
+                    kStepTime,
+                    fmt::format(
+                        "the configuration files of {} still differ from those on this node", n));
         }
         if (!node_.leftover.empty()) {
-            warn("leftover",
-                 fmt::format(
-                     "{} may still be running resources that were removed from haresources: {}", n,
-                     node_.leftover),
-                 "stop those resources by hand, then run " + command_for(status_, id_, "cleanup"));
+            out_.add(
+                "leftover",
+                fmt::format(
+                    "{} may still be running resources that were removed from haresources: {}", n,
+                    node_.leftover),
+                "stop those resources by hand, then run " + command_for(status_, id_, "cleanup"));
         } else if (node_.is_removing) {
             const std::string step =
                 fmt::format("{} is stopping resources that were removed from haresources", n);
-            warn("leftover",
-                 fmt::format("{} has been stopping resources for more than {}. These resources "
-                             "were removed from haresources",
-                             n, to_string(kLongCall)),
-                 fmt::format("run 'journalctl -u ha-suite' on {}", n));
-            allow(kLongCall, step);
+            out_.add("leftover",
+                     fmt::format("{} has been stopping resources for more than {}. These resources "
+                                 "were removed from haresources",
+                                 n, to_string(kLongCall)),
+                     fmt::format("run 'journalctl -u ha-suite' on {}", n))
+                .allow(kLongCall, step);
         }
     }
 
@@ -203,23 +207,23 @@ class NodeSearch {
                                             link.quality.lost_there.value_or(0));
         const std::string& why = link.refused.empty() ? link.state.detail : link.refused;
         if (!link.state.up)
-            warn("link-dead", fmt::format("{} is dead{}{}", what, why.empty() ? "" : "; ", why),
-                 "hactl net");
+            out_.add("link-dead", fmt::format("{} is dead{}{}", what, why.empty() ? "" : "; ", why),
+                     "hactl net");
         else if (link.state.flaps >= kFlaps)
-            warn("link-flaps",
-                 fmt::format("{} is flapping: it has gone down {} times recently", what,
-                             link.state.flaps),
-                 "check the link's cable and switch port");
+            out_.add("link-flaps",
+                     fmt::format("{} is flapping: it has gone down {} times recently", what,
+                                 link.state.flaps),
+                     "check the link's cable and switch port");
         else if (lost >= kManyLost)
-            warn("link-loses", fmt::format("{} is losing {} % of its packets", what, lost),
-                 "hactl net");
+            out_.add("link-loses", fmt::format("{} is losing {} % of its packets", what, lost),
+                     "hactl net");
     }
 
     const ClusterStatus& status_;
     const NodeSummary& node_;
     const NodeId id_;
     const bool is_self_;
-    Problems& out_;
+    ProblemsOf out_;
 };
 
 }  // namespace

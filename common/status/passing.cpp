@@ -8,14 +8,6 @@
 
 namespace hb {
 
-namespace {
-
-std::uint64_t key_of(const Problem& problem) {
-    return fingerprint64(problem.id + ' ' + problem.about);
-}
-
-}  // namespace
-
 void PassingProblems::fill(ClusterStatus& status, MonoTime now) {
     const auto is_as_wanted = [](const GroupSummary& g) { return is_served(g) || g.is_stopped; };
     has_served_ = has_served_ || (status.view && std::ranges::all_of(status.groups, is_as_wanted));
@@ -26,7 +18,7 @@ void PassingProblems::fill(ClusterStatus& status, MonoTime now) {
     for (const Problem& problem : all_findings(status)) {
         if (problem.grace == Duration::zero() || (!has_served_ && problem.grace < kLongCall))
             continue;
-        const std::uint64_t key = key_of(problem);
+        const std::uint64_t key = passing_key(problem);
         const auto known = since_.find(key);
         const MonoTime first = known == since_.end() ? now : known->second;
         const bool is_new_key = since.emplace(key, first).second;
@@ -38,13 +30,6 @@ void PassingProblems::fill(ClusterStatus& status, MonoTime now) {
     }
     std::ranges::sort(status.passing);
     since_ = std::move(since);
-}
-
-bool is_passing(const Problem& problem, const ClusterStatus& status) {
-    if (problem.grace == Duration::zero()) return false;
-    // Older daemons cannot tell how long a start has taken.
-    if (!status.knows_passing) return problem.grace >= kLongCall;
-    return std::ranges::binary_search(status.passing, key_of(problem));
 }
 
 }  // namespace hb

@@ -23,6 +23,4 @@ class PassingProblems {
     bool has_served_ = false;  // until then a group that is down is no step of a change
 };
 
-[[nodiscard]] bool is_passing(const Problem& problem, const ClusterStatus& status);
-
 }  // namespace hb

@@ -14,6 +14,11 @@ std::string command_for(const ClusterStatus& status, NodeId node, std::string_vi
                : fmt::format("'hactl {}' on {}", words, there.name);
 }
 
+bool has_open_change(const ClusterStatus& status) {
+    return std::ranges::any_of(
+        status.nodes, [](const NodeSummary& node) { return is_open(node.record.change_phase); });
+}
+
 std::vector<NodeId> unheard_nodes(const ClusterStatus& status) {
     std::vector<NodeId> unheard;
     for (std::size_t r = 0; r < status.nodes.size(); ++r) {

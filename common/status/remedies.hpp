@@ -13,6 +13,8 @@ namespace hb {
 [[nodiscard]] std::string command_for(const ClusterStatus& status, NodeId node,
                                       std::string_view words);
 
+[[nodiscard]] bool has_open_change(const ClusterStatus& status);
+
 // The nodes that are not heard, and may therefore be off.
 [[nodiscard]] std::vector<NodeId> unheard_nodes(const ClusterStatus& status);
 // "node2 and node3"

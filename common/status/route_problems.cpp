@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "common/status/problem_table.hpp"
+
 namespace hb {
 namespace {
 
@@ -38,18 +40,18 @@ class RouteSearch {
             is_fit = is_fit && std::ranges::count(group.no_session, id_) == 0;
             for (const IpAddress& address : group.routed)
                 if (auto found = look_at(group, state->second, address)) {
-                    found->about = group.name;
                     out_.push_back(std::move(*found));
                     break;
                 }
         }
         for (const BgpSession& session : bgp_.sessions)
             if (is_fit && session.state != kEstablished)
-                out_.push_back({"bgp-session-down", node_.name,
-                                fmt::format("the BGP session between {} and {} is down (state {})",
-                                            node_.name, session.neighbor, session.state),
-                                "repair the session. If clients do not depend on this neighbour, "
-                                "list only the other neighbours under bgp_neighbors in ha.cf"});
+                ProblemsOf{out_, node_.name}.add(
+                    "bgp-session-down",
+                    fmt::format("the BGP session between {} and {} is down (state {})", node_.name,
+                                session.neighbor, session.state),
+                    "repair the session. If clients do not depend on this neighbour, "
+                    "list only the other neighbours under bgp_neighbors in ha.cf");
     }
 
   private:
@@ -62,47 +64,46 @@ class RouteSearch {
             fmt::format("on {}, compare the configuration of {} with the output of 'hactl bgp {}'",
                         node_.name, bgp_.daemon, bgp_.daemon == "FRR" ? "frr" : "bird");
         if (!bgp_.can_announce(address) && std::ranges::count(group.no_session, id_) > 0)
-            return Problem{.id = "no-bgp-session",
-                           .text = fmt::format("{0} cannot announce {1} over BGP, so clients {2} "
-                                               "{3} on {0}. Reason: {4}",
-                                               node_.name, text,
-                                               runs ? "cannot reach" : "would not be able to reach",
-                                               group.shown(), why_no_session(bgp_, address)),
-                           .remedy = fmt::format(
-                               "repair the routing daemon or its BGP session on {}", node_.name),
-                           .is_outage = runs};
+            return make_problem("no-bgp-session", group.name,
+                                fmt::format("{0} cannot announce {1} over BGP, so clients {2} "
+                                            "{3} on {0}. Reason: {4}",
+                                            node_.name, text,
+                                            runs ? "cannot reach" : "would not be able to reach",
+                                            group.shown(), why_no_session(bgp_, address)),
+                                fmt::format("repair the routing daemon or its BGP session on {}",
+                                            node_.name))
+                .on(id_, !runs);
         if (runs && route == nullptr)
-            return Problem{
-                .id = "route-not-announced",
-                .text = fmt::format(
-                    "{} is running on {}, but {} is not announcing the address {} over BGP",
-                    group.shown(), node_.name, bgp_.daemon, text),
-                .remedy = compare,
-                .is_outage = true,
-                .grace = kExportTime,
-                .progress = fmt::format("{} is about to announce {}", node_.name, text)};
+            return make_problem(
+                       "route-not-announced", group.name,
+                       fmt::format(
+                           "{} is running on {}, but {} is not announcing the address {} over BGP",
+                           group.shown(), node_.name, bgp_.daemon, text),
+                       compare)
+                .suspect_for(kExportTime,
+                             fmt::format("{} is about to announce {}", node_.name, text));
         if (state == GroupState::kStopped && route != nullptr)
-            return Problem{.id = "route-without-group",
-                           .text = fmt::format("{0} is announcing the address {1} over BGP, "
-                                               "although group {2} is not running on {0}",
-                                               node_.name, text, group.shown()),
-                           .remedy = compare,
-                           .grace = kExportTime,
-                           .progress = fmt::format("{} is withdrawing {}", node_.name, text)};
+            return make_problem("route-without-group", group.name,
+                                fmt::format("{0} is announcing the address {1} over BGP, "
+                                            "although group {2} is not running on {0}",
+                                            node_.name, text, group.shown()),
+                                compare)
+                .allow(kExportTime, fmt::format("{} is withdrawing {}", node_.name, text));
         if (runs && route->med <= metric_of(node_.routing.serial + 1))
-            return Problem{
-                .id = "route-metric",
-                .text = fmt::format(
-                    "{0} announces {1} over BGP with {2}, so routers would keep its route after a "
-                    "failover",
-                    node_.name, text,
-                    route->med == 0 ? "no route metric (MED)"
-                                    : fmt::format("a route metric (MED) of only {}", route->med)),
-                .remedy = compare,
-                .details =
+            return make_problem(
+                       "route-metric", group.name,
+                       fmt::format("{0} announces {1} over BGP with {2}, so routers would keep its "
+                                   "route after a "
+                                   "failover",
+                                   node_.name, text,
+                                   route->med == 0 ? "no route metric (MED)"
+                                                   : fmt::format("a route metric (MED) of only {}",
+                                                                 route->med)),
+                       compare)
+                .explain(
                     fmt::format("if the configuration is correct, the metric has reached its lower "
                                 "limit. To reset the metric, move {} to another node",
-                                group.shown())};
+                                group.shown()));
         return std::nullopt;
     }
 
@@ -123,9 +124,10 @@ void add_route_problems(const ClusterStatus& status, Problems& out) {
         } else if (node.routing.serial != 0) {
             const std::string text =
                 fmt::format("the routing daemon of {} has not answered yet", node.name);
-            out.push_back({"bgp-unknown", node.name, text,
-                           fmt::format("run 'journalctl -u ha-suite' on {}", node.name), false,
-                           kStepTime, text});
+            ProblemsOf{out, node.name}
+                .add("bgp-unknown", text,
+                     fmt::format("run 'journalctl -u ha-suite' on {}", node.name))
+                .allow(kStepTime);
         }
     }
 }

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "common/status/data_problems.hpp"
+#include "common/status/problem_table.hpp"
 
 namespace hb {
 namespace {
@@ -22,20 +23,15 @@ const std::string& host_of(const ClusterStatus& status, const CopySummary& copy)
 
 void add_unready(const ClusterStatus& status, const DataSummary& data, const CopySummary& copy,
                  const DataReport& report, Problems& out) {
-    const std::string& why = report.server.unready;
-    const auto* const files = status.nodes.at(rank(copy.node)).record.group_files.find(data.group);
-    // `data-trouble` or `group-files-test-fails` may have the same text.
-    if (why.empty() || why == report.problem || (files != nullptr && files->test_failure == why))
-        return;
+    if (report.server.unready.empty()) return;
     const std::string& node = host_of(status, copy);
     const std::string text = fmt::format(
         "{} on {} is not ready to {}, because {}", shown_name(status, data), node,
         report.role == DataRole::kPrimary ? "start again" : "take over", report.server.unready);
-    out.push_back(
-        {.id = "data-not-ready",
-         .about = data.group,
-         .text = text,
-         .remedy = fmt::format("repair that on {}. ha-suite notices the repair by itself", node)});
+    ProblemsOf{out, data.group}
+        .add("data-not-ready", text,
+             fmt::format("repair that on {}. ha-suite notices the repair by itself", node))
+        .on(copy.node);
 }
 
 void add_due_restart(const ClusterStatus& status, const DataSummary& data, const CopySummary& copy,
@@ -44,12 +40,9 @@ void add_due_restart(const ClusterStatus& status, const DataSummary& data, const
     const std::string shown = shown_name(status, data);
     const std::string text = fmt::format("{} on {} has to be restarted, because {}", shown,
                                          host_of(status, copy), server.restart_due);
-    out.push_back({.id = "data-restart-due",
-                   .about = data.group,
-                   .text = text,
-                   .remedy = fmt::format("run 'hactl data restart {}'", shown),
-                   .grace = server.restarts_unasked ? kUpgradeTakes : kStepTime,
-                   .progress = text});
+    ProblemsOf{out, data.group}
+        .add("data-restart-due", text, fmt::format("run 'hactl data restart {}'", shown))
+        .allow(server.restarts_unasked ? kUpgradeTakes : kStepTime);
 }
 
 void add_differences(const ClusterStatus& status, const DataSummary& data, const CopySummary& one,
@@ -73,8 +66,9 @@ void add_differences(const ClusterStatus& status, const DataSummary& data, const
         const std::string text =
             fmt::format("the settings of {} differ between {} and {}: {}", shown_name(status, data),
                         host_of(status, one), host_of(status, other), fmt::join(names, ", "));
-        out.push_back({"data-settings-differ", data.group, text, std::move(remedy), false,
-                       kEditOfAllNodesTakes, text});
+        ProblemsOf{out, data.group}
+            .add("data-settings-differ", text, std::move(remedy))
+            .allow(kEditOfAllNodesTakes);
     };
     // With a `files` line, `group-files-differ` says more.
     if (!files.empty() &&

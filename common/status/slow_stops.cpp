@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/config/coverage.hpp"
+#include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 
 namespace hb {
@@ -68,15 +69,14 @@ void add_slow_stop_problems(const ClusterStatus& status, Problems& out) {
     for (const GroupSummary& group : status.groups) {
         const std::optional<SlowStop>& stop = group.slow_stop;
         if (!stop || !stop->is_unsafe) continue;
-        out.push_back(
-            {.id = "stop-too-slow",
-             .about = group.name,
-             .text = fmt::format("{} {}, so the group may run on two nodes at once", group.shown(),
-                                 slow_stop_text(status, *stop)),
-             .remedy = fmt::format("write 'handover {}' in ha.cf, and run 'hactl apply --restart'",
-                                   to_string(stop->handover)),
-             .details = "if the group stops faster now, run " +
-                        command_for(status, stop->node, "cleanup " + group.shown())});
+        ProblemsOf{out, group.name}
+            .add("stop-too-slow",
+                 fmt::format("{} {}, so the group may run on two nodes at once", group.shown(),
+                             slow_stop_text(status, *stop)),
+                 fmt::format("write 'handover {}' in ha.cf, and run 'hactl apply --restart'",
+                             to_string(stop->handover)))
+            .explain("if the group stops faster now, run " +
+                     command_for(status, stop->node, "cleanup " + group.shown()));
     }
 }
 

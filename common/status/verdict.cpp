@@ -1,265 +1,124 @@
 #include "common/status/verdict.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <set>
+#include <utility>
 
+#include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
-#include "common/status/data_problems.hpp"
-#include "common/status/files_problems.hpp"
-#include "common/status/group_problems.hpp"
-#include "common/status/node_problems.hpp"
-#include "common/status/passing.hpp"
-#include "common/status/remedies.hpp"
-#include "common/status/route_problems.hpp"
-#include "common/status/slow_stops.hpp"
+#include "common/base/words.hpp"
+#include "common/status/obstacle.hpp"
 
 namespace hb {
 
 namespace {
 
-// The findings on the cluster as a whole.
-class Search {
-  public:
-    explicit Search(const ClusterStatus& status) : status_(status) {}
+Serving serving_of(const GroupSummary& group, bool has_outage, bool is_in_sight) {
+    if (!has_outage && is_served(group)) return Serving::kYes;
+    if (!has_outage && (group.maintenance || group.is_stopped)) return Serving::kExcused;
+    return is_in_sight && group.cause.kind != CauseKind::kAsking ? Serving::kNo : Serving::kUnknown;
+}
 
-    [[nodiscard]] Problems run() {
-        // The other nodes have left this one behind, so it knows nothing about them.
-        if (const NodeSummary& self = status_.nodes.at(rank(status_.self)); self.record.is_removed)
-            return {{"node-removed", self.name,
-                     fmt::format("{} is being removed from the cluster, and ha-suite will stop "
-                                 "there automatically",
-                                 self.name),
-                     "run 'hactl status' on one of the remaining nodes"}};
-        look_at_view();
-        for (const GroupSummary& group : status_.groups)
-            add_group_problems(status_, group, found_);
-        for (const DataSummary& data : status_.data)
-            add_data_problems(status_, data, found_);
-        for (const GroupSummary& group : status_.groups)
-            add_files_problems(status_, group, found_);
-        add_route_problems(status_, found_);
-        add_slow_stop_problems(status_, found_);
-        look_at_maintenance();
-        for (std::size_t r = 0; r < status_.nodes.size(); ++r)
-            add_node_problems(status_, node_id(r), found_);
-        for (const GroupSummary& group : status_.groups)
-            add_spare_problems(status_, group, found_);
-        look_at_size();
-        look_at_evidence();
-        std::ranges::stable_partition(found_, &Problem::is_outage);
-        look_at_own_cables();
-        return std::move(found_);
-    }
+Spare spare_on(const ClusterStatus& status, const GroupSummary& group, NodeId node) {
+    const Obstacles found = obstacles(status, group, node);
+    if (found.first() == nullptr) return {};
+    const bool cannot = found.first(Hindrance::kRepels) != nullptr || would_fail_to_start(found);
+    return {cannot ? Takeover::kNo : Takeover::kMaybe, found.first()->words};
+}
 
-  private:
-    void outage(std::string id, const std::string& about, std::string text, std::string remedy) {
-        found_.push_back({std::move(id), about, std::move(text), std::move(remedy), true});
+Failover failover_to(Takeover best, const ClusterStatus& status, const GroupSummary& group) {
+    if (group.maintenance || group.is_stopped) return Failover::kByAdmin;
+    const auto cannot_fence = [](const NodeSummary& node) { return !node.fence_trouble.empty(); };
+    bool has_doubt = best == Takeover::kMaybe || std::ranges::any_of(status.nodes, cannot_fence) ||
+                     (status.witness && (!status.witness->heard || !status.witness->counts()));
+    for (const DataSummary& data : status.data) {
+        if (data.group != group.name) continue;
+        if (data.failover == DataFailover::kByAdmin ||
+            (data.failover != DataFailover::kRisky && !data.record.yielded.empty()))
+            return Failover::kByAdmin;
+        // A copy whose driver fails may still be in sync, as long as nothing is written.
+        for (const CopySummary& copy : data.copies)
+            if (copy.node != group.owner && data.is_in_sync(copy) && copy.report &&
+                !copy.report->problem.empty())
+                has_doubt = true;
     }
-    void warn(std::string id, const std::string& about, std::string text, std::string remedy) {
-        found_.push_back({std::move(id), about, std::move(text), std::move(remedy), false});
-    }
-    [[nodiscard]] const std::string& name(NodeId node) const {
-        return status_.nodes.at(rank(node)).name;
-    }
-
-    void is_starting() {
-        const std::string& self = name(status_.self);
-        const std::vector<NodeId> unheard = unheard_nodes(status_);
-        if (unheard.empty())
-            return outage("starting", self, self + " is starting", "wait a moment");
-        // Whether these allow a start is known only when the wait is over.
-        const bool needs_more = status_.quorum || status_.witness || !status_.data.empty();
-        outage("starting", self,
-               fmt::format("{} is starting, and {}", self, first_wait_text(status_)),
-               needs_more ? start_or_give_up(status_)
-                          : fmt::format("start {}, or wait until {} goes on alone",
-                                        listed_nodes(status_, unheard), self));
-        found_.back().details = fmt::format(
-            "initdead in ha.cf sets this wait. After it, {} fences the missing nodes if fencing is "
-            "configured. {}",
-            self,
-            needs_more ? "It starts a group only if quorum, the witness and the state of the data "
-                         "allow that"
-                       : "It then starts the groups");
-    }
-
-    void look_at_view() {
-        if (!status_.view) return is_starting();
-        if (!status_.quorum || status_.quorum->held()) return;
-        const std::string count = fmt::format(
-            "there is no quorum, because only {} of {} nodes are connected ({} are needed)",
-            status_.quorum->present, status_.nodes.size(), status_.quorum->needed);
-        if (status_.quorum->ignored)
-            warn("quorum-ignored", "", count + ", but an admin has allowed groups to run",
-                 "bring the missing nodes back. Quorum is ignored only until a node joins or "
-                 "leaves");
-        else
-            outage("no-quorum", "", count + "; no group can run here", start_or_give_up(status_));
-    }
-
-    // This finding comes first, because the others follow from it.
-    void look_at_own_cables() {
-        std::set<std::string_view> unplugged;
-        for (const NodeSummary& node : status_.nodes)
-            for (const LinkStatus& link : node.links) {
-                if (link.state.fault != ipc::LinkFault::kNoCarrier) return;
-                unplugged.insert(link.name);
-            }
-        if (unplugged.empty()) return;
-        const std::string& self = name(status_.self);
-        const bool is_outage = !found_.empty() && found_.front().is_outage;
-        found_.insert(
-            found_.begin(),
-            {"node-unplugged", self,
-             fmt::format("{} has no carrier on any of its heartbeat interfaces ({})", self,
-                         fmt::join(unplugged, ", ")),
-             fmt::format("check the network cables and the switch ports of {}. A direct cable also "
-                         "loses its carrier when the other node is off",
-                         self),
-             is_outage});
-    }
-
-    // Also with all of its nodes, a cluster may be unable to lose one.
-    void look_at_size() {
-        if (status_.groups.empty()) return;
-        if (status_.nodes.size() == 1)
-            warn("no-spare", "", "the cluster has only one node, so failover is not possible",
-                 "add a second node ('hactl node add HOST')");
-        else if (status_.quorum && status_.quorum->held() &&
-                 status_.quorum->needed == status_.nodes.size())
-            warn("no-spare", "",
-                 "if either node fails, the other one loses quorum and stops all groups",
-                 "add a third node. Alternatively, turn quorum off and add a witness");
-    }
-
-    void look_at_maintenance() {
-        const auto maintained = std::ranges::count_if(status_.groups, &GroupSummary::maintenance);
-        // A change of all nodes ends its own maintenance, and is a finding of its own.
-        const bool is_changing = std::ranges::any_of(status_.nodes, [](const NodeSummary& node) {
-            return is_open(node.record.change_phase);
-        });
-        if (maintained > 0 && !is_changing)
-            warn("maintenance", "",
-                 fmt::format("{} in maintenance: the cluster will not start, stop or move {}",
-                             counted(static_cast<std::size_t>(maintained), "group"),
-                             maintained == 1 ? "it" : "them"),
-                 "hactl maintenance off");
-    }
-
-    void look_at_evidence() {
-        for (const PingSummary& ping : status_.pings)
-            if (ping.status == PingState::kDead)
-                warn("ping-dead", ping.name,
-                     fmt::format("ping node {} does not answer{}{}", ping.name,
-                                 ping.quality.detail.empty() ? "" : ": ", ping.quality.detail),
-                     "check that the ping node is on, and check the network cable");
-        if (status_.witness && !status_.witness->heard) silence_of(*status_.witness);
-        if (status_.witness) doubt_of(*status_.witness);
-    }
-
-    void silence_of(const WitnessSummary& witness) {
-        const auto lost = [&](const char* why, std::string remedy) {
-            warn("witness-lost", witness.host,
-                 fmt::format("the witness {} is unreachable{}", witness.host, why),
-                 std::move(remedy));
-        };
-        switch (witness.silence) {
-            case WitnessSilence::kUnknown:
-                return lost("", "run 'systemctl status hb-witness' on the witness");
-            case WitnessSilence::kNoName:
-                return lost(": its name cannot be resolved",
-                            "check the name with 'getent hosts " + witness.host +
-                                "' on this node, or replace the name in ha.cf with the witness's "
-                                "IP address");
-            case WitnessSilence::kNoRoute:
-                return lost(": this node cannot send packets to it",
-                            "look at the routes and the firewall of this node");
-            case WitnessSilence::kNotListening:
-                return lost(": nothing is listening on the witness's port",
-                            "run 'systemctl status hb-witness' on the witness");
-            case WitnessSilence::kNoAnswer:
-                lost(": it does not answer",
-                     "check that the witness host is on, and that no firewall blocks its UDP port");
-                found_.back().details = fmt::format(
-                    "a witness that lacks this cluster's key is silent too. If it was reinstalled, "
-                    "run 'hactl witness add {}' to get the command that restores its key",
-                    witness.host);
-                return;
-        }
-    }
-
-    void doubt_of(const WitnessSummary& witness) {
-        const auto unfit = [&](const std::string& why, std::string remedy) {
-            warn("witness-unfit", witness.host,
-                 fmt::format("the witness {} cannot vote: {}", witness.host, why),
-                 std::move(remedy));
-        };
-        if (witness.cannot_write)
-            return warn("witness-disk", witness.host,
-                        fmt::format("the witness {} cannot write to its disk, so it cannot vote",
-                                    witness.host),
-                        "run 'journalctl -u hb-witness' on the witness");
-        switch (witness.doubt.value_or(WitnessDoubt::kNone)) {
-            case WitnessDoubt::kNone:
-                if (witness.heard && !witness.counts() && status_.view &&
-                    std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
-                    warn("witness-aside", witness.host,
-                         fmt::format("the witness {} cannot vote yet", witness.host),
-                         "wait until both nodes have had steady contact with the witness; this "
-                         "takes at most five minutes");
-                return;
-            case WitnessDoubt::kTooFar:
-                return unfit(fmt::format("its answers take longer than {} ms",
-                                         to_ms(witness.longest_round_trip)),
-                             "use a witness with lower network latency. Alternatively, set a "
-                             "longer deadtime or a shorter keepalive in ha.cf");
-            case WitnessDoubt::kByGroup:
-                return warn(
-                    "witness-behind-group", witness.host,
-                    fmt::format(
-                        "the route from {0} to the witness {1} goes through a floating address. If "
-                        "the other node fails, {0} will lose contact with the witness too",
-                        name(status_.self), witness.host),
-                    fmt::format(
-                        "give {} a route to the witness that does not use a floating address",
-                        name(status_.self)));
-            case WitnessDoubt::kOtherNode:
-                return unfit(
-                    "the other node receives the witness's replies too late, or does not receive "
-                    "them at all",
-                    "run 'hactl status' on " + name(node_id(rank(status_.self) == 0 ? 1 : 0)));
-        }
-    }
-
-    const ClusterStatus& status_;
-    Problems found_;
-};
+    if (best == Takeover::kNo) return Failover::kNoSpare;
+    if (status.quorum && status.quorum->present <= status.quorum->needed)
+        return Failover::kNoQuorum;
+    return has_doubt ? Failover::kDoubtful : Failover::kAutomatic;
+}
 
 }  // namespace
 
-Problems all_findings(const ClusterStatus& status) {
-    return Search(status).run();
+const char* to_string(Takeover answer) {
+    return word_of(answer,
+                   {{Takeover::kYes, "yes"}, {Takeover::kMaybe, "maybe"}, {Takeover::kNo, "no"}});
 }
 
-Problems find_problems(const ClusterStatus& status) {
-    Problems problems = all_findings(status);
-    std::erase_if(problems, [&](const Problem& problem) { return is_passing(problem, status); });
-    return problems;
+const char* to_string(Failover failover) {
+    return word_of(failover, {{Failover::kAutomatic, "automatic"},
+                              {Failover::kDoubtful, "doubtful"},
+                              {Failover::kByAdmin, "admin"},
+                              {Failover::kNoQuorum, "no-quorum"},
+                              {Failover::kNoSpare, "no-spare"}});
 }
 
-std::vector<std::string> in_progress(const ClusterStatus& status) {
-    std::vector<std::string> steps;
-    for (Problem& problem : all_findings(status))
-        if (is_passing(problem, status)) steps.push_back(std::move(problem.progress));
-    return steps;
+bool Verdict::is_critical() const {
+    return std::ranges::any_of(problems, &Problem::is_critical);
 }
 
-std::string verdict(const ClusterStatus& status, const Problems& problems) {
-    if (!problems.empty()) return counted(problems.size(), "problem") + ":";
-    const std::vector<std::string> steps = in_progress(status);
+Verdict judge(const ClusterStatus& status) {
+    return judge(status, all_findings(status));
+}
+
+Verdict judge(const ClusterStatus& status, Problems findings) {
+    Verdict verdict;
+    verdict.sees_cluster = sees_cluster(status);
+    for (const GroupSummary& group : status.groups)
+        verdict.groups.try_emplace(group.name);
+    for (Problem& finding : findings) {
+        const bool passes = is_passing(finding, status);
+        const auto group = verdict.groups.find(finding.about);
+        if (finding.is_outage && group != verdict.groups.end() &&
+            !(passes && finding.is_suspicion)) {
+            if (group->second.outage.empty()) group->second.outage = finding.id;
+            if (!passes) group->second.is_explained = true;
+        }
+        if (passes)
+            verdict.in_progress.push_back(std::move(finding.progress));
+        else
+            verdict.problems.push_back(std::move(finding));
+    }
+    for (const GroupSummary& group : status.groups) {
+        GroupVerdict& one = verdict.groups.at(group.name);
+        one.serving = serving_of(group, !one.outage.empty(), verdict.sees_cluster);
+        Takeover best = Takeover::kNo;
+        for (std::size_t r = 0; r < status.nodes.size(); ++r) {
+            if (node_id(r) == group.owner) continue;
+            const Spare spare = spare_on(status, group, node_id(r));
+            one.spares.emplace(node_id(r), spare);
+            best = std::min(best, spare.answer);
+        }
+        one.failover = failover_to(best, status, group);
+    }
+    return verdict;
+}
+
+std::uint64_t passing_key(const Problem& problem) {
+    return fingerprint64(problem.id + ' ' + problem.about);
+}
+
+bool is_passing(const Problem& problem, const ClusterStatus& status) {
+    if (problem.grace == Duration::zero()) return false;
+    // Older daemons cannot tell how long a start has taken.
+    if (!status.knows_passing) return problem.grace >= kLongCall;
+    return std::ranges::binary_search(status.passing, passing_key(problem));
+}
+
+std::string headline(const ClusterStatus& status, const Verdict& verdict) {
+    if (!verdict.problems.empty()) return counted(verdict.problems.size(), "problem") + ":";
+    const std::vector<std::string>& steps = verdict.in_progress;
     if (steps.size() == 1) return fmt::format("In progress: {}.", steps.front());
     if (!steps.empty())
         return fmt::format("In progress: {} (and {}).", steps.front(),

@@ -220,16 +220,13 @@ bool has_no_spare() {
     const char* const name = std::getenv("OCF_RESKEY_CRM_meta_group");
     const auto status =
         nlohmann::json::parse(run_command({"hactl", "status", "--json"}).text(), nullptr, false);
-    if (name == nullptr || !status.contains("groups") || !status.contains("nodes")) return false;
+    if (name == nullptr || !status.contains("groups")) return false;
     for (const nlohmann::json& group : status["groups"]) {
         if (json_text(group, "/name") != name) continue;
-        const auto is_spare = [&](const nlohmann::json& node) {
-            const std::string its_name = json_text(node, "/name");
-            return its_name != json_text(status, "/node") && node.value("in_view", false) &&
-                   !node.value("standby", false) &&
-                   json_text(group, "/cannot_run/" + its_name).empty();
-        };
-        return std::none_of(status["nodes"].begin(), status["nodes"].end(), is_spare);
+        const auto answers = group.value("takeover", nlohmann::json());
+        return answers.is_object() &&
+               std::all_of(answers.begin(), answers.end(),
+                           [](const nlohmann::json& answer) { return answer == "no"; });
     }
     return false;
 }

@@ -113,7 +113,7 @@ class Notifier {
     // Their texts may have figures that change all the time. Alerts need the present cause of a
     // group that is down, though.
     void look_for_problems(bool fresh) {
-        std::vector<Problem> problems = find_problems(*status_);
+        std::vector<Problem> problems = judge(*status_).problems;
         const auto is_same = [](const Problem& a, const Problem& b) {
             return a.id == b.id && a.about == b.about &&
                    (!says_why_down(a.id) || (a.text == b.text && a.remedy == b.remedy));

@@ -1,12 +1,15 @@
 #include "daemons/hb-web/metrics.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
 #include <initializer_list>
 #include <iterator>
 #include <map>
+#include <set>
+#include <tuple>
 #include <utility>
 
 #include "common/base/version.hpp"
@@ -182,7 +185,6 @@ void write_groups(const ClusterStatus& status, Exposition& out) {
         if (!g.blocked_by.empty()) out.value(1, {{"group", g.shown()}, {"rule", g.blocked_by}});
     each("group_reachable", "Whether the group runs on a node that clients can reach.",
          [](const GroupSummary& g) { return g.state == GroupState::kRunning && !g.unreachable; });
-    each("group_served", "Whether the group's service is available to clients.", is_served);
     each("group_failed", "Whether the group has failed, in which case no node will start it.",
          [](const GroupSummary& g) { return g.state == GroupState::kFailed; });
     each("group_maintenance", "Whether the group is in maintenance.",
@@ -196,6 +198,48 @@ void write_groups(const ClusterStatus& status, Exposition& out) {
         for (std::size_t r = 0; r < status.nodes.size(); ++r)
             out.value(g.cannot_run.contains(node_id(r)) || g.ill.contains(node_id(r)) ? 1 : 0,
                       {{"group", g.shown()}, {"node", status.nodes[r].name}});
+}
+
+// The label `nodes` lets the alert rules tell clusters apart whose targets have no label of their
+// own.
+void write_verdict(const ClusterStatus& status, const Verdict& verdict, Exposition& out) {
+    std::set<std::string_view> names;
+    for (const NodeSummary& node : status.nodes)
+        names.insert(node.name);
+    const std::string nodes = fmt::to_string(fmt::join(names, "+"));
+    out.metric("cluster_info", "gauge",
+               "Always 1. The nodes label names the cluster by its nodes.");
+    out.value(1, {{"nodes", nodes}});
+    out.metric("group_served", "gauge", "Whether the group's service is available to clients.");
+    std::map<std::string_view, std::string_view> shown;
+    for (const GroupSummary& g : status.groups) {
+        out.value(verdict.of(g).is_served() ? 1 : 0, {{"group", g.shown()}});
+        shown[g.name] = g.shown();
+    }
+    out.metric("group_takeover", "gauge",
+               "Whether the node could take the group over: 1 is yes, 0.5 is maybe, and 0 is no.");
+    for (const GroupSummary& g : status.groups)
+        for (const auto& [node, spare] : verdict.of(g).spares)
+            out.value(spare.answer == Takeover::kYes  ? 1
+                      : spare.answer == Takeover::kNo ? 0
+                                                      : 0.5,
+                      {{"group", g.shown()}, {"node", status.nodes.at(rank(node)).name}});
+    std::map<std::string_view, int> by_id;
+    std::map<std::tuple<std::string_view, Harm, std::string_view>, int> by_severity;
+    for (const Problem& problem : verdict.problems) {
+        ++by_id[problem.id];
+        ++by_severity[{problem.id, problem.harm, shown[problem.about]}];
+    }
+    out.metric("problems", "gauge", "The problems that 'hactl status' reports, by problem id.");
+    for (const auto& [id, count] : by_id)
+        out.value(count, {{"id", id}});
+    out.metric("problems_by_severity", "gauge",
+               "The same problems, with their severity and group.");
+    for (const auto& [key, count] : by_severity) {
+        const auto& [id, harm, group] = key;
+        out.value(count,
+                  {{"id", id}, {"severity", to_string(harm)}, {"group", group}, {"nodes", nodes}});
+    }
 }
 
 void write_checks(const ClusterStatus& status, Exposition& out) {
@@ -333,12 +377,7 @@ std::string metrics(const ClusterStatus& status, const Incidents& incidents) {
     if (!status.data.empty()) write_data(status, out);
     write_checks(status, out);
     write_evidence(status, out);
-    std::map<std::string, int> problems;
-    for (const Problem& problem : find_problems(status))
-        ++problems[problem.id];
-    out.metric("problems", "gauge", "The problems that 'hactl status' reports, by problem id.");
-    for (const auto& [id, count] : problems)
-        out.value(count, {{"id", id}});
+    write_verdict(status, judge(status), out);
     write_counters(status, incidents, out);
     return out.take();
 }

@@ -11,7 +11,6 @@
 #include "common/base/markup.hpp"
 #include "common/base/text.hpp"
 #include "common/model/group_name.hpp"
-#include "common/status/group_down.hpp"
 #include "common/status/incident_html.hpp"
 #include "common/status/verdict.hpp"
 #include "daemons/hb-web/page_cards.hpp"
@@ -136,12 +135,12 @@ struct Banner {
     std::string text;
 };
 
-Banner banner_of(const ClusterStatus& status, const Problems& problems, const Incidents& incidents,
+Banner banner_of(const ClusterStatus& status, const Verdict& verdict, const Incidents& incidents,
                  std::int64_t now_ms) {
-    if (problems.empty()) {
-        if (!in_progress(status).empty()) return {"move", verdict(status, problems), ""};
+    if (verdict.problems.empty()) {
+        if (!verdict.in_progress.empty()) return {"move", headline(status, verdict), ""};
         if (std::ranges::any_of(status.groups, &GroupSummary::is_stopped))
-            return {"good", verdict(status, problems), ""};
+            return {"good", headline(status, verdict), ""};
         return {"good", "All well",
                 status.groups.empty()
                     ? "No groups are configured."
@@ -149,12 +148,12 @@ Banner banner_of(const ClusterStatus& status, const Problems& problems, const In
     }
     // The groups may well run on the nodes that this one cannot reach.
     if (!status.view) return {"bad", "Starting", ""};
-    if (!sees_cluster(status))
+    if (!verdict.sees_cluster)
         return {"bad", status.quorum ? "No quorum" : "No contact with the peer", ""};
     std::vector<std::string_view> away;
     std::int64_t since_ms = now_ms;
     for (const GroupSummary& group : status.groups) {
-        if (is_served(group) || group.maintenance || group.is_stopped) continue;
+        if (!verdict.of(group).lacks_service()) continue;
         away.push_back(group.shown());
         since_ms = std::min(since_ms, incidents.away_since(group.name).value_or(now_ms));
     }
@@ -163,8 +162,10 @@ Banner banner_of(const ClusterStatus& status, const Problems& problems, const In
                 away.size() > 3 ? "Outage of " + counted(away.size(), "group")
                                 : fmt::format("Outage of {}", fmt::join(away, ", ")),
                 fmt::format("First seen at {}.", html::short_time(since_ms, now_ms))};
-    if (problems.front().is_outage) return {"bad", "Outage", ""};
-    const bool all_run = !status.groups.empty() && std::ranges::all_of(status.groups, is_served);
+    if (verdict.is_critical()) return {"bad", "Possible split brain", ""};
+    const bool all_run =
+        !status.groups.empty() &&
+        std::ranges::all_of(verdict.groups, [](const auto& g) { return g.second.is_served(); });
     return {"odd", all_run ? "Running, but at risk" : "Needs attention", ""};
 }
 
@@ -179,18 +180,18 @@ std::string problem_markup(const Problems& problems, std::size_t at, const char*
         return p.about == problem.about && p.id == problem.id;
     });
     // Each attempt to start a group changes the id of its problem.
-    const std::string kind = says_why_down(problem.id) ? "down" : problem.id;
+    const std::string kind = problem_row(problem.id).says_why_down ? "down" : problem.id;
     return text +
            fmt::format("<details id=\"{}-{:x}-{}\"><summary>Details</summary><p>{}</p></details>",
                        kind, fingerprint64(problem.about), twins, with_code(problem.details));
 }
 
 // A status is sent only when it changes, but the wait for the other nodes runs down meanwhile.
-Problems problems_after(const ClusterStatus& status, Duration passed) {
-    if (!status.first_wait) return find_problems(status);
+Verdict verdict_after(const ClusterStatus& status, Duration passed) {
+    if (!status.first_wait) return judge(status);
     ClusterStatus later = status;
     later.first_wait = *status.first_wait - passed;
-    return find_problems(later);
+    return judge(later);
 }
 
 // The banner has the first problem. The section is there even when it is empty, because the script
@@ -202,7 +203,7 @@ std::string problems_section(const Problems& problems) {
     for (std::size_t at = 1; at < problems.size(); ++at)
         text += fmt::format(
             "<li class=\"pad\">{}</li>\n",
-            problem_markup(problems, at, problems[at].is_outage ? "sign bad" : "sign odd"));
+            problem_markup(problems, at, problems[at].is_critical() ? "sign bad" : "sign odd"));
     return text + "</ul>\n</section>\n";
 }
 
@@ -227,8 +228,9 @@ std::string_view page_script() {
 
 std::string page(const ClusterStatus& status, std::int64_t said_ms, const Incidents& incidents,
                  std::int64_t now_ms) {
-    const Problems problems = problems_after(status, (now_ms - said_ms) * 1ms);
-    const Banner banner = banner_of(status, problems, incidents, now_ms);
+    const Verdict verdict = verdict_after(status, (now_ms - said_ms) * 1ms);
+    const Problems& problems = verdict.problems;
+    const Banner banner = banner_of(status, verdict, incidents, now_ms);
     const std::string cluster = cluster_title(status);
     std::string text = html::head(banner.title + " - " + cluster, page_style());
     text += fmt::format(
@@ -242,7 +244,7 @@ std::string page(const ClusterStatus& status, std::int64_t said_ms, const Incide
         as_markup(cluster), as_markup(status.nodes.at(rank(status.self)).name),
         html::time_with_zone(now_ms), banner.tone, as_markup(banner.title), with_code(banner.text),
         problems.empty() ? "" : problem_markup(problems, 0, "what"));
-    text += cards_section(status, problems, said_ms, now_ms);
+    text += cards_section(status, verdict, said_ms, now_ms);
     text += problems_section(problems);
     text += history_sections(status, incidents, now_ms);
     return text +

@@ -12,7 +12,6 @@
 #include "common/model/group_name.hpp"
 #include "common/status/data_problems.hpp"
 #include "common/status/incident_html.hpp"
-#include "common/status/obstacle.hpp"
 
 namespace hb::web {
 
@@ -99,9 +98,9 @@ Reading data_reading(const DataSummary& data) {
 
 class Cards {
   public:
-    Cards(const ClusterStatus& status, const Problems& problems, std::int64_t said_ms,
+    Cards(const ClusterStatus& status, const Verdict& verdict, std::int64_t said_ms,
           std::int64_t now_ms)
-        : status_(status), problems_(problems), said_ms_(said_ms), now_ms_(now_ms) {}
+        : status_(status), verdict_(verdict), said_ms_(said_ms), now_ms_(now_ms) {}
 
     [[nodiscard]] std::string section() const {
         std::string overview, cards;
@@ -124,7 +123,7 @@ class Cards {
         return html::short_time(said_ms_ - ago / 1ms, now_ms_);
     }
     [[nodiscard]] bool has_problem(const std::string& about) const {
-        return std::ranges::count(problems_, about, &Problem::about) > 0;
+        return std::ranges::count(verdict_.problems, about, &Problem::about) > 0;
     }
 
     [[nodiscard]] Reading node_reading(const NodeSummary& node) const {
@@ -160,44 +159,31 @@ class Cards {
     }
 
     [[nodiscard]] Reading failover_of(const GroupSummary& group, NodeId owner) const {
-        for (const DataSummary& data : status_.data)
-            if (data.group == group.name && data.failover != DataFailover::kRisky &&
-                (data.failover == DataFailover::kByAdmin || !data.record.yielded.empty()))
-                return {"odd", "No automatic failover: an admin has to replace a failed primary"};
-        std::vector<std::string> able, unable;
-        for (std::size_t r = 0; r < status_.nodes.size(); ++r) {
-            const NodeId id = node_id(r);
-            if (id == owner) continue;
-            if (const ObstacleRow* const why = obstacles(status_, group, id).first();
-                why == nullptr)
-                able.push_back(name(id));
-            else
-                unable.push_back(fmt::format("{} {}", name(id), why->words));
+        const GroupVerdict& verdict = verdict_.of(group);
+        if (verdict.failover == Failover::kByAdmin)
+            return {"odd", "No automatic failover: an admin has to replace a failed primary"};
+        std::vector<std::string> able, unsure, reasons;
+        for (const auto& [node, spare] : verdict.spares) {
+            if (spare.answer == Takeover::kYes) able.push_back(name(node));
+            if (spare.answer == Takeover::kMaybe) unsure.push_back(name(node));
+            reasons.push_back(fmt::format("{} {}", name(node), spare.why));
         }
-        const std::string none = fmt::format("If {} fails, no node can take over", name(owner));
-        if (able.empty())
-            return {"odd", fmt::format("{}{}{}", none, unable.empty() ? "" : ": ",
-                                       fmt::join(unable, ", "))};
-        if (status_.quorum && status_.quorum->present <= status_.quorum->needed)
-            return {"odd", none + ": the cluster would have no quorum"};
-        const auto cannot_fence = [](const NodeSummary& n) { return !n.fence_trouble.empty(); };
-        const auto replica_has_trouble = [&](const DataSummary& data) {
-            return data.group == group.name &&
-                   std::ranges::any_of(data.copies, [&](const CopySummary& copy) {
-                       return copy.node != owner && data.is_in_sync(copy) && has_trouble(copy);
-                   });
-        };
-        if (std::ranges::any_of(status_.nodes, cannot_fence) ||
-            std::ranges::any_of(status_.data, replica_has_trouble) ||
-            (status_.witness && (!status_.witness->heard || !status_.witness->counts())))
-            return {"odd", fmt::format("If {} fails, {} might not be able to take over",
-                                       name(owner), fmt::join(able, " or "))};
-        return {"good",
-                fmt::format("If {} fails, {} can take over", name(owner), fmt::join(able, " or "))};
+        const std::string head = fmt::format("If {} fails, ", name(owner));
+        const std::string who = fmt::to_string(fmt::join(able.empty() ? unsure : able, " or "));
+        const std::string why =
+            able.empty() && !reasons.empty() ? fmt::format(": {}", fmt::join(reasons, ", ")) : "";
+        if (verdict.failover == Failover::kAutomatic)
+            return {"good", head + who + " can take over"};
+        if (verdict.failover == Failover::kDoubtful)
+            return {"odd", head + who + " might not be able to take over" + why};
+        return {"odd",
+                head + "no node can take over" +
+                    (verdict.failover == Failover::kNoQuorum ? ": the cluster would have no quorum"
+                                                             : why)};
     }
 
     [[nodiscard]] std::string reason_of(const GroupSummary& group) const {
-        if (has_outage_of(problems_, group.name)) return {};
+        if (verdict_.of(group).is_explained) return {};
         if (!group.decided_by || group.cause.kind == CauseKind::kUnknown) return group.reason;
         if (group.cause.kind == CauseKind::kRunsThere) return group.remarks;
         return fmt::format("Reason: {}{}{}", cause_of(group),
@@ -225,16 +211,18 @@ class Cards {
                       fmt::format("{} on {}", to_string(is), name(id))};
         if (group.owner != id) return group_tile(group, state, {});
         if (group.age) state.text += " since " + time_before(*group.age);
-        if (is == GroupState::kRunning && !is_served(group))
-            state.text += group.unreachable ? ", but clients cannot reach it" : ", but not healthy";
-        if (!is_served(group)) return group_tile(group, state, {});
         const auto runs = [](const auto& each) { return each.second == GroupState::kRunning; };
         if (std::ranges::count_if(group.by_node, runs) > 1)
             return group_tile(group, state,
                               signed_line({"bad", "The group is also running on another node"}));
+        const bool is_served = verdict_.of(group).is_served();
+        if (is == GroupState::kRunning && !is_served)
+            state.text += group.unreachable ? ", but clients cannot reach it" : ", but not healthy";
+        if (!is_served) return group_tile(group, state, {});
         state.tone = group.maintenance ? "odd" : "good";
-        return group_tile(group, state,
-                          group.maintenance ? "" : signed_line(failover_of(group, id)));
+        return group_tile(
+            group, state,
+            group.maintenance || group.is_stopped ? "" : signed_line(failover_of(group, id)));
     }
 
     // A status has only the links between the node that answers and its peers.
@@ -324,8 +312,7 @@ class Cards {
             if (group.owner && state_on(group, *group.owner)) continue;
             if (std::ranges::any_of(group.by_node, has_it)) continue;
             groups += group_tile(
-                group,
-                {group.maintenance || group.is_stopped ? "odd" : "bad", to_string(group.state)},
+                group, {verdict_.of(group).lacks_service() ? "bad" : "odd", to_string(group.state)},
                 {});
         }
         return groups.empty() ? "" : card("Groups", {"idle", "Not seen running"}, groups);
@@ -347,16 +334,16 @@ class Cards {
     }
 
     const ClusterStatus& status_;
-    const Problems& problems_;
+    const Verdict& verdict_;
     std::int64_t said_ms_;
     std::int64_t now_ms_;
 };
 
 }  // namespace
 
-std::string cards_section(const ClusterStatus& status, const Problems& problems,
-                          std::int64_t said_ms, std::int64_t now_ms) {
-    return Cards(status, problems, said_ms, now_ms).section();
+std::string cards_section(const ClusterStatus& status, const Verdict& verdict, std::int64_t said_ms,
+                          std::int64_t now_ms) {
+    return Cards(status, verdict, said_ms, now_ms).section();
 }
 
 }  // namespace hb::web

@@ -219,7 +219,7 @@ ExitCode run_status(const StatusOptions& options) {
     if (options.watch) return watch_status(options, std::move(*client));
     const auto status = client->status();
     if (!status) return fail(status.error());
-    const std::vector<Problem> problems = find_problems(*status);
+    const std::vector<Problem> problems = judge(*status).problems;
     Look look = look_of_terminal();
     look.details = options.details;
     if (options.json)
@@ -227,7 +227,7 @@ ExitCode run_status(const StatusOptions& options) {
     else
         print_with_colours(options.check ? show_verdict(*status, problems, look)
                                          : show(*status, look));
-    const bool is_well = problems.empty() && (!options.wait || in_progress(*status).empty());
+    const bool is_well = problems.empty() && (!options.wait || judge(*status).in_progress.empty());
     return options.check && !is_well ? ExitCode::kTrouble : ExitCode::kDone;
 }
 

@@ -152,7 +152,7 @@ Outcome<Report> rehearse(const Options& options) {
     for (const auto& [name, pid] : daemons_of(client->master_pid()))
         daemons.push_back(name);
     Report report{.plan = make_plan(*status, loaded.settings, daemons, options.has_hands),
-                  .problems = find_problems(*status)};
+                  .problems = judge(*status).problems};
     if (!report.problems.empty()) return report;
     if (!options.json) fmt::print("{}", show_plan(report.plan));
     if (options.dry_run) return report;

@@ -43,7 +43,7 @@ control::Outcome<ClusterStatus> end_of_change(const std::string& run_dir, std::u
                 "timed out while waiting for the configuration change to start on this node"});
         if (own.change != id || is_open(own.change_phase)) continue;
         ended = std::min(ended, runtime::now());
-        if (in_progress(*status).empty() || runtime::now() > ended + kRestAfterChange)
+        if (judge(*status).in_progress.empty() || runtime::now() > ended + kRestAfterChange)
             return *status;
     }
     return std::unexpected(Trouble{

@@ -342,7 +342,7 @@ class NodeCommand {
             const auto now = control::present_status(options_.run_dir);
             has_come = now && std::ranges::any_of(now->nodes, is_there);
             if (!has_come) continue;
-            if (in_progress(*now).empty()) break;
+            if (judge(*now).in_progress.empty()) break;
             end = std::min(end, runtime::now() + kComesToRestWithin);
         }
         if (has_come) return {};

@@ -75,7 +75,7 @@ bool is_at_rest(ClusterStatus status) {
     for (NodeSummary& node : status.nodes)
         for (GroupFilesState& files : node.record.group_files.groups)
             if (!files.is_new && !files.is_on_trial && !files.differences.empty()) files.digest = 1;
-    return in_progress(status).empty();
+    return judge(status).in_progress.empty();
 }
 
 bool awaits_witness(const ClusterStatus& status) {
@@ -262,7 +262,7 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
         fmt::print(stderr, "hactl: ha-suite does not answer: see journalctl -u ha-suite\n");
         return ExitCode::kLost;
     }
-    const std::vector<Problem> problems = find_problems(*last);
+    const std::vector<Problem> problems = judge(*last).problems;
     fmt::print("{}", show_verdict(*last, problems));
     for (const GroupSummary& group : last->groups)
         if (group.state == GroupState::kRunning && group.owner)

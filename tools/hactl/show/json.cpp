@@ -103,7 +103,8 @@ Json node_json(const NodeSummary& node) {
     };
 }
 
-Json group_json(const ClusterStatus& status, const GroupSummary& group) {
+Json group_json(const ClusterStatus& status, const GroupSummary& group,
+                const GroupVerdict& verdict) {
     const auto name = [&](NodeId node) { return status.nodes.at(rank(node)).name; };
     Json nodes = Json::object(), cannot_run = Json::object(), ill = Json::object();
     for (const auto& [node, state] : group.by_node)
@@ -112,6 +113,9 @@ Json group_json(const ClusterStatus& status, const GroupSummary& group) {
         cannot_run[name(node)] = why;
     for (const auto& [node, why] : group.ill)
         ill[name(node)] = why;
+    Json takeover = Json::object();
+    for (const auto& [node, spare] : verdict.spares)
+        takeover[name(node)] = to_string(spare.answer);
     Json slow_stop = nullptr;
     if (const auto& stop = group.slow_stop)
         slow_stop = {{"node", name(stop->node)},
@@ -125,7 +129,7 @@ Json group_json(const ClusterStatus& status, const GroupSummary& group) {
         {"state", to_string(group.state)},
         {"reason", group.reason},
         {"cause", to_string(group.cause.kind)},
-        {"served", is_served(group)},
+        {"served", verdict.is_served()},
         {"age_ms", ms(group.age)},
         {"down_ms", ms(group.down_for)},
         {"nodes", nodes},
@@ -139,7 +143,16 @@ Json group_json(const ClusterStatus& status, const GroupSummary& group) {
         {"cannot_run", cannot_run},
         {"health_fails", ill},
         {"blocked_by", group.blocked_by.empty() ? Json(nullptr) : Json(group.blocked_by)},
+        {"takeover", takeover},
+        {"failover", to_string(verdict.failover)},
     };
+}
+
+Json groups_json(const ClusterStatus& status, const Verdict& verdict) {
+    Json all = Json::array();
+    for (const GroupSummary& group : status.groups)
+        all.push_back(group_json(status, group, verdict.of(group)));
+    return all;
 }
 
 Json ping_json(const PingSummary& ping) {
@@ -155,15 +168,16 @@ Json ping_json(const PingSummary& ping) {
     };
 }
 
-Json problems_json(const ClusterStatus& status) {
+Json problems_json(const Problems& problems) {
     Json all = Json::array();
-    for (const Problem& p : find_problems(status))
+    for (const Problem& p : problems)
         all.push_back({{"id", p.id},
                        {"about", p.about.empty() ? Json(nullptr) : Json(p.about)},
                        {"outage", p.is_outage},
                        {"text", p.text},
                        {"remedy", p.remedy},
-                       {"details", p.details}});
+                       {"details", p.details},
+                       {"severity", to_string(p.harm)}});
     return all;
 }
 
@@ -260,11 +274,10 @@ std::string data_json(const ClusterStatus& status) {
 
 std::string status_json(const ClusterStatus& status, int indent) {
     const NodeSummary& self = status.nodes.at(rank(status.self));
-    Json nodes = Json::array(), groups = Json::array(), pings = Json::array();
+    const Verdict verdict = judge(status);
+    Json nodes = Json::array(), pings = Json::array();
     for (const NodeSummary& node : status.nodes)
         nodes.push_back(node_json(node));
-    for (const GroupSummary& group : status.groups)
-        groups.push_back(group_json(status, group));
     for (const PingSummary& ping : status.pings)
         pings.push_back(ping_json(ping));
     const Json json = {
@@ -276,10 +289,10 @@ std::string status_json(const ClusterStatus& status, int indent) {
         {"nodes", nodes},
         {"witness", witness_json(status)},
         {"ping_nodes", pings},
-        {"groups", groups},
+        {"groups", groups_json(status, verdict)},
         {"data", all_data_json(status)},
-        {"problems", problems_json(status)},
-        {"in_progress", in_progress(status)},
+        {"problems", problems_json(verdict.problems)},
+        {"in_progress", verdict.in_progress},
         {"ready", status.readiness ? Json(status.readiness->awaited.empty()) : Json(nullptr)},
         {"not_ready", status.readiness.value_or(HostReadiness{}).awaited},
     };
@@ -342,10 +355,7 @@ std::string health_json(const ClusterStatus& status, bool all_pass) {
 
 std::string request_json(bool ok, bool has_changed, const std::string& text,
                          const std::optional<ClusterStatus>& after) {
-    Json groups = Json::array();
-    if (after)
-        for (const GroupSummary& group : after->groups)
-            groups.push_back(group_json(*after, group));
+    const Json groups = after ? groups_json(*after, judge(*after)) : Json::array();
     return Json{
         {"version", 1}, {"ok", ok}, {"changed", has_changed}, {"text", text}, {"groups", groups}}
         .dump(2, ' ', false, Json::error_handler_t::replace);

@@ -30,17 +30,18 @@ std::string performance(const ClusterStatus& status, std::size_t problems) {
 }  // namespace
 
 NagiosAnswer nagios(const ClusterStatus& status) {
-    const std::vector<Problem> problems = find_problems(status);
+    const Verdict verdict = judge(status);
+    const Problems& problems = verdict.problems;
     const std::string numbers = performance(status, problems.size());
     if (problems.empty())
         return {NagiosState::kOk,
-                fmt::format("HA OK: {} | {}\n", verdict(status, problems), numbers)};
-    const bool is_outage = problems.front().is_outage;
-    std::string text = fmt::format("HA {}: {} | {}\n", is_outage ? "CRITICAL" : "WARNING",
+                fmt::format("HA OK: {} | {}\n", headline(status, verdict), numbers)};
+    const bool is_critical = verdict.is_critical();
+    std::string text = fmt::format("HA {}: {} | {}\n", is_critical ? "CRITICAL" : "WARNING",
                                    plain(problems.front().text), numbers);
     for (const Problem& problem : problems)
         text += fmt::format("{}. What to do: {}\n", plain(problem.text), plain(problem.remedy));
-    return {is_outage ? NagiosState::kCritical : NagiosState::kWarning, text};
+    return {is_critical ? NagiosState::kCritical : NagiosState::kWarning, text};
 }
 
 NagiosState run_nagios(const std::string& run_dir) {

@@ -15,7 +15,7 @@ struct NagiosAnswer {
     NagiosState state = NagiosState::kUnknown;
     std::string text;
 };
-// Critical: clients are without a service.
+// Critical: clients are without a service, or a group may have two owners.
 [[nodiscard]] NagiosAnswer nagios(const ClusterStatus& status);
 
 // Prints it. The suite does not answer: critical, since nothing here takes over.

@@ -192,9 +192,10 @@ std::string witness_text(const ClusterStatus& status, const WitnessSummary& witn
     return witness.heard ? text + ", in use" : text;
 }
 
-std::string group_text(const ClusterStatus& status, const GroupSummary& group) {
+std::string group_text(const ClusterStatus& status, const GroupSummary& group,
+                       const Verdict& verdict) {
     std::string text = group.label.empty() ? "" : group.name + ", ";
-    text += has_failed_in_maintenance(group) ? "not working" : to_string(group.state);
+    text += has_failed_in_maintenance(group, verdict) ? "not working" : to_string(group.state);
     if (group.owner) {
         text += group.state == GroupState::kStopped ? ", to run on " : " on ";
         text += name_of(status, *group.owner);
@@ -206,7 +207,7 @@ std::string group_text(const ClusterStatus& status, const GroupSummary& group) {
     // Each attempt to start the group changes its state, but the outage goes on.
     if (group.down_for)
         text += fmt::format(", without service for {}", people_time(*group.down_for));
-    else if (group.age && !has_failed_in_maintenance(group))
+    else if (group.age && !has_failed_in_maintenance(group, verdict))
         text += fmt::format(", for {}", people_time(*group.age));
     return text;
 }
@@ -215,11 +216,12 @@ std::string group_text(const ClusterStatus& status, const GroupSummary& group) {
 
 std::string show_verdict(const ClusterStatus& status, const std::vector<Problem>& problems,
                          const Look& look) {
-    const bool outage = !problems.empty() && problems.front().is_outage;
-    std::string text = coloured(verdict(status, problems),
-                                problems.empty() ? kGreen
-                                : outage         ? kRed
-                                                 : kYellow,
+    Verdict verdict = judge(status);
+    verdict.problems = problems;
+    std::string text = coloured(headline(status, verdict),
+                                problems.empty()        ? kGreen
+                                : verdict.is_critical() ? kRed
+                                                        : kYellow,
                                 look) +
                        "\n";
     for (std::size_t i = 0; i < problems.size(); ++i) {
@@ -247,8 +249,8 @@ std::string show(const ClusterStatus& status, const Look& look) {
         width = std::max(width, group.shown().size());
     width = std::min<std::size_t>(width, 32);  // one long name does not push all others away
 
-    const Problems problems = find_problems(status);
-    std::string text = show_verdict(status, problems, look) + "\n";
+    const Verdict verdict = judge(status);
+    std::string text = show_verdict(status, verdict.problems, look) + "\n";
     for (const std::string& sentence : paths_that_no_node_has(status))
         text += row("Warning: ", sentence + ".", look);
     text += row("", view_line(status), look);
@@ -276,8 +278,8 @@ std::string show(const ClusterStatus& status, const Look& look) {
     if (status.witness) add(status.witness->host, witness_text(status, *status.witness));
     text += "\nGroups\n";
     for (const GroupSummary& group : status.groups) {
-        add(group.shown(), group_text(status, group));
-        if (!group.reason.empty() && !has_outage_of(problems, group.name)) add("", group.reason);
+        add(group.shown(), group_text(status, group, verdict));
+        if (!group.reason.empty() && !verdict.of(group).is_explained) add("", group.reason);
     }
     if (status.groups.empty()) text += "  none: haresources is empty\n";
     if (!status.data.empty()) text += "\nReplicated data\n";

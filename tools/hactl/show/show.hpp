@@ -19,15 +19,17 @@ namespace hb::hactl {
 }
 
 // Nothing stops such a group, so its state remains "running".
-[[nodiscard]] inline bool has_failed_in_maintenance(const GroupSummary& group) {
-    return group.maintenance && group.state == GroupState::kRunning && !is_served(group);
+[[nodiscard]] inline bool has_failed_in_maintenance(const GroupSummary& group,
+                                                    const Verdict& verdict) {
+    return group.maintenance && group.state == GroupState::kRunning &&
+           !verdict.of(group).is_served();
 }
 
 // How it is shown. Nothing is wrapped where `columns` is 0: programs read lines.
 struct Look {
     unsigned columns = 0;
     bool colour = false;
-    bool details = false;  // of the problems
+    bool details = false;  // of the problems, and of the membership
 };
 
 // Begins with the verdict.

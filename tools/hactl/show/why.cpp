@@ -76,7 +76,7 @@ const GroupMoment* waiting(const GroupSummary& group, const GroupStory& story) {
 std::string headline(const ClusterStatus& status, const GroupSummary& group,
                      const GroupStory& story, std::int64_t now_ns) {
     std::string text = where(status, group);
-    if (has_failed_in_maintenance(group))
+    if (has_failed_in_maintenance(group, judge(status)))
         text = fmt::format("{} is not working, and is left alone in maintenance", group.shown());
     else if (const GroupMoment* m = since(group, story); m == nullptr)
         text += fmt::format(". This was already the case at {}", clock(story.began_ns));

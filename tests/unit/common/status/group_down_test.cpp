@@ -34,7 +34,7 @@ class GroupDown : public testing::Test {
         group().reason = "THE LONG REASON";
     }
     GroupSummary& group() { return status_.groups[0]; }
-    Problem first() { return find_problems(status_).at(0); }
+    Problem first() { return judge(status_).problems.at(0); }
     void stop() { group().state = group().by_node[kA] = GroupState::kStopped; }
     void lose_peer(const char* rule) {
         stop();
@@ -66,7 +66,7 @@ class GroupDown : public testing::Test {
 TEST_F(GroupDown, ACheckThatFailsEverywhereIsOneProblemThatIsSaidOnce) {
     group().ill = {{kA, "at length"}, {kB, "at length"}};
     both_report("health all http http://127.0.0.1/healthz\n", {.fails = true, .said = "404"});
-    ASSERT_EQ(find_problems(status_).size(), 1U);
+    ASSERT_EQ(judge(status_).problems.size(), 1U);
     EXPECT_EQ(first().id, "health-fails");
     EXPECT_THAT(first().text, AllOf(HasSubstr(" /healthz "), HasSubstr("both"), HasSubstr("404")));
     EXPECT_TRUE(has_once(hactl::show(status_), first().text));
@@ -145,7 +145,7 @@ TEST_F(GroupDown, ARecordThatTheWitnessDoubtsIsNotCalledUpToDate) {
     status_.data = {{.group = "another group",
                      .record = {.id = {64, 2}, .set = {{kA, 1}}},
                      .copies = {{kA, {}}, {kB, {}}}}};
-    EXPECT_EQ(std::ranges::count(find_problems(status_), "data-one-copy", &Problem::id), 0);
+    EXPECT_EQ(std::ranges::count(judge(status_).problems, "data-one-copy", &Problem::id), 0);
     const auto offers_loss = HasSubstr("'hactl lost node2 --accept-data-loss'");
     EXPECT_THAT(first().remedy, AllOf(offers_loss, HasSubstr("start node2")));
     status_.data[0].record.forced_over = {32, 1};  // the data of node2 would not be served any more

@@ -30,7 +30,7 @@ ClusterStatus healthy() {
 
 std::vector<std::string> ids(const ClusterStatus& status) {
     std::vector<std::string> result;
-    for (const Problem& problem : find_problems(status))
+    for (const Problem& problem : judge(status).problems)
         result.push_back(problem.id);
     return result;
 }
@@ -38,7 +38,7 @@ std::vector<std::string> ids(const ClusterStatus& status) {
 TEST(Verdict, SaysThatAllIsWell) {
     const ClusterStatus status = healthy();
     EXPECT_THAT(ids(status), ElementsAre());
-    EXPECT_EQ(verdict(status, {}), "All well: 2 nodes, 2 groups.");
+    EXPECT_EQ(headline(status, judge(status)), "All well: 2 nodes, 2 groups.");
 }
 
 // As hb-membership composes it, so long after the start.
@@ -47,8 +47,8 @@ class VerdictOverTime : public testing::Test {
     VerdictOverTime() { at(0s); }
     std::string at(Duration time) {
         passing_.fill(status_, MonoTime{} + time);
-        const Problems problems = find_problems(status_);
-        return problems.empty() ? verdict(status_, problems) : problems.front().text;
+        const Problems problems = judge(status_).problems;
+        return problems.empty() ? headline(status_, judge(status_)) : problems.front().text;
     }
     void first_group_is(GroupState state) {
         status_.groups[0].state = status_.groups[0].by_node[kA] = state;
@@ -103,7 +103,7 @@ TEST(Verdict, EachSilenceOfTheWitnessHasItsOwnSentence) {
     for (const WitnessSilence why : {kUnknown, kNoName, kNoRoute, kNotListening, kNoAnswer}) {
         ClusterStatus status = healthy();
         status.witness = WitnessSummary{.host = "third", .silence = why};
-        texts.insert(find_problems(status).at(0).text);
+        texts.insert(judge(status).problems.at(0).text);
     }
     EXPECT_EQ(texts.size(), 5U);
 }
@@ -268,7 +268,7 @@ TEST(Verdict, NamesEachProblem) {
         SCOPED_TRACE(row.id);
         ClusterStatus status = healthy();
         row.happens(status);
-        const std::vector<Problem> found = find_problems(status);
+        const std::vector<Problem> found = judge(status).problems;
         ASSERT_THAT(ids(status), ElementsAre(row.id));
         EXPECT_THAT(found[0].text + found[0].details, HasSubstr(row.text));
         EXPECT_FALSE(found[0].remedy.empty());
@@ -279,7 +279,7 @@ TEST(Verdict, WarnsThatAnUnreachablePeerMayStillRunTheGroups) {
     ClusterStatus status = healthy();
     status.nodes[1].status = NodeStatus::kDead;
     const auto details = [&] {
-        for (const Problem& problem : find_problems(status))
+        for (const Problem& problem : judge(status).problems)
             if (problem.id == "node-dead") return problem.details;
         return std::string();
     };
@@ -294,11 +294,11 @@ TEST(Verdict, OutagesComeFirstAndGroupsHaveTheirLabels) {
     status.groups[0].may_run_twice = true;
     status.groups[1].label = "web";
     status.groups[1].state = GroupState::kUnknown;
-    const std::vector<Problem> found = find_problems(status);
+    const std::vector<Problem> found = judge(status).problems;
     EXPECT_THAT(ids(status), ElementsAre("group-down", "may-run-twice", "node-dead"));
     EXPECT_THAT(found[0].text, HasSubstr("web is not running on any reachable node"));
     EXPECT_EQ(found[0].about, "10.0.0.6");
-    EXPECT_EQ(verdict(status, found), "3 problems:");
+    EXPECT_EQ(headline(status, judge(status)), "3 problems:");
 }
 
 TEST(Verdict, AnUnpluggedNodeNamesItsCablesFirst) {
@@ -307,7 +307,7 @@ TEST(Verdict, AnUnpluggedNodeNamesItsCablesFirst) {
     status.nodes[1].links[1].state = {.fault = ipc::LinkFault::kNoCarrier};
     EXPECT_THAT(ids(status), testing::Not(testing::Contains("node-unplugged")));
     status.nodes[1].links[0].state = status.nodes[1].links[1].state;
-    const Problem first = find_problems(status).at(0);
+    const Problem first = judge(status).problems.at(0);
     EXPECT_EQ(first.id, "node-unplugged");
     EXPECT_THAT(first.text, HasSubstr("(eth0, eth1)"));
     EXPECT_TRUE(first.is_outage);
@@ -316,7 +316,7 @@ TEST(Verdict, AnUnpluggedNodeNamesItsCablesFirst) {
 TEST(Verdict, ASilentWitnessIsLookedForBeforeItsKeyIsSuspected) {
     ClusterStatus status = healthy();
     status.witness.emplace().silence = WitnessSilence::kNoAnswer;
-    EXPECT_THAT(find_problems(status).at(0).remedy,
+    EXPECT_THAT(judge(status).problems.at(0).remedy,
                 testing::StartsWith("check that the witness host is on"));
 }
 

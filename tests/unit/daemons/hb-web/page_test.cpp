@@ -48,7 +48,7 @@ TEST(Page, SaysWhatIsWrongAndWhatHappened) {
     incidents.see(kTakeover, kNow);
     const std::string text = page(status, kNow, incidents, kNow + 1000);
     EXPECT_THAT(text, HasSubstr(">Outage of 10.0.0.6</h1>"));
-    EXPECT_THAT(text, HasSubstr(as_markup(find_problems(status).front().text)));
+    EXPECT_THAT(text, HasSubstr(as_markup(judge(status).problems.front().text)));
     EXPECT_THAT(text, HasSubstr("web runs on node1, 1.03 s after node2 was lost"));
     EXPECT_THAT(text, HasSubstr("Clients were without service for 1.03 s."));
     EXPECT_THAT(text, HasSubstr("&lt;script&gt;alert(1)&lt;/script&gt;"));

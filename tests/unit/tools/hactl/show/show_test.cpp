@@ -47,7 +47,7 @@ TEST(Show, AHealthyPairWithAFault) {
 
 TEST(Show, VersionsAndWhereARestartIsDue) {
     ClusterStatus status = two_nodes();
-    const std::size_t problems = find_problems(status).size();
+    const std::size_t problems = judge(status).problems.size();
     status.nodes[0].release = {.version = "0.3.0", .restart_due = false};
     status.nodes[1].release = {.version = "0.2.0", .restart_due = true};
     const std::string text = show(status);
@@ -60,7 +60,7 @@ TEST(Show, VersionsAndWhereARestartIsDue) {
         "ha-suite needs a restart on node2, because the installed programs differ "
         "from the running ones. When all nodes have the package, run: hactl upgrade\n"))
         << text;
-    EXPECT_EQ(find_problems(status).size(), problems);
+    EXPECT_EQ(judge(status).problems.size(), problems);
 }
 
 TEST(Show, DaemonsThatTellNoVersionAreOlderThanTheTool) {

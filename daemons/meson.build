@@ -152,7 +152,6 @@ core_sources += files(
 
 # What carries it out.
 process_sources += files(
-  'hb-health/process_list.cpp',
   'shared/checker_link.cpp',
   'skeleton/arguments.cpp',
   'skeleton/checker_start.cpp',
@@ -304,6 +303,7 @@ daemon_sources += files(
   'hb-web/page_history.cpp',
   'hb-web/web_server.cpp',
   'shared/clients.cpp',
+  'shared/program_files.cpp',
   'shared/tree_access.cpp',
   'shared/network/address_service.cpp',
   'shared/network/announcer.cpp',

@@ -2,9 +2,6 @@
 join = [find_program('unit/join.py'), '@OUTPUT@', '@INPUT@']
 # Each of the joined files pays for GoogleTest's templates: never fewer than 11 tests in one.
 tests_in_one = get_option('unity_size') > 22 ? get_option('unity_size') / 2 : 11
-paths_dep = declare_dependency(link_with: static_library('paths', '../tools/ha-lab/lab/paths.cpp', include_directories: root_inc,
-  cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
-             '-DHB_BUILD_ROOT="@0@"'.format(meson.project_build_root())]))
 subdir('lab')
 if not get_option('tests')
   subdir_done()

@@ -2,6 +2,7 @@ common_sources += files(
   'fingerprint.cpp',
   'ip_address.cpp',
   'markup.cpp',
+  'secret_values.cpp',
   'text.cpp',
 )
 

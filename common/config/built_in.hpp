@@ -3,7 +3,7 @@
 // haresources, `hactl check`, the OCF meta-data and validate-all. The table is
 // common/config/agents/agents.def.
 //
-// Pure, but for `check_host`, which looks at this host.
+// What an agent needs of this host is in host/agent_needs.hpp.
 #pragma once
 
 #include <cstdint>
@@ -66,9 +66,8 @@ struct BuiltInAgent {
     // Newer than the first release: what a host has under this name goes on being used.
     bool gives_way = false;
     AgentTimes times;
-    // What the kinds and `required` do not say. Both may be null; called only when those are right.
+    // What the kinds and `required` do not say. It may be null; called only when those are right.
     void (*check)(const Parameters& given, ParameterProblems& problems) = nullptr;
-    void (*check_host)(const Parameters& given, ParameterProblems& problems) = nullptr;
 };
 
 [[nodiscard]] std::span<const BuiltInAgent* const> built_in_agents();

@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "common/config/address_spec.hpp"
+#include "common/config/agents/containers.hpp"
 #include "common/config/agents/ip_srcaddr.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/data_spec.hpp"
-#include "common/config/host/compose_files.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/suggest.hpp"
 

@@ -223,4 +223,9 @@ Word take_quoted_word(Line& line) {
     return word;
 }
 
+bool is_dopd(std::string_view command) {
+    const std::string_view program = command.substr(0, command.find_first_of(" \t"));
+    return program.substr(program.rfind('/') + 1) == "dopd";
+}
+
 }  // namespace hb::config

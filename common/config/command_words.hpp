@@ -43,4 +43,7 @@ struct CommandWords {
 // As take_word(), but blanks in quotes do not end the word. It keeps its quotes.
 [[nodiscard]] Word take_quoted_word(Line& line);
 
+// Does this command of a respawn line start dopd?
+[[nodiscard]] bool is_dopd(std::string_view command);
+
 }  // namespace hb::config

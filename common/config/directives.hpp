@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "common/config/settings.hpp"
-#include "common/ipc/program.hpp"
+#include "common/model/program.hpp"
 
 namespace hb::config {
 

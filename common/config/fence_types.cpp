@@ -1,10 +1,7 @@
 #include "common/config/fence_types.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
-
-#include "common/config/host/find_agent.hpp"
 
 namespace hb::config {
 namespace {
@@ -98,14 +95,6 @@ bool is_secret_parameter(std::string_view name) {
            name.find("token") != std::string_view::npos || name == "hexadecimal_kg" ||
            name.find("identity_file") != std::string_view::npos ||
            name.find("key") != std::string_view::npos;
-}
-
-std::string find_fence_agent(const std::string& agent) {
-    static constexpr std::array kDirectories = {"/usr/sbin/", "/usr/local/sbin/", "/sbin/"};
-    if (agent.starts_with('/')) return is_executable_file(agent) ? agent : std::string();
-    for (const char* directory : kDirectories)
-        if (is_executable_file(directory + agent)) return directory + agent;
-    return {};
 }
 
 }  // namespace hb::config

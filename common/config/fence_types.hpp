@@ -46,8 +46,4 @@ struct FenceType {
 // Parameters that are passwords or name them: never shown to anybody.
 [[nodiscard]] bool is_secret_parameter(std::string_view name);
 
-// The program of an agent: an absolute path as it is, else where Debian's fence-agents are. Empty:
-// there is none.
-[[nodiscard]] std::string find_fence_agent(const std::string& agent);
-
 }  // namespace hb::config

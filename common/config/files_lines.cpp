@@ -8,6 +8,7 @@
 #include <set>
 
 #include "common/base/fingerprint.hpp"
+#include "common/base/version.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/suggest.hpp"
@@ -61,7 +62,12 @@ void check_mounts(const FilesLine& line, const Settings& settings, Diagnostics& 
 
 }  // namespace
 
-std::vector<FilesLine> files_of(const Settings& settings, const Group& group) {
+std::string installed_driver(const std::string& driver) {
+    return fmt::format("{}/hb-{}", kLibexecDir, driver);
+}
+
+std::vector<FilesLine> files_of(const Settings& settings, const Group& group,
+                                FindDriver find_driver) {
     std::vector<FilesLine> lines;
     for (const FilesLine& line : settings.files)
         if (is_line_of(line, group)) lines.push_back(line);
@@ -69,7 +75,7 @@ std::vector<FilesLine> files_of(const Settings& settings, const Group& group) {
     for (const DataSpec& spec : data_specs(settings))
         for (FilesLine& line : lines)
             if (spec.group == group.name && has_files_of(line, spec))
-                spec.row().complete_files_line(spec, line);
+                spec.row().complete_files_line(spec, find_driver(spec.driver), line);
     return lines;
 }
 

@@ -17,8 +17,14 @@ inline constexpr std::string_view kStagingPrefix = ".ha-suite-";
 
 struct DataSpec;
 
+// Returns the program of a built-in driver. Whoever runs it passes nearby_driver(), which also
+// looks into the build directory.
+using FindDriver = std::string (*)(const std::string& driver);
+[[nodiscard]] std::string installed_driver(const std::string& driver);
+
 // A line for the files of a database has the options that its driver implies.
-[[nodiscard]] std::vector<FilesLine> files_of(const Settings& settings, const Group& group);
+[[nodiscard]] std::vector<FilesLine> files_of(const Settings& settings, const Group& group,
+                                              FindDriver find_driver = installed_driver);
 [[nodiscard]] bool has_files_of(const FilesLine& line, const DataSpec& spec);
 // As it follows `files` in ha.cf.
 [[nodiscard]] std::string line_of(const FilesLine& line);

@@ -9,7 +9,6 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/ha_cf_parser.hpp"
-#include "common/config/host/drbd_words.hpp"
 #include "common/config/redaction.hpp"
 #include "common/config/values.hpp"
 

@@ -15,7 +15,6 @@
 #include "common/config/data_spec.hpp"
 #include "common/config/encoding.hpp"
 #include "common/config/files_lines.hpp"
-#include "common/config/host/drbd_words.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/look_alikes.hpp"
 #include "common/config/parser.hpp"
@@ -75,7 +74,7 @@ class HaresourcesParser {
   public:
     HaresourcesParser(Settings& settings, Diagnostics& diagnostics)
         : settings_(settings), diagnostics_(diagnostics) {}
-    void parse(std::string_view text, std::string_view file, const AgentDirectories* agents);
+    void parse(std::string_view text, std::string_view file, const ChooseDrbd& choose_drbd);
 
   private:
     struct Place {
@@ -165,12 +164,12 @@ bool looks_like_ipv6(std::string_view word, std::string_view type) {
 }
 
 void HaresourcesParser::parse(std::string_view text, std::string_view file,
-                              const AgentDirectories* agents) {
+                              const ChooseDrbd& choose_drbd) {
     const std::vector<Line> lines = split_lines(text, file, Comments::kAnywhere, diagnostics_);
     for (const LogicalLine& line : logical_lines(lines, diagnostics_))
         if (!is_cut_off(line)) take_group(line.words);
     name_look_alikes(lines, Comments::kAnywhere, diagnostics_);
-    if (agents != nullptr) choose_built_in_drbd(settings_, *agents);
+    if (choose_drbd) choose_drbd(settings_);
     check_labels();
     leave_out_own_pings();
     if (settings_.groups.empty() && !diagnostics_.has_errors())
@@ -539,9 +538,9 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
 }  // namespace
 
 void parse_haresources(std::string_view text, Settings& settings, Diagnostics& diagnostics,
-                       std::string_view file, const AgentDirectories* agents) {
+                       std::string_view file, const ChooseDrbd& choose_drbd) {
     const std::optional<std::string> decoded = decode(text, file, Comments::kAnywhere, diagnostics);
-    HaresourcesParser(settings, diagnostics).parse(decoded ? *decoded : text, file, agents);
+    HaresourcesParser(settings, diagnostics).parse(decoded ? *decoded : text, file, choose_drbd);
 }
 
 }  // namespace hb::config

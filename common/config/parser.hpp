@@ -7,6 +7,7 @@
 // running.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -18,8 +19,6 @@
 #include "common/config/settings.hpp"
 
 namespace hb::config {
-
-struct AgentDirectories;
 
 // Where values were written that Settings keeps without a position.
 struct Places {
@@ -53,11 +52,13 @@ struct Parsed {
 // Media whose port is that of `udpport`.
 [[nodiscard]] bool uses_udpport(const Medium& medium);
 
+// Sets Resource::is_drbd, which depends on the scripts of a host (host/drbd_words.hpp).
+using ChooseDrbd = std::function<void(Settings&)>;
+
 // haresources: appends to settings.groups. With no nodes in `settings` (ha.cf could not be read)
-// node names are not looked up. Without `agents`, drbddisk is taken for a script.
+// node names are not looked up. Without `choose_drbd`, drbddisk is taken for a script.
 void parse_haresources(std::string_view text, Settings& settings, Diagnostics& diagnostics,
-                       std::string_view file = "haresources",
-                       const AgentDirectories* agents = nullptr);
+                       std::string_view file = "haresources", const ChooseDrbd& choose_drbd = {});
 
 // The file of a `stonith` line: one device a line; appends to settings.fencing. With no nodes in
 // `settings` nothing is looked up. No diagnostic ever quotes a parameter's value.

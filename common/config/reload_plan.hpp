@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "common/config/directives.hpp"
-#include "common/config/host/load.hpp"
-#include "common/ipc/program.hpp"
+#include "common/config/loaded.hpp"
+#include "common/model/program.hpp"
 #include "common/model/reload_outcome.hpp"
 
 namespace hb::config {

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "common/base/limits.hpp"
-#include "common/log/secret_values.hpp"
+#include "common/base/secret_values.hpp"
 
 namespace hb::config {
 

@@ -35,6 +35,7 @@
 #include "common/base/event.hpp"
 #include "common/base/fields.hpp"
 #include "common/ipc/admin.hpp"
+#include "common/ipc/comm_membership.hpp"
 #include "common/model/cluster_files.hpp"
 #include "common/model/cluster_status.hpp"
 #include "common/model/group_story.hpp"

@@ -10,7 +10,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "common/log/secret_values.hpp"
+#include "common/base/secret_values.hpp"
 
 namespace hb::log {
 

@@ -1,2 +1,2 @@
-common_sources += files('rate_limiter.cpp', 'secret_values.cpp')
+common_sources += files('rate_limiter.cpp')
 process_sources += files('backlog.cpp', 'format.cpp', 'logger.cpp')

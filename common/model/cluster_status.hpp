@@ -12,14 +12,15 @@
 
 #include "common/base/fields.hpp"
 #include "common/base/time.hpp"
-#include "common/ipc/comm_membership.hpp"
 #include "common/model/checks_topic.hpp"
 #include "common/model/cluster_state.hpp"
 #include "common/model/ids.hpp"
+#include "common/model/link_state.hpp"
 #include "common/model/obstacle.hpp"
 #include "common/model/outage_record.hpp"
 #include "common/model/readiness.hpp"
 #include "common/model/status_view.hpp"
+#include "common/model/witness.hpp"
 
 namespace hb {
 

@@ -2,6 +2,7 @@
 // section 18). Nodes compare fingerprints, so a change to fingerprint_of() needs a new format.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -171,5 +172,9 @@ struct TreeResult {
               HB_F(states, Most{limits::kTreeEntries}),
               HB_F(missing, Most{GroupFilesState::kMostMissing}, Sentence{limits::kTreeTextBytes}))
 };
+
+[[nodiscard]] inline std::string parent_of(const std::string& path) {
+    return path.substr(0, std::max<std::size_t>(path.rfind('/'), 1));
+}
 
 }  // namespace hb

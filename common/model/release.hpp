@@ -1,5 +1,5 @@
-// Which ha-suite runs on a node, for people. Nothing is decided by it: what a peer can do is known
-// from the fields that it sends, not from its version.
+// Which ha-suite runs on a node. The protocol does not depend on it: what a peer can do is known
+// from the fields that it sends. Only common/compat/ compares versions.
 #pragma once
 
 #include <cstddef>
@@ -21,10 +21,5 @@ struct Release {
     std::optional<bool> restart_due;
     HB_FIELDS(Release, HB_F(version, Sentence{kVersionBytes}), HB_F(restart_due, YesOrNo{}))
 };
-
-// The earlier releases refuse a `files` line in ha.cf.
-[[nodiscard]] inline bool keeps_group_files(const Release& release) {
-    return release.version != kUntoldVersion && release.version != "0.2.0";
-}
 
 }  // namespace hb

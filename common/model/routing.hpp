@@ -10,6 +10,7 @@
 
 #include "common/base/fields.hpp"
 #include "common/base/ip_address.hpp"
+#include "common/base/text.hpp"
 #include "common/base/time.hpp"
 
 namespace hb {
@@ -84,5 +85,14 @@ struct RoutingReport {
     std::optional<BgpState> bgp = {};  // none until the daemon has been asked
     HB_FIELDS(RoutingReport, HB_F(serial), HB_F(used), HB_F(bgp))
 };
+
+// Returns the first number of the version that follows `title` in some output of FRR.
+[[nodiscard]] inline std::optional<unsigned> frr_version_after(std::string_view title,
+                                                               std::string_view text) {
+    const std::size_t at = text.find(title);
+    if (at == text.npos) return std::nullopt;
+    text.remove_prefix(at + title.size());
+    return whole_number<unsigned>(take_until(text, '.'));
+}
 
 }  // namespace hb

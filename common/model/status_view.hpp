@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "common/base/time.hpp"
-#include "common/ipc/comm_membership.hpp"
 #include "common/model/checks_topic.hpp"
 #include "common/model/cluster_state.hpp"
 #include "common/model/ids.hpp"
+#include "common/model/link_state.hpp"
 #include "common/model/witness.hpp"
 
 namespace hb {

@@ -3,9 +3,9 @@
 #include "common/base/event.hpp"
 #include "common/base/time.hpp"
 #include "common/base/words.hpp"
-#include "common/ipc/program.hpp"
 #include "common/model/cluster_state.hpp"
 #include "common/model/frame.hpp"
+#include "common/model/program.hpp"
 
 namespace hb {
 

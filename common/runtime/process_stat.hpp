@@ -48,4 +48,9 @@ struct ProcessStat {
     return parse_process_stat(text);
 }
 
+// Whether /proc keeps the processes of other users from this one (hidepid).
+[[nodiscard]] inline bool hides_processes() {
+    return !read_process_stat(1);
+}
+
 }  // namespace hb::runtime

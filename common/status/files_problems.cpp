@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/text.hpp"
+#include "common/compat/releases.hpp"
 #include "common/status/problem_table.hpp"
 
 namespace hb {

@@ -10,6 +10,7 @@
 #include "common/base/assert.hpp"
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
+#include "common/config/host/agent_needs.hpp"
 #include "daemons/hb-agent/meta_data.hpp"
 
 namespace hb::agent {
@@ -47,9 +48,7 @@ Call make_call(const config::BuiltInAgent& about, config::Parameters given,
 }
 
 Answer validate(const Agent& agent, const config::BuiltInAgent& about, const Call& call) {
-    config::ParameterProblems problems;
-    if (about.check_host != nullptr) about.check_host(call.parameters, problems);
-    for (const config::ParameterProblem& problem : problems) {
+    for (const config::ParameterProblem& problem : problems_on_host(about, call.parameters)) {
         if (problem.is_error) return {Code::kNotInstalled, problem.text};
         say(problem.text);
     }

@@ -43,10 +43,6 @@ struct Dialect {
 extern const Dialect kBird;
 extern const Dialect kFrr;
 
-// Returns the first number of the version that follows `title` in some output of FRR.
-[[nodiscard]] std::optional<unsigned> frr_version_after(std::string_view title,
-                                                        std::string_view text);
-
 // Returns the sessions, without the families of `addresses` that the daemon would not export. A
 // standby with such a mistake would otherwise look fit until it has the group.
 [[nodiscard]] BgpState state_of_sessions(const Dialect& dialect, const Ask& ask,

@@ -94,13 +94,6 @@ std::string export_mistake_of_frr(const Ask& ask, bool is_v4) {
 
 }  // namespace
 
-std::optional<unsigned> frr_version_after(std::string_view title, std::string_view text) {
-    const std::size_t at = text.find(title);
-    if (at == text.npos) return std::nullopt;
-    text.remove_prefix(at + title.size());
-    return whole_number<unsigned>(take_until(text, '.'));
-}
-
 const Dialect kFrr = {.daemon = "FRR",
                       .socket = "/run/frr/bgpd.vty",
                       .companion = "zebra.vty",

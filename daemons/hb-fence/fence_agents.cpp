@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/config/fence_types.hpp"
+#include "common/config/host/find_agent.hpp"
 #include "daemons/hb-fence/agent_rules.hpp"
 
 namespace hb::fence {

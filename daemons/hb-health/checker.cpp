@@ -11,6 +11,7 @@
 #include "common/ipc/health_checker.hpp"
 #include "common/runtime/channel.hpp"
 #include "daemons/hb-health/host_checks.hpp"
+#include "daemons/skeleton/checker_start.hpp"
 #include "daemons/skeleton/line_command.hpp"
 #include "proto/codec.hpp"
 
@@ -56,7 +57,7 @@ int run_checker(const std::vector<std::string>& arguments) {
         });
     };
     channel = std::make_unique<runtime::Channel>(
-        loop, runtime::UniqueFd(kCheckerFd),
+        loop, runtime::UniqueFd(skeleton::kCheckerFd),
         runtime::Channel::Callbacks{
             .on_message = [&](std::string_view bytes,
                               const std::vector<runtime::UniqueFd>&) noexcept { hear(bytes); },

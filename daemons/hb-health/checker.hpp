@@ -7,9 +7,6 @@
 
 namespace hb::health {
 
-// The command: a channel to who asks has to be on descriptor kCheckerFd.
-inline constexpr int kCheckerFd = 3;
-
 // Makes the checks that it was started with, and no others, when it is asked to. Ends with its
 // channel. `arguments`: the option for private words; from a hb-master of 0.1.0, the lines.
 [[nodiscard]] int run_checker(const std::vector<std::string>& arguments);

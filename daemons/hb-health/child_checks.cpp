@@ -17,6 +17,7 @@
 #include "common/config/host/script_environment.hpp"
 #include "common/config/redaction.hpp"
 #include "common/runtime/child_process.hpp"
+#include "common/runtime/process_stat.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-health/answers.hpp"
 #include "daemons/hb-health/process_list.hpp"
@@ -50,7 +51,7 @@ int look_for_file(const std::string& path) {
 
 int look_for_process(const std::string& name) {
     if (process_runs(name)) return 0;
-    return hides_processes() ? kProcessesHidden : kNoProcess;
+    return runtime::hides_processes() ? kProcessesHidden : kNoProcess;
 }
 
 CheckResult result_of_look(const config::HealthCheck& check, const runtime::ExitStatus& end) {

@@ -24,14 +24,9 @@
 #include "common/config/settings.hpp"
 #include "common/ipc/health_resource.hpp"
 #include "common/ipc/master.hpp"
+#include "common/model/check_result.hpp"
 
 namespace hb::health {
-
-struct CheckResult {
-    std::string problem;   // empty: it passed
-    bool is_known = true;  // false: the problem kept it from being made, and says nothing of groups
-    std::string output;    // of a program that passed: its one line for people
-};
 
 struct HealthSettings {
     struct Check {

@@ -68,8 +68,4 @@ void kill_descendants(pid_t pid) {
         ::kill(member, SIGKILL);
 }
 
-bool hides_processes() {
-    return head_of_file("/proc/1/comm").empty();
-}
-
 }  // namespace hb::health

@@ -9,8 +9,6 @@
 namespace hb::health {
 
 [[nodiscard]] bool process_runs(const std::string& name);
-// Whether /proc keeps the processes of other users from this one (hidepid).
-[[nodiscard]] bool hides_processes();
 
 // Kills a child of this process with its descendants, also those that have left its process group,
 // as the commands of timeout(1) and su(1) do.

@@ -15,6 +15,7 @@
 
 #include "common/base/limits.hpp"
 #include "common/base/overloaded.hpp"
+#include "common/config/host/find_agent.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
@@ -42,7 +43,7 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
       settings_(suite_, logs_,
                 [this] {
                     boot_guard_.disable_services();
-                    group_files_.configure(suite_.prepared.loaded.settings);
+                    group_files_.configure(suite_.prepared.loaded.settings, config::nearby_driver);
                     troubles_.reloaded();
                 }),
       supervisor_(suite_.loop, *this, settings_, suite_.core),
@@ -86,7 +87,7 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
                        "(PR_SET_CHILD_SUBREAPER failed). Startup continues");
     logs_.look_at_files();
     open_control_socket();
-    group_files_.configure(suite_.prepared.loaded.settings);
+    group_files_.configure(suite_.prepared.loaded.settings, config::nearby_driver);
 }
 
 MasterDaemon::~MasterDaemon() {

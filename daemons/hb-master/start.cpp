@@ -22,7 +22,7 @@
 #include "common/base/limits.hpp"
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
-#include "common/ipc/program.hpp"
+#include "common/model/program.hpp"
 #include "common/model/state_table.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
@@ -252,28 +252,6 @@ void configure_log(const config::Settings& settings, log::Logger& log) {
     log.set_least(settings.debug > 0 ? Level::kDebug : Level::kInfo);
     log.set_facility(log::syslog_facility(settings.logfacility));
     log.set_classic_files(settings.classic_log_lines);
-}
-
-std::string find_program(const std::string& dir, const std::string& name) {
-    for (const std::string& path : {dir + "/" + name, dir + "/" + name + "/" + name}) {
-        struct stat there{};
-        if (::stat(path.c_str(), &there) == 0 && S_ISREG(there.st_mode) &&
-            ::access(path.c_str(), X_OK) == 0)
-            return path;
-    }
-    return {};
-}
-
-const char* program_file(const std::string& path) {
-    constexpr int kAboveThoseOfChildren = 20;
-    static std::map<std::string, std::string> held;
-    const auto [at, is_first] = held.try_emplace(path);
-    if (is_first) {
-        const runtime::UniqueFd file(::open(path.c_str(), O_PATH | O_CLOEXEC));
-        const int fd = ::fcntl(file.get(), F_DUPFD_CLOEXEC, kAboveThoseOfChildren);
-        if (fd >= 0) at->second = fmt::format("/proc/self/fd/{}", fd);
-    }
-    return at->second.empty() ? nullptr : at->second.c_str();
 }
 
 // Before anything reads the configuration: what this node had begun to take, it has.

@@ -16,6 +16,7 @@
 #include "daemons/hb-master/run_lock.hpp"
 #include "daemons/hb-master/state/generation_store.hpp"
 #include "daemons/shared/clients.hpp"
+#include "daemons/shared/program_files.hpp"
 
 namespace hb::master {
 
@@ -23,16 +24,6 @@ inline constexpr int kExitFailed = 1;
 inline constexpr int kExitUsage = 2;
 inline constexpr int kExitPermission = 4;
 inline constexpr int kExitNotConfigured = 6;  // as Heartbeat, and LSB
-
-struct Options {
-    std::string config_dir;
-    std::string state_dir;
-    std::string run_dir;
-    std::string libexec_dir;
-    std::string node;  // empty: nodeinfo, or uname -n
-    log::Target log = log::Target::kStderr;
-    bool realtime = true;
-};
 
 // Everything that the shell runs with.
 struct Prepared {
@@ -62,15 +53,8 @@ Result<config::ClusterChange> settle_change(const Options& options, log::Logger&
 [[nodiscard]] config::Assessment assess_here(const Options& options,
                                              const config::GivenTexts& texts,
                                              const config::Loaded* running);
-// The file to start that program from: the one that was there at the first call, also when an
-// upgrade has put another in its place. So both ends of a channel stay one build.
-[[nodiscard]] const char* program_file(const std::string& path);
 // From here on the log is what ha.cf says of it, but for its files.
 void configure_log(const config::Settings& settings, log::Logger& log);
-
-// Where a daemon's program is: installed (`dir`/hb-comm), or in a build tree
-// (`dir`/hb-comm/hb-comm).
-[[nodiscard]] std::string find_program(const std::string& dir, const std::string& name);
 
 void log_diagnostics(const std::vector<config::Diagnostic>& diagnostics, log::Logger& log);
 

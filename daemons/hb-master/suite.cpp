@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/config/checks/data_guards.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/compare.hpp"
+#include "common/config/data_guards.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/redaction.hpp"
 #include "common/wire/data_password.hpp"

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "common/base/fingerprint.hpp"
-#include "common/log/secret_values.hpp"
+#include "common/base/secret_values.hpp"
 
 namespace hb::role {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/secret_values.hpp"
 #include "common/base/text.hpp"
-#include "common/log/secret_values.hpp"
 #include "common/model/group_name.hpp"
 
 namespace hb::web {

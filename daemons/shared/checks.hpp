@@ -5,8 +5,8 @@
 #include <string>
 
 #include "common/config/settings.hpp"
+#include "common/model/check_result.hpp"
 #include "common/runtime/unique_fd.hpp"
-#include "daemons/hb-health/health_core.hpp"
 
 namespace hb::health {
 

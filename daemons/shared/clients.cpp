@@ -17,7 +17,7 @@
 #include "common/config/redaction.hpp"
 #include "common/model/message_ways.hpp"
 #include "common/runtime/private_words.hpp"
-#include "daemons/hb-master/start.hpp"
+#include "daemons/shared/program_files.hpp"
 #include "daemons/skeleton/arguments.hpp"
 #include "daemons/skeleton/checker_start.hpp"
 #include "daemons/skeleton/line_command.hpp"

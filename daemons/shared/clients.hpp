@@ -10,13 +10,22 @@
 
 #include "common/config/host/load.hpp"
 #include "common/log/logger.hpp"
+#include "common/model/client_line.hpp"
 #include "common/runtime/child_process.hpp"
-#include "daemons/hb-master/core/supervisor_core.hpp"
 #include "daemons/skeleton/program_table.hpp"
 
 namespace hb::master {
 
-struct Options;
+// The command line of hb-master.
+struct Options {
+    std::string config_dir;
+    std::string state_dir;
+    std::string run_dir;
+    std::string libexec_dir;
+    std::string node;  // empty: nodeinfo, or uname -n
+    log::Target log = log::Target::kStderr;
+    bool realtime = true;
+};
 
 inline constexpr int kMemoryFd = 3;  // of a client that has one
 

@@ -15,7 +15,6 @@
 #include "common/model/own_lines.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/trusted_path.hpp"
-#include "daemons/hb-master/group_files/tree_rules.hpp"
 
 namespace hb::master {
 

@@ -13,6 +13,7 @@
 namespace hb::skeleton {
 
 inline constexpr char kCheckerOption[] = "--checker";
+inline constexpr int kCheckerFd = 3;  // its channel to the process that asks
 
 // How the checker of that user (empty: the default one) is started by root, with those of `checks`
 // that are its own. None: there is no such user.

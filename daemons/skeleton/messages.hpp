@@ -6,7 +6,7 @@
 
 #include "common/base/result.hpp"
 #include "common/ipc/message.hpp"
-#include "common/ipc/program.hpp"
+#include "common/model/program.hpp"
 
 namespace hb::skeleton {
 

@@ -12,7 +12,7 @@
 #include <optional>
 
 #include "common/base/result.hpp"
-#include "common/ipc/program.hpp"
+#include "common/model/program.hpp"
 #include "common/runtime/privileges.hpp"
 
 namespace hb::skeleton {

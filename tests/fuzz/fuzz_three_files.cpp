@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "common/base/assert.hpp"
+#include "common/base/secret_values.hpp"
 #include "common/config/checks/assess.hpp"
 #include "common/config/checks/check_exposure.hpp"
 #include "common/config/compare.hpp"
@@ -13,7 +14,6 @@
 #include "common/config/regroup.hpp"
 #include "common/config/reload_plan.hpp"
 #include "common/ipc/master.hpp"
-#include "common/log/secret_values.hpp"
 #include "proto/codec.hpp"
 
 namespace {

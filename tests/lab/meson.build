@@ -1,44 +1,16 @@
 # The lab needs root and network namespaces; its tests are skipped (77) without. Most of them wait: side
 # by side, more of them than there are processors (meson test --num-processes 6).
-threads_dep = dependency('threads')
 
-lab_os_lib = static_library('lab_os', '../../tools/ha-lab/lab/os.cpp',
-  include_directories: root_inc, dependencies: [fmt_dep, threads_dep])
-
-lab_init = executable('hb-lab-init', '../../tools/ha-lab/lab/node_init.cpp',
+lab_init = executable('hb-lab-init', lab_init_source,
   include_directories: root_inc, link_with: lab_os_lib, dependencies: [fmt_dep, nlohmann_dep])
 
 # Stands in for the ioctls of a watchdog device, inside hb-master.
 # Loaded before everything else, so no sanitizer's.
-watchdog_shim = shared_library('watchdog_shim', '../../tools/ha-lab/lab/watchdog_shim.cpp',
+watchdog_shim = shared_library('watchdog_shim', watchdog_shim_source,
   cpp_args: get_option('fuzz') ? ['-fno-sanitize=all'] : [])
 
 # All that may run in a lab.
 lab_programs = [lab_init, watchdog_shim, hactl] + suite_programs + heartbeat_commands
-
-commit_judge_lib = static_library('commit_judge', '../../tools/ha-lab/lab/commit_judge.cpp',
-  include_directories: root_inc, dependencies: fmt_dep)
-
-lab_lib = static_library('lab',
-  '../../tools/ha-lab/lab/address_watch.cpp', '../../tools/ha-lab/lab/arp_packet.cpp', '../../tools/ha-lab/lab/arp_watch.cpp', '../../tools/ha-lab/lab/bgp_network.cpp', '../../tools/ha-lab/lab/bmc.cpp', '../../tools/ha-lab/lab/cluster.cpp', '../../tools/ha-lab/lab/commit_writers.cpp', '../../tools/ha-lab/lab/disk_watch.cpp', 'heartbeat_3.cpp', '../../tools/ha-lab/lab/init_link.cpp', '../../tools/ha-lab/lab/lab.cpp', '../../tools/ha-lab/lab/log_book.cpp', '../../tools/ha-lab/lab/loop_device.cpp',
-  '../../tools/ha-lab/lab/net_namespace.cpp', '../../tools/ha-lab/lab/node.cpp', '../../tools/ha-lab/lab/node_cgroup.cpp', '../../tools/ha-lab/lab/probe.cpp', '../../tools/ha-lab/lab/pump.cpp', '../../tools/ha-lab/lab/replicated_postgresql.cpp', '../../tools/ha-lab/lab/rtnl.cpp', 'serial_cable.cpp', '../../tools/ha-lab/lab/shared_disk.cpp', '../../tools/ha-lab/lab/sql_session.cpp', 'stranger.cpp', '../../tools/ha-lab/lab/vault.cpp', '../../tools/ha-lab/lab/waiting_clients.cpp', '../../tools/ha-lab/lab/watchdog_stand_in.cpp', '../../tools/ha-lab/lab/web_service.cpp', '../../tools/ha-lab/lab/witness_host.cpp',
-  include_directories: root_inc, link_with: lab_os_lib,
-  dependencies: [nlohmann_dep, threads_dep, tool_dep, paths_dep, dependency('libpq')],
-)
-lab_dep = declare_dependency(link_with: [lab_lib, lab_os_lib, commit_judge_lib], include_directories: root_inc,
-  dependencies: [nlohmann_dep, threads_dep, tool_dep, paths_dep])
-
-# What `ha-lab scenario` tells (tools/ha-lab).
-scenario_files = files('../../tools/ha-lab/scenarios/narrator.cpp', '../../tools/ha-lab/scenarios/scenario_needs.cpp', '../../tools/ha-lab/scenarios/scenarios.cpp', '../../tools/ha-lab/scenarios/scenarios_data.cpp', '../../tools/ha-lab/scenarios/scenarios_rolling.cpp')
-
-# The plans and judges of `ha-lab chaos`. They need no lab, and the unit tests use them too.
-chaos_core_files = []
-foreach name : ['circumstances', 'judge_commands', 'judge_data', 'judge_groups', 'judge_processes', 'judge_status', 'judges',
-    'kinds', 'plan', 'service', 'story', 'coverage', 'judge_disks', 'scripts']
-  chaos_core_files += files('../../tools/ha-lab/chaos' / name + '.cpp')
-endforeach
-chaos_core_dep = declare_dependency(dependencies: common_dep,
-  link_with: static_library('chaos_core', chaos_core_files, link_with: commit_judge_lib, dependencies: common_dep))
 
 if not get_option('tests')
   subdir_done()
@@ -151,7 +123,8 @@ foreach file : lab_files
   endif
 endforeach
 fixtures_lib = static_library('lab_fixtures', 'lab_main.cpp', 'data_faults.cpp', 'database_test.cpp',
-  'fault_play.cpp', 'nats_client.cpp', 'recipe.cpp', '../../tools/ha-lab/keepalived.cpp',
+  'fault_play.cpp', 'heartbeat_3.cpp', 'nats_client.cpp', 'recipe.cpp', 'serial_cable.cpp', 'stranger.cpp',
+  '../../tools/ha-lab/keepalived.cpp',
   dependencies: [lab_dep, gtest_dep, gmock_dep, core_dep])
 lab_test = executable('lab_test', get_option('unity') == 'on' ? joined_stories : lab_files,
   override_options: 'unity=off', link_whole: fixtures_lib,

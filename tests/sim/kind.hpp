@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "common/ipc/program.hpp"
+#include "common/model/program.hpp"
 #include "daemons/hb-master/core/topology.hpp"
 
 namespace hb::sim {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "common/base/secret_values.hpp"
 #include "common/config/suggest.hpp"
-#include "common/log/secret_values.hpp"
 #include "common/model/group_name.hpp"
 
 namespace hb::control {

@@ -1,16 +1,31 @@
 # What every `ha-lab scenario` plays with. It looks for them before it begins.
 scenario_programs = [lab_init, hactl] + suite_links
 
-# What plays the histories of `ha-lab chaos`. Their plans and judges are listed in tests/lab/meson.build.
-chaos_lib = static_library('chaos',
-  'chaos/admin.cpp', 'chaos/campaign.cpp', 'chaos/database.cpp', 'chaos/disks.cpp', 'chaos/observer.cpp',
-  'chaos/player.cpp', 'chaos/stage.cpp', 'chaos/stall_watch.cpp',
-  'chaos/drive.cpp', 'chaos/known_faults.cpp', 'chaos/programs.cpp', 'chaos/set_up.cpp', 'chaos/workers.cpp',
-  dependencies: [lab_dep, chaos_core_dep])
-
 # For people, from the build directory; it is not installed.
 ha_lab = executable('ha-lab',
-  'bench.cpp', 'bench_addresses.cpp', 'bench_clients.cpp', 'bench_files.cpp', 'bench_health.cpp', 'bench_many_nodes.cpp', 'bench_postgresql.cpp', 'bench_percentiles.cpp', 'bench_routed.cpp', 'bench_rest.cpp', 'bench_table.cpp', 'bench_witness.cpp', 'enter.cpp', 'keepalived.cpp', 'lab_commands.cpp', 'lab_server.cpp', 'main.cpp', 'patroni.cpp', scenario_files,
+  'bench.cpp',
+  'bench_addresses.cpp',
+  'bench_clients.cpp',
+  'bench_files.cpp',
+  'bench_health.cpp',
+  'bench_many_nodes.cpp',
+  'bench_percentiles.cpp',
+  'bench_postgresql.cpp',
+  'bench_rest.cpp',
+  'bench_routed.cpp',
+  'bench_table.cpp',
+  'bench_witness.cpp',
+  'enter.cpp',
+  'keepalived.cpp',
+  'lab_commands.cpp',
+  'lab_server.cpp',
+  'main.cpp',
+  'patroni.cpp',
+  'scenarios/narrator.cpp',
+  'scenarios/scenario_needs.cpp',
+  'scenarios/scenarios.cpp',
+  'scenarios/scenarios_data.cpp',
+  'scenarios/scenarios_rolling.cpp',
   link_with: chaos_lib, dependencies: [lab_dep, core_dep, cli11_dep], link_depends: lab_init)
 alias_target('first-story', ha_lab, scenario_programs)
 alias_target('demo', ha_lab, lab_programs)

@@ -1,9 +1,10 @@
 // Container and Compose: a service that Docker or Podman runs.
+#include "common/config/agents/containers.hpp"
+
 #include <fmt/format.h>
 
 #include "common/base/text.hpp"
 #include "common/config/agents/descriptions.hpp"
-#include "common/config/host/compose_files.hpp"
 #include "common/config/lexer.hpp"
 
 namespace hb::config {
@@ -85,6 +86,18 @@ void check_container_words(const Parameters& given, ParameterProblems& problems)
 constexpr AgentTimes kOfContainers{.start = 60, .stop = 60, .monitor = 20, .interval = 10};
 
 }  // namespace
+
+std::vector<std::string> comma_list(std::string_view text) {
+    if (text.empty()) return {};
+    const std::vector<std::string_view> items = split(text, ',');
+    return {items.begin(), items.end()};
+}
+
+bool is_project_name(std::string_view name) {
+    return name.find_first_not_of("_-") == 0 &&
+           name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") ==
+               std::string_view::npos;
+}
 
 const BuiltInAgent kContainerAgent = {
     .type = kContainerType,

@@ -2,8 +2,6 @@
 #include <fmt/format.h>
 
 #include "common/config/agents/descriptions.hpp"
-#include "common/config/host/find_agent.hpp"
-#include "common/config/host/interpreter.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/provider_addresses.hpp"
 
@@ -29,18 +27,6 @@ void check_provider_paths(const Parameters& given, ParameterProblems& problems) 
                                                   name, printable(path))});
 }
 
-// These are no errors, because the service does not depend on them.
-void check_provider_programs(const Parameters& given, ParameterProblems& problems) {
-    for (const auto& [name, path] : given) {
-        const std::string why = is_executable_file(path) ? interpreter_of(path).problem
-                                                         : "it is missing or not executable";
-        if (!why.empty())
-            problems.push_back(
-                {name, fmt::format("{}: the program {} cannot be run: {}", name, path, why),
-                 false});
-    }
-}
-
 }  // namespace
 
 const BuiltInAgent kProviderAddressAgent = {
@@ -54,7 +40,6 @@ const BuiltInAgent kProviderAddressAgent = {
     .gives_way = true,
     .times = kOfAddresses,
     .check = check_provider_paths,
-    .check_host = check_provider_programs,
 };
 
 }  // namespace hb::config

@@ -13,7 +13,7 @@
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/checks/check_system.hpp"
 #include "common/config/checks/check_traps.hpp"
-#include "common/config/checks/data_guards.hpp"
+#include "common/config/data_guards.hpp"
 #include "common/config/host/groups_file.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/reload_plan.hpp"

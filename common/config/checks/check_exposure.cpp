@@ -9,13 +9,13 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "common/base/secret_values.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/checks/roots_paths.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/host/find_agent.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/public_keys.hpp"
-#include "common/log/secret_values.hpp"
 #include "common/runtime/trusted_path.hpp"
 
 namespace hb::config {

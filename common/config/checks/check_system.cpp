@@ -24,8 +24,10 @@
 #include "common/config/command_words.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/fence_types.hpp"
+#include "common/config/host/agent_needs.hpp"
 #include "common/config/host/compose_files.hpp"
 #include "common/config/host/drbd_words.hpp"
+#include "common/config/host/installed_data.hpp"
 #include "common/config/host/interpreter.hpp"
 #include "common/config/host/own_ucast.hpp"
 #include "common/config/host/rc_scripts.hpp"
@@ -91,10 +93,9 @@ void check_clients(const Settings& settings, Diagnostics& diagnostics) {
 // What an agent of ours finds odd about this host: at the resource's word.
 void check_host(const Resource& resource, Diagnostics& diagnostics) {
     const BuiltInAgent* agent = find_built_in(resource.type);
-    if (agent == nullptr || agent->check_host == nullptr) return;
-    ParameterProblems problems;
-    agent->check_host(built_in_arguments(*agent, resource.args).given, problems);
-    for (const ParameterProblem& problem : problems)
+    if (agent == nullptr) return;
+    const Parameters given = built_in_arguments(*agent, resource.args).given;
+    for (const ParameterProblem& problem : problems_on_host(*agent, given))
         if (problem.is_error)
             diagnostics.error(resource.position, problem.text);
         else
@@ -221,8 +222,8 @@ void check_driver(const Resource& resource, const Settings& settings,
         warn(fmt::format(
             "the option link={} refers to an interface that does not exist on this host",
             spec->link));
-    if (spec->row().host_warnings != nullptr)
-        std::ranges::for_each(spec->row().host_warnings(*spec), warn);
+    if (const auto warnings = installed_data(spec->driver).warnings)
+        std::ranges::for_each(warnings(*spec), warn);
 }
 
 void check_agents(const Settings& settings, const AgentDirectories& directories,

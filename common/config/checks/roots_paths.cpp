@@ -45,7 +45,7 @@ Settings without_harmless_paths(const Settings& given) {
         value.insert(0, name + "=");
     rest.files.clear();
     for (const Group& group : given.groups)
-        for (FilesLine& line : files_of(given, group)) {
+        for (FilesLine& line : files_of(given, group, nearby_driver)) {
             line.paths.clear();  // hb-files refuses these if they have other writers
             line.exceptions.clear();
             rest.files.push_back(std::move(line));

@@ -1,6 +1,6 @@
 // DriverRow: all that the suite knows about a driver of replicated data beyond the contract in
 // docs/reference/drivers.md. A built-in driver has a row in this folder, and its program in
-// daemons/hb-NAME.
+// daemons/hb-NAME. What looks at this host is in common/config/host/installed_data.hpp.
 #pragma once
 
 #include <string>
@@ -23,20 +23,17 @@ struct DriverRow {
     std::string_view product = {};  // for people
     std::string_view service = {};  // of the distribution, which must not be in the group
 
-    // These two are pure.
     Result<void> (*check_instance)(const std::string& instance) = nullptr;
     Result<void> (*check_option)(const std::string& key, const std::string& value) = nullptr;
     // Returns the same text for two instances that mean the same data.
     std::string (*identity)(const std::string& instance) = nullptr;
-    std::vector<std::string> (*host_warnings)(const DataSpec& spec) = nullptr;
-    // For `hactl init`: the only instance on this host, and the unit that the distribution runs it
-    // by.
-    Result<std::string> (*only_instance)() = nullptr;
+    // The unit by which the distribution runs the instance.
     std::string (*unit)(const std::string& instance) = nullptr;
     // The paths of the instance's settings and access rules, for a `files` line
-    // (docs/guide/files.md), and the options that such a line has without saying so. Both are pure.
+    // (docs/guide/files.md), and the options that such a line has without saying so.
     std::vector<std::string> (*files)(const std::string& instance) = nullptr;
-    void (*complete_files_line)(const DataSpec& spec, FilesLine& line) = nullptr;
+    void (*complete_files_line)(const DataSpec& spec, const std::string& program,
+                                FilesLine& line) = nullptr;
 
     [[nodiscard]] bool is_built_in() const { return !name.empty(); }
 };

@@ -1,6 +1,7 @@
+#include "common/config/drivers/postgresql.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -8,36 +9,13 @@
 
 #include "common/base/text.hpp"
 #include "common/config/data_spec.hpp"
-#include "common/config/host/find_agent.hpp"
 #include "common/config/values.hpp"
-#include "common/runtime/package_manager.hpp"
 
 namespace hb::config {
 namespace {
 
 constexpr std::array<std::string_view, 9> kPostgresqlOptions = {
     "copies", "failover", "link", "nodes", "patience", "bindir", "port", "user", "upgrade"};
-constexpr const char* kDebianClusters = "/etc/postgresql";
-// The rpms of PGDG keep their data in VERSION/data, and those of RHEL itself in data.
-constexpr const char* kRpmClusters = "/var/lib/pgsql";
-
-std::vector<std::string> installed_databases() {
-    namespace fs = std::filesystem;
-    std::vector<std::string> found;
-    std::error_code missing;  // a directory that is not there has no clusters
-    const auto is_cluster = [&](const fs::path& directory) {
-        return fs::exists(directory / "postgresql.conf", missing);
-    };
-    for (const fs::path& version : fs::directory_iterator(kDebianClusters, missing))
-        for (const fs::path& cluster : fs::directory_iterator(version, missing))
-            if (is_cluster(cluster)) found.push_back(cluster.lexically_relative(kDebianClusters));
-    for (const fs::path& version : fs::directory_iterator(kRpmClusters, missing))
-        if (is_cluster(version / "data")) found.push_back(version / "data");
-    if (is_cluster(fs::path(kRpmClusters) / "data"))
-        found.push_back(fmt::format("{}/data::bindir=/usr/bin", kRpmClusters));
-    std::ranges::sort(found);
-    return found;
-}
 
 Result<void> check_postgresql_option(const std::string& key, const std::string& value) {
     if (std::ranges::find(kPostgresqlOptions, key) == kPostgresqlOptions.end())
@@ -71,38 +49,6 @@ std::string postgresql_directory(const std::string& instance) {
     return (std::filesystem::path("/var/lib/postgresql") / instance / "").lexically_normal();
 }
 
-std::vector<std::string> postgresql_warnings(const DataSpec& spec) {
-    std::vector<std::string> all;
-    if (!spec.instance.starts_with('/') &&
-        ::access(("/etc/postgresql/" + spec.instance).c_str(), F_OK) != 0)
-        all.push_back(
-            fmt::format("this host has no PostgreSQL cluster {}; run 'pg_lsclusters' to list the "
-                        "existing clusters",
-                        spec.instance));
-    if (const auto bindir = spec.options.find("bindir");
-        bindir != spec.options.end() && !is_executable_file(bindir->second + "/postgres"))
-        all.push_back(fmt::format(
-            "the directory in the option bindir={} does not contain the program 'postgres'",
-            bindir->second));
-    return all;
-}
-
-Result<std::string> only_postgresql() {
-    const std::vector<std::string> found = installed_databases();
-    if (found.size() == 1) return found.front();
-    if (found.empty())
-        return failure(fmt::format(
-            "--replicated: no PostgreSQL cluster was found in {}. {}, or specify a data directory: "
-            "--replicated postgresql::/PATH",
-            runtime::uses_dnf() ? kRpmClusters : kDebianClusters,
-            runtime::uses_dnf() ? "Install the server and run its setup command"
-                                : "Install the package postgresql"));
-    return failure(
-        fmt::format("--replicated: this host has several PostgreSQL clusters ({}). Choose one, for "
-                    "example --replicated postgresql::{}",
-                    fmt::join(found, ", "), found.front()));
-}
-
 std::string postgresql_unit(const std::string& instance) {
     if (!instance.starts_with('/'))
         return fmt::format("postgresql@{}.service", fmt::join(split(instance, '/'), "-"));
@@ -122,13 +68,13 @@ std::vector<std::string> postgresql_files(const std::string& instance) {
     return files;
 }
 
-void complete_postgresql_line(const DataSpec& spec, FilesLine& line) {
+void complete_postgresql_line(const DataSpec& spec, const std::string& program, FilesLine& line) {
     const auto command = [&](const char* action) {
         std::string text;
         for (const auto& [key, value] : spec.options)
             text += fmt::format("HA_DATA_OPTION_{}={} ", key, shell_word(value));
-        return text + fmt::format("{} {} {}", shell_word(driver_path(spec.driver, {})), action,
-                                  shell_word(spec.instance));
+        return text +
+               fmt::format("{} {} {}", shell_word(program), action, shell_word(spec.instance));
     };
     const auto user = spec.options.find("user");
     if (line.user.empty()) line.user = user == spec.options.end() ? "postgres" : user->second;
@@ -148,8 +94,6 @@ constexpr DriverRow kPostgresqlRow{.name = "postgresql",
                                    .check_instance = check_postgresql_instance,
                                    .check_option = check_postgresql_option,
                                    .identity = postgresql_directory,
-                                   .host_warnings = postgresql_warnings,
-                                   .only_instance = only_postgresql,
                                    .unit = postgresql_unit,
                                    .files = postgresql_files,
                                    .complete_files_line = complete_postgresql_line};

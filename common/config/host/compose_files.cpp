@@ -138,18 +138,6 @@ bool needs_its_group(const Group& group, const Resource& resource) {
     });
 }
 
-std::vector<std::string> comma_list(std::string_view text) {
-    if (text.empty()) return {};
-    const std::vector<std::string_view> items = split(text, ',');
-    return {items.begin(), items.end()};
-}
-
-bool is_project_name(std::string_view name) {
-    return name.find_first_not_of("_-") == 0 &&
-           name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") ==
-               std::string_view::npos;
-}
-
 StackPlace place_of_stack(const Parameters& given) {
     namespace fs = std::filesystem;
     std::error_code none;

@@ -6,24 +6,17 @@
 #include <string_view>
 #include <vector>
 
+#include "common/config/agents/containers.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/host/find_agent.hpp"
 #include "common/config/settings.hpp"
 
 namespace hb::config {
 
-inline constexpr std::string_view kComposeType = "Compose";
-inline constexpr std::string_view kContainerType = "Container";
-
 [[nodiscard]] bool is_container_agent(const FoundAgent& agent);
 
 // Whether the stack's files, or the engine, exist only where the group runs.
 [[nodiscard]] bool needs_its_group(const Group& group, const Resource& resource);
-
-// The empty text has no items.
-[[nodiscard]] std::vector<std::string> comma_list(std::string_view text);
-// Every version of compose takes such a name as it is.
-[[nodiscard]] bool is_project_name(std::string_view name);
 
 // What the parameters of a stack name. All paths are absolute.
 struct StackPlace {

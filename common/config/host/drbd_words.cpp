@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/config/command_words.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/host/script_facts.hpp"
 
@@ -65,11 +66,6 @@ void check_drbd_words(const Settings& settings, const AgentDirectories& director
                                 "dopd is not started, because ha-suite replaces it with a built-in "
                                 "DRBD driver. However, no resource uses that driver yet. To use "
                                 "the driver, write drbddisk::RESOURCE in haresources");
-}
-
-bool is_dopd(std::string_view command) {
-    const std::string_view program = command.substr(0, command.find_first_of(" \t"));
-    return program.substr(program.rfind('/') + 1) == "dopd";
 }
 
 }  // namespace hb::config

@@ -15,7 +15,4 @@ void choose_built_in_drbd(Settings& settings, const AgentDirectories& directorie
 void check_drbd_words(const Settings& settings, const AgentDirectories& directories,
                       Diagnostics& diagnostics);
 
-// Does this command of a respawn line start dopd?
-[[nodiscard]] bool is_dopd(std::string_view command);
-
 }  // namespace hb::config

@@ -15,6 +15,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/files_lines.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/suggest.hpp"
 
@@ -370,8 +371,12 @@ AgentDirectories agent_directories(const std::string& config_dir) {
 
 std::string driver_path(const std::string& driver, const AgentDirectories& directories) {
     if (!driver_row(driver).is_built_in()) return directories.replication_d + "/" + driver;
+    return nearby_driver(driver);
+}
+
+std::string nearby_driver(const std::string& driver) {
     const std::string program = "hb-" + driver;
-    std::string path = fmt::format("{}/{}", kLibexecDir, program);
+    std::string path = installed_driver(driver);
     prefer_nearby_program(program, program, path);
     return path;
 }
@@ -396,6 +401,14 @@ Result<FoundAgent> find_agent(const Resource& resource, const AgentDirectories& 
                     "has that name{}",
                     resource.type, directories.resource_d, directories.init_d,
                     suggest_type(resource.type, directories)));
+}
+
+std::string find_fence_agent(const std::string& agent) {
+    static constexpr std::array kDirectories = {"/usr/sbin/", "/usr/local/sbin/", "/sbin/"};
+    if (agent.starts_with('/')) return is_executable_file(agent) ? agent : std::string();
+    for (const char* directory : kDirectories)
+        if (is_executable_file(directory + agent)) return directory + agent;
+    return {};
 }
 
 }  // namespace hb::config

@@ -72,6 +72,8 @@ struct FoundAgent {
 // The program of a driver for replicated data (docs/reference/drivers.md). It may not exist.
 [[nodiscard]] std::string driver_path(const std::string& driver,
                                       const AgentDirectories& directories);
+// The same for a built-in driver: beside the running program, or else where it is installed.
+[[nodiscard]] std::string nearby_driver(const std::string& driver);
 
 struct UnitFile {
     std::string name;  // "nginx.service"
@@ -83,5 +85,9 @@ struct UnitFile {
                                                 const AgentDirectories& directories);
 
 [[nodiscard]] bool is_executable_file(const std::string& path);
+
+// The program of an agent: an absolute path as it is, else where Debian's fence-agents are. Empty:
+// there is none.
+[[nodiscard]] std::string find_fence_agent(const std::string& agent);
 
 }  // namespace hb::config

@@ -16,6 +16,7 @@
 #include "common/config/data_spec.hpp"
 #include "common/config/encoding.hpp"
 #include "common/config/fence_types.hpp"
+#include "common/config/host/drbd_words.hpp"
 #include "common/config/host/find_agent.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/public_keys.hpp"
@@ -259,16 +260,7 @@ void check_key_of_data(const Loaded& loaded, Diagnostics& diagnostics) {
                         key->first, why, kHowToGetAKey));
 }
 
-bool no_errors(const std::vector<Diagnostic>& diagnostics) {
-    return std::ranges::find(diagnostics, Severity::kError, &Diagnostic::severity) ==
-           diagnostics.end();
-}
-
 }  // namespace
-
-bool Loaded::ok() const {
-    return no_errors(diagnostics);
-}
 
 void wipe(Loaded& loaded) {
     wipe(loaded.keys);
@@ -309,8 +301,9 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const G
     if (const Result<std::string> text =
             given.lacks_haresources ? failure("it is not installed") : source.read("haresources")) {
         result.texts.put({.name = "haresources", .text = *text});
-        const AgentDirectories agents = agent_directories(dir);
-        parse_haresources(*text, result.settings, diagnostics, "haresources", &agents);
+        parse_haresources(
+            *text, result.settings, diagnostics, "haresources",
+            [&](Settings& parsed) { choose_built_in_drbd(parsed, agent_directories(dir)); });
     } else {
         diagnostics.error({"haresources", 0, 0}, text.error().text);
     }

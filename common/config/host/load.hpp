@@ -1,4 +1,4 @@
-// Reads the configuration directory (/etc/ha.d): the only part of common/config that opens files.
+// Reads the configuration directory (/etc/ha.d).
 //
 // All errors of all three files in one run. authkeys must belong to root and be closed to group and
 // others. The buffer that held authkeys is wiped; the returned AuthKeys are the caller's to guard.
@@ -9,30 +9,11 @@
 #include <vector>
 
 #include "common/config/file_set.hpp"
-#include "common/config/parser.hpp"
+#include "common/config/loaded.hpp"
 
 namespace hb::config {
 
-struct Loaded {
-    Settings settings;
-    Places places;
-    AuthKeys keys;
-    FileSet texts;               // that were read, of those files that `hactl apply` carries
-    std::string own_node;        // lower case
-    std::optional<NodeId> self;  // its rank; always there when ok()
-    std::vector<Diagnostic> diagnostics;
-    [[nodiscard]] bool ok() const;
-};
-
 void wipe(Loaded& loaded);  // its keys, and the texts that have them
-
-// How a configuration differs from the one in its directory.
-struct GivenTexts {
-    const FileSet* files = nullptr;  // these texts are used instead of the files with their names
-    bool lacks_haresources = false;
-    const std::vector<Group>* groups =
-        nullptr;  // these are used instead of those of haresources (N8)
-};
 
 // `own_node` empty: the first line of `dir`/nodeinfo, or what uname(2) says.
 [[nodiscard]] Loaded load_directory(const std::string& dir, std::string_view own_node = {},

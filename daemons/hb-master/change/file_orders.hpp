@@ -13,7 +13,7 @@
 #include <string>
 
 #include "common/config/file_set.hpp"
-#include "common/config/host/load.hpp"
+#include "common/config/loaded.hpp"
 #include "common/ipc/files.hpp"
 #include "common/runtime/clock.hpp"
 #include "daemons/hb-master/change/change_keeper.hpp"

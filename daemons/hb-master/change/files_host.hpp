@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "common/config/host/load.hpp"
+#include "common/config/loaded.hpp"
 #include "common/ipc/files.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "common/config/host/load.hpp"
+#include "common/config/loaded.hpp"
 #include "common/ipc/master.hpp"
 #include "common/model/reload_outcome.hpp"
 #include "daemons/hb-master/core/supervisor_core.hpp"

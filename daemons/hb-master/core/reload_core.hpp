@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "common/base/time.hpp"
-#include "common/ipc/program.hpp"
+#include "common/model/program.hpp"
 
 namespace hb::master {
 

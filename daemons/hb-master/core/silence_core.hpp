@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "common/base/time.hpp"
-#include "common/ipc/program.hpp"
+#include "common/model/program.hpp"
 
 namespace hb::master {
 

@@ -25,17 +25,11 @@
 
 #include "common/base/event.hpp"
 #include "common/base/time.hpp"
-#include "common/ipc/program.hpp"
+#include "common/model/client_line.hpp"
+#include "common/model/program.hpp"
 #include "daemons/hb-master/core/topology.hpp"
 
 namespace hb::master {
-
-struct ClientLine {
-    std::string user;
-    std::string command;         // for the log
-    std::string arguments = {};  // may be secret; with other ones it is another client
-    bool operator==(const ClientLine&) const = default;
-};
 
 struct SupervisorSettings {
     bool ipfail = false;              // a respawn line asks for it

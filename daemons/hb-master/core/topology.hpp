@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "common/ipc/program.hpp"
+#include "common/model/program.hpp"
 
 namespace hb::master {
 

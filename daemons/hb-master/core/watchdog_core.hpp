@@ -14,7 +14,7 @@
 
 #include "common/base/event.hpp"
 #include "common/base/time.hpp"
-#include "common/ipc/program.hpp"
+#include "common/model/program.hpp"
 #include "daemons/hb-master/core/supervisor_core.hpp"
 
 namespace hb::master {

@@ -29,12 +29,12 @@ GroupFiles::GroupFiles(runtime::Clock& clock, TreeHost& host, std::string reader
           }),
       world_{clock, host, post_, [this] { update(); }} {}
 
-void GroupFiles::configure(const config::Settings& settings) {
+void GroupFiles::configure(const config::Settings& settings, config::FindDriver find_driver) {
     world_.nodes = settings.nodes;
     world_.accepts_files = settings.accept_files;
     std::set<std::uint64_t> named;
     for (const config::Group& group : settings.groups) {
-        FilesLines lines = config::files_of(settings, group);
+        FilesLines lines = config::files_of(settings, group, find_driver);
         if (lines.empty()) continue;
         const std::uint64_t key = *named.insert(config::files_key(group.name)).first;
         std::unique_ptr<TreeKeeper>& keeper = keepers_[key];

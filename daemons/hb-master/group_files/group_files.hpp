@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "common/config/files_lines.hpp"
 #include "common/ipc/master.hpp"
 #include "daemons/hb-master/group_files/group_orders.hpp"
 #include "daemons/hb-master/group_files/tree_keeper.hpp"
@@ -22,7 +23,8 @@ class GroupFiles final : public GroupOrders {
     GroupFiles(runtime::Clock& clock, TreeHost& host, std::string reader, Send send,
                std::function<void()> publish);
 
-    void configure(const config::Settings& settings);
+    void configure(const config::Settings& settings,
+                   config::FindDriver find_driver = config::installed_driver);
     void daemon_started(ipc::Program program);
     void hear(const Parcel& parcel);
     void hear(const ipc::PeersFiles& peers);

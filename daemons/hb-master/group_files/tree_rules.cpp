@@ -85,10 +85,6 @@ std::optional<TreePlace> place_of(const std::string& path, const FilesLines& lin
     return std::nullopt;
 }
 
-std::string parent_of(const std::string& path) {
-    return path.substr(0, std::max<std::size_t>(path.rfind('/'), 1));
-}
-
 std::string why_not_allowed(const TreeEntry& entry, const config::FilesLine& line) {
     if (entry.kind == TreeEntry::Kind::kLink) return {};
     if (!is_directory(entry) && (entry.mode & (S_ISUID | S_ISGID)) != 0)

@@ -29,7 +29,6 @@ struct TreePlace {
 };
 // Returns nothing for a path that no line covers, that is excepted, or that is not normal.
 [[nodiscard]] std::optional<TreePlace> place_of(const std::string& path, const FilesLines& lines);
-[[nodiscard]] std::string parent_of(const std::string& path);
 
 // S2. These return the empty text if there is no objection.
 [[nodiscard]] std::string why_not_allowed(const TreeEntry& entry, const config::FilesLine& line);

@@ -9,7 +9,7 @@
 
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/hb-master/start.hpp"
+#include "daemons/shared/program_files.hpp"
 
 namespace hb::master {
 namespace {

@@ -9,8 +9,8 @@
 #include "common/base/event.hpp"
 #include "common/base/time.hpp"
 #include "common/ipc/comm_membership.hpp"
-#include "common/ipc/program.hpp"
 #include "common/model/cluster_state.hpp"
+#include "common/model/program.hpp"
 
 namespace hb::membership::facts {
 

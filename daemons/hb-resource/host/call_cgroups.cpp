@@ -8,7 +8,7 @@
 #include <cstring>
 #include <utility>
 
-#include "common/log/secret_values.hpp"
+#include "common/base/secret_values.hpp"
 #include "common/runtime/cgroup_tree.hpp"
 
 namespace hb::resource {

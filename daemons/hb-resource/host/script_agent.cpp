@@ -12,11 +12,11 @@
 #include <utility>
 
 #include "common/base/assert.hpp"
+#include "common/base/secret_values.hpp"
 #include "common/config/host/interpreter.hpp"
 #include "common/config/redaction.hpp"
 #include "common/log/line_rate.hpp"
 #include "common/log/rate_limiter.hpp"
-#include "common/log/secret_values.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-resource/groups/ocf_rules.hpp"
 #include "daemons/hb-resource/groups/script_rules.hpp"

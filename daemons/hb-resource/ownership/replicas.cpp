@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/config/checks/data_guards.hpp"
+#include "common/config/data_guards.hpp"
 #include "daemons/hb-resource/data/admin_steps.hpp"
 #include "daemons/hb-resource/data/database_set.hpp"
 #include "daemons/hb-resource/data/mirror_set.hpp"

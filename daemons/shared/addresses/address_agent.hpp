@@ -33,8 +33,8 @@
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/model/operation.hpp"
 #include "common/net/kernel_table.hpp"
-#include "daemons/hb-resource/groups/group_runner.hpp"
 #include "daemons/shared/addresses/findif.hpp"
 
 namespace hb::resource {

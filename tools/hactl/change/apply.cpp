@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <thread>
 
-#include "common/config/checks/data_guards.hpp"
+#include "common/compat/releases.hpp"
+#include "common/config/data_guards.hpp"
+#include "common/config/host/load.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/hactl/change/change_run.hpp"
@@ -156,7 +158,7 @@ class Application {
             std::ranges::none_of(fresh_.health, &config::HealthCheck::on_owner))
             return text;
         for (const NodeSummary& node : status_.nodes)
-            if (node.release.version == "0.2.0")
+            if (obeys_untried_checks(node.release))
                 text += fmt::format(
                     "{} runs ha-suite 0.2.0, which restarts a service also for an on=owner check "
                     "that has never passed.\n",

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/change/cluster_change.hpp"
+#include "common/compat/releases.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/verdict.hpp"
@@ -61,9 +62,9 @@ std::string why_no_change(const ClusterStatus& status, const config::ChangeNotic
         if (is_open(node.record.change_phase))
             return fmt::format("an earlier configuration change is still in progress on {}",
                                node.name);
-        if (node.release.version == kUntoldVersion)
+        if (!follows_changes(node.release))
             return fmt::format("{} runs ha-suite 0.1.0 and must be upgraded first", node.name);
-        if (node.standby && node.name != notice.leaving && node.release.version == "0.2.0")
+        if (node.standby && node.name != notice.leaving && forgets_orders_in_change(node.release))
             return fmt::format(
                 "{0} is on standby, and this change would end the standby by restarting ha-suite. "
                 "Run 'hactl active' on {0} first",

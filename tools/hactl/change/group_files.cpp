@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/compat/releases.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/shown_names.hpp"

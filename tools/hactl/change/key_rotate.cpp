@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/compat/releases.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
@@ -72,7 +73,7 @@ std::string why_nodes_are_not_ready(const ClusterStatus& status) {
     for (std::size_t r = 0; r < status.nodes.size(); ++r) {
         const NodeSummary& node = status.nodes[r];
         if (node_id(r) != status.self && !node.in_view) away.push_back(node.name);
-        if (node.release.version == kUntoldVersion) old.push_back(node.name);
+        if (!follows_changes(node.release)) old.push_back(node.name);
     }
     if (!away.empty())
         return fmt::format(

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "common/compat/releases.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/state_file.hpp"
 
@@ -15,7 +16,7 @@ using control::ExitCode;
 using control::Trouble;
 
 control::Outcome<void> expect_upgraded_daemons(const ClusterStatus& status) {
-    if (status.nodes.at(rank(status.self)).release.version != kUntoldVersion) return {};
+    if (follows_changes(status.nodes.at(rank(status.self)).release)) return {};
     return std::unexpected(Trouble{ExitCode::kRefused,
                                    "refused: this node is still running the daemons of ha-suite "
                                    "0.1.0. Run 'hactl upgrade' to finish the upgrade"});

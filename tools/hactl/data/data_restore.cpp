@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "common/compat/releases.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/group_down.hpp"
 #include "tools/hactl/commands.hpp"

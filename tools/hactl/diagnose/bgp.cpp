@@ -6,9 +6,9 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/host/load.hpp"
+#include "common/model/routing.hpp"
 #include "common/net/local_interfaces.hpp"
 #include "common/runtime/program.hpp"
-#include "daemons/hb-bgp/dialect.hpp"
 #include "tools/hactl/diagnose/bgp_lines.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
 
@@ -37,7 +37,7 @@ unsigned version_of_frr() {
         std::string said;
         if (runtime::run_program(command, &said) != 0) continue;
         for (const char* title : {"FRRouting ", "zebra version "})
-            if (const auto version = bgp::frr_version_after(title, said)) return *version;
+            if (const auto version = frr_version_after(title, said)) return *version;
     }
     return kFrrWithLocalRoutes;
 }

@@ -21,9 +21,8 @@
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/control/client.hpp"
-#include "daemons/hb-health/checker.hpp"
-#include "daemons/hb-master/start.hpp"
 #include "daemons/shared/checker_link.hpp"
+#include "daemons/shared/program_files.hpp"
 #include "daemons/skeleton/checker_start.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
 #include "tools/hactl/files.hpp"
@@ -47,7 +46,7 @@ class Checker {
         auto channel = runtime::make_channel_pair();
         if (!start || !channel || (is_root && !accounts)) return;
         if (!is_root) start->identity.reset();
-        start->fds = {{channel->second.get(), health::kCheckerFd}};
+        start->fds = {{channel->second.get(), skeleton::kCheckerFd}};
         start->death_signal = SIGKILL;
         auto process = runtime::ChildProcess::start(
             loop, *start, {.on_exit = [](const runtime::ExitStatus&) noexcept {}});

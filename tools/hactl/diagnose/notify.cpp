@@ -11,8 +11,8 @@
 #include "common/config/host/load.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/privileges.hpp"
-#include "daemons/hb-master/start.hpp"
 #include "daemons/shared/clients.hpp"
+#include "daemons/shared/program_files.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
 
 namespace hb::hactl {

@@ -5,7 +5,7 @@
 
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
-#include "common/config/checks/data_guards.hpp"
+#include "common/config/data_guards.hpp"
 #include "common/config/host/find_agent.hpp"
 #include "common/model/state_table.hpp"
 #include "common/runtime/child_process.hpp"

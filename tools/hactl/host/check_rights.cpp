@@ -12,8 +12,8 @@
 
 #include "common/config/command_words.hpp"
 #include "common/runtime/child_process.hpp"
+#include "common/runtime/process_stat.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/hb-health/process_list.hpp"
 #include "daemons/skeleton/checker_start.hpp"
 
 namespace hb::hactl {
@@ -51,7 +51,7 @@ std::optional<NeededRight> right_needed_by(const config::HealthCheck& check) {
     // A named user sees its own processes, and those may be the ones that are meant.
     if (check.kind == config::CheckKind::kProcess && check.user.empty())
         return NeededRight{"see the processes of other users (/proc is mounted with hidepid)",
-                           health::hides_processes};
+                           runtime::hides_processes};
     return std::nullopt;
 }
 

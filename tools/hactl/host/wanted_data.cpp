@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/config/data_spec.hpp"
+#include "common/config/host/installed_data.hpp"
 #include "daemons/shared/data/driver.hpp"
 #include "tools/hactl/host/ask_driver.hpp"
 
@@ -17,7 +18,7 @@ Result<resource::DriverStatus> status_of_copy(const config::DataSpec& spec,
 }
 
 Result<std::string> with_instance(const std::string& replicated) {
-    const config::DriverRow& row = config::driver_row(replicated);
+    const config::InstalledData row = config::installed_data(replicated);
     if (row.only_instance == nullptr) return replicated;
     const Result<std::string> instance = row.only_instance();
     return instance ? fmt::format("{}::{}", replicated, *instance) : instance;

@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstring>
+
+#include "common/compat/releases.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -11,25 +12,22 @@ namespace {
 // A node does not tell which version it has installed, only whether that is the one that runs.
 bool lacks_new_package(const Release& release, const ClusterStatus& status,
                        const std::string& installed) {
-    const auto is_behind = [&](const std::string& version) {
-        return ::strverscmp(release.version.c_str(), version.c_str()) < 0;
-    };
-    return is_behind(installed) || std::ranges::any_of(status.nodes, [&](const NodeSummary& other) {
+    return is_older(release, installed) ||
+           std::ranges::any_of(status.nodes, [&](const NodeSummary& other) {
                return other.release.restart_due.value_or(false)
-                          ? other.release.version == release.version
-                          : is_behind(other.release.version);
+                          ? is_same_release(other.release, release)
+                          : is_older(release, other.release.version);
            });
 }
 
 std::string why_no_common_restart(const ClusterStatus& status) {
-    const auto runs = [&](const char* version) {
-        return std::ranges::any_of(
-            status.nodes, [&](const NodeSummary& node) { return node.release.version == version; });
-    };
-    if (runs(kUntoldVersion)) return "ha-suite 0.1.0 cannot be restarted from another node";
+    if (!std::ranges::all_of(status.nodes, follows_changes, &NodeSummary::release))
+        return "ha-suite 0.1.0 cannot be restarted from another node";
     // N9: a change ends all maintenance that is not known to be an admin's.
     for (const GroupSummary& group : status.groups)
-        if (group.maintenance && (!group.maintenance_by_admin || runs("0.2.0")))
+        if (group.maintenance &&
+            (!group.maintenance_by_admin ||
+             std::ranges::any_of(status.nodes, forgets_orders_in_change, &NodeSummary::release)))
             return fmt::format("a restart of all nodes would end the maintenance of {}",
                                group.shown());
     return {};

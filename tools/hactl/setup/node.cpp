@@ -12,7 +12,7 @@
 
 #include "common/change/cluster_change.hpp"
 #include "common/config/address_spec.hpp"
-#include "common/config/checks/data_guards.hpp"
+#include "common/config/data_guards.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/values.hpp"
 #include "common/runtime/system_clock.hpp"

@@ -13,9 +13,9 @@
 #include <set>
 #include <thread>
 
+#include "common/base/secret_values.hpp"
 #include "common/config/checks/assess.hpp"
 #include "common/config/data_spec.hpp"
-#include "common/log/secret_values.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/firewall.hpp"
 #include "common/runtime/program.hpp"

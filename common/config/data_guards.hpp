@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/config/data_spec.hpp"
-#include "common/config/host/load.hpp"
+#include "common/config/loaded.hpp"
 
 namespace hb::config {
 

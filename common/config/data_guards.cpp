@@ -1,4 +1,4 @@
-#include "common/config/checks/data_guards.hpp"
+#include "common/config/data_guards.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "common/log/secret_values.hpp"
+#include "common/base/secret_values.hpp"
 
 #include <gtest/gtest.h>
 

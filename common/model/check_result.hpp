@@ -1,0 +1,14 @@
+// CheckResult: how one run of a health check has ended.
+#pragma once
+
+#include <string>
+
+namespace hb::health {
+
+struct CheckResult {
+    std::string problem;   // empty: it passed
+    bool is_known = true;  // false: the problem kept it from being made, and says nothing of groups
+    std::string output;    // of a program that passed: its one line for people
+};
+
+}  // namespace hb::health

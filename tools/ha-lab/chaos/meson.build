@@ -1,0 +1,35 @@
+# The plans and judges of `ha-lab chaos`. They need no lab, and the unit tests use them too.
+chaos_core_lib = static_library('chaos_core',
+  'circumstances.cpp',
+  'coverage.cpp',
+  'judge_commands.cpp',
+  'judge_data.cpp',
+  'judge_disks.cpp',
+  'judge_groups.cpp',
+  'judge_processes.cpp',
+  'judge_status.cpp',
+  'judges.cpp',
+  'kinds.cpp',
+  'plan.cpp',
+  'scripts.cpp',
+  'service.cpp',
+  'story.cpp',
+  link_with: commit_judge_lib, dependencies: common_dep)
+chaos_core_dep = declare_dependency(link_with: chaos_core_lib, dependencies: common_dep)
+
+# These files play the histories.
+chaos_lib = static_library('chaos',
+  'admin.cpp',
+  'campaign.cpp',
+  'database.cpp',
+  'disks.cpp',
+  'drive.cpp',
+  'known_faults.cpp',
+  'observer.cpp',
+  'player.cpp',
+  'programs.cpp',
+  'set_up.cpp',
+  'stage.cpp',
+  'stall_watch.cpp',
+  'workers.cpp',
+  dependencies: [lab_dep, chaos_core_dep])

@@ -38,7 +38,7 @@ def git(*words):
 
 def added_files():
     """Those of the release that were only moved are none."""
-    committed = git('diff', '--diff-filter=A', '--find-renames=40%', '--name-only', '-z', RELEASE)
+    committed = git('diff', '--diff-filter=A', '--find-renames=40%', '-l0', '--name-only', '-z', RELEASE)
     fresh = git('ls-files', '--others', '--exclude-standard', '-z')
     if committed.returncode != 0:
         return None

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The polite reviewer: what a machine can see of docs/internals/hacking.md. Run as `meson test --suite unit tidy`.
 
-Each finding names the file, what is wrong, and what would be right.
+Each finding names the file, what is wrong, and what would be right. folders.py checks the includes.
 """
 import pathlib
 import re
@@ -12,43 +12,6 @@ ROOT = pathlib.Path(sys.argv[1])
 CODE = ('.cpp', '.hpp')
 FILE_LINES = 800
 LINE_COLUMNS = 100
-
-# Where something may be included, and what to use elsewhere.
-ONLY_IN = [
-    (r'event2/', r'^common/runtime/', 'the classes of common/runtime'),
-    (r'\.pb\.h"', r'^proto/', 'the codecs of proto/'),
-    (r'netlink/', r'^(common/net/|daemons/hb-resource/|tests/(lab|unit|netns)/)', 'netlink only in common/net and in hb-resource'),
-]
-
-
-# The files of hb_core, and every header under daemons/ that they include, directly or not.
-def core_files():
-    found = set()
-    for build in [*ROOT.glob('daemons/**/meson.build'), *ROOT.glob('common/**/meson.build')]:
-        for names in re.findall(r'core_sources \+= files\((.*?)\)', build.read_text(), re.S):
-            found |= {str((build.parent / name).relative_to(ROOT)) for name in re.findall(r"'(.+?)'", names)}
-    assert found, 'no meson.build has a list core_sources'
-    # Other libraries have cores, too.
-    found |= {str(path.relative_to(ROOT)) for path in ROOT.glob('daemons/**/*_core*.[ch]pp')}
-    unread = list(found)
-    while unread:
-        headers = set(re.findall(r'^#include "(daemons/.+?)"', (ROOT / unread.pop()).read_text(), re.M))
-        unread += headers - found
-        found |= headers
-    return found
-
-
-CORES = core_files()
-OUTSIDE = re.compile(r'#include *[<"](event2/|sys/|unistd|netlink/|systemd/|net/|netinet/|linux/'
-                     r'|arpa/|fcntl|signal|poll|filesystem|fstream|thread)')
-# These files take only constants and types from the system; core_symbols.py shows that they call nothing.
-CONSTANTS_ONLY = {
-    'daemons/hb-comm/links/interface_table.cpp': {'<linux/if_addr.h>'},
-    'daemons/shared/addresses/address_agent.cpp': {'<linux/if_addr.h>', '<net/if.h>'},
-    'daemons/shared/addresses/address_words.cpp': {'<linux/if_addr.h>'},
-    'daemons/hb-resource/group_agents.hpp': {'<sys/types.h>'},
-}
-NOW = re.compile(r'(steady_clock|system_clock)::now\(|clock_gettime\(')
 
 
 def files():
@@ -67,33 +30,12 @@ def check_text(name, text, complain):
             complain(f'{name}:{number}', 'something left open: finish it, or write a decision')
         if not name.startswith(('tests/', 'tools/ha-lab/')) and re.search(r'\bstd::(stoi|stol|stoul)\b', line):
             complain(f'{name}:{number}', 'throws on bad input: std::from_chars')
-        if name.startswith('tests/lab/') and re.search(r'(!|_FALSE\()[\w().>-]*(has|lacks)_problem\(', line):
+        if name.startswith(('tests/lab/', 'tools/ha-lab/')) and re.search(r'(!|_FALSE\()[\w().>-]*(has|lacks)_problem\(', line):
             complain(f'{name}:{number}', 'a silent node would pass: use has_problem or lacks_problem without negation')
     if name.endswith('.hpp') and not text.startswith('//'):
         complain(name, 'a header opens with its contract: what it is, owns, never does')
     if name.endswith('.hpp') and '#pragma once' not in text:
         complain(name, 'no #pragma once')
-
-
-def check_includes(name, text, complain):
-    for number, line in enumerate(text.split('\n'), 1):
-        if not line.startswith('#include'):
-            continue
-        for pattern, where, instead in ONLY_IN:
-            if re.search(pattern, line) and not re.match(where, name):
-                complain(f'{name}:{number}', f'includes what belongs elsewhere: {instead}')
-        daemon = re.match(r'daemons/(hb-[a-z]+)/', name)
-        other = re.search(r'"daemons/(hb-[a-z]+)/', line)
-        if daemon and other and daemon[1] != other[1]:
-            complain(f'{name}:{number}', f'{daemon[1]} includes {other[1]}: daemons share through common/ and proto/')
-        if name.startswith('common/') and re.search(r'"(daemons|proto|tools|tests)/', line):
-            complain(f'{name}:{number}', 'common/ knows nobody above it')
-        if name.startswith('proto/') and re.search(r'"(daemons|tools|tests)/', line):
-            complain(f'{name}:{number}', 'proto/ knows only common/')
-        if name in CORES and OUTSIDE.match(line) and line.split()[1] not in CONSTANTS_ONLY.get(name, ()):
-            complain(f'{name}:{number}', 'a core knows no system call: the shell gives it values')
-    if NOW.search(text) and not name.startswith(('common/runtime/', 'tests/', 'tools/')):
-        complain(name, 'asks the clock: time is an argument (common/runtime/system_clock)')
 
 
 # Every event has its row in docs/reference/log-messages.md, of which the journal's catalogue is made.
@@ -291,7 +233,6 @@ def main():
         if path.suffix in CODE:
             sources[name] = text
             check_text(name, text, complain)
-            check_includes(name, text, complain)
     check_event_ids(sources, complain)
     check_manual(complain)
     check_kept_lines(sources, complain)

@@ -25,6 +25,7 @@ import sys
 from passes import Passes
 
 RELEASE = 'f724cc6'
+BEFORE_FOLDERS = '942283ed'  # most files were moved after this commit
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CODE = ('.cpp', '.hpp', '.h')
 
@@ -36,14 +37,30 @@ def git(*words):
     return subprocess.run(['git', '-C', ROOT, *words], capture_output=True, text=True, check=False)
 
 
+def added_since_release(*commit):
+    return git('diff', '--diff-filter=A', '--find-renames=40%', '-l0', '--name-only', '-z', RELEASE, *commit)
+
+
+def moved_old_files():
+    """Many of them had grown too much for git to recognize them, so each move is followed in its own commit."""
+    old = set(git('ls-tree', '-r', '--name-only', BEFORE_FOLDERS).stdout.splitlines())
+    old -= set(added_since_release(BEFORE_FOLDERS).stdout.split('\0'))
+    moves = git('log', '--reverse', '--format=', '--diff-filter=R', '-M', '-l0', '--name-status', f'{BEFORE_FOLDERS}..')
+    moved = set()
+    for before, after in re.findall(r'^R\d+\t(.+)\t(.+)$', moves.stdout, re.MULTILINE):
+        if before in old or before in moved:
+            moved.add(after)
+    return moved
+
+
 def added_files():
     """Those of the release that were only moved are none."""
-    committed = git('diff', '--diff-filter=A', '--find-renames=40%', '-l0', '--name-only', '-z', RELEASE)
+    committed = added_since_release()
     fresh = git('ls-files', '--others', '--exclude-standard', '-z')
     if committed.returncode != 0:
         return None
     return sorted({name for name in (committed.stdout + fresh.stdout).split('\0')
-                   if name and (ROOT / name).is_file() and not (ROOT / name).is_symlink()})
+                   if name and (ROOT / name).is_file() and not (ROOT / name).is_symlink()} - moved_old_files())
 
 
 def compile_flags(build):

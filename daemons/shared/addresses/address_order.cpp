@@ -5,7 +5,6 @@
 namespace hb::resource {
 
 std::vector<AddressRequest> steps_behind(std::vector<KernelAddress> ours) {
-    using What = AddressRequest::What;
     std::vector<AddressRequest> steps;
     if (ours.empty()) return steps;
     // The primary goes last: else the kernel would promote one of ours, not the host's.
@@ -16,17 +15,17 @@ std::vector<AddressRequest> steps_behind(std::vector<KernelAddress> ours) {
         address.secondary = false;
         return address;
     };
-    steps.push_back({0, What::kPromote, alone(ours.front())});
+    steps.push_back({0, AddressRequest::What::kPromote, alone(ours.front())});
     for (const KernelAddress& each : ours)
-        steps.push_back({0, What::kAdd, alone(each)});
+        steps.push_back({0, AddressRequest::What::kAdd, alone(each)});
     for (const KernelAddress& each : ours)
-        steps.push_back({0, What::kDelete, each});
+        steps.push_back({0, AddressRequest::What::kDelete, each});
     for (KernelAddress again : ours) {
         again.secondary = false;
-        steps.push_back({0, What::kAdd, std::move(again)});
+        steps.push_back({0, AddressRequest::What::kAdd, std::move(again)});
     }
     for (const KernelAddress& each : ours)
-        steps.push_back({0, What::kDelete, alone(each)});
+        steps.push_back({0, AddressRequest::What::kDelete, alone(each)});
     return steps;
 }
 

@@ -23,6 +23,7 @@
 #include "common/ipc/membership_ipfail.hpp"
 #include "common/ipc/membership_resource.hpp"
 #include "common/model/file_tree.hpp"
+#include "common/model/orders.hpp"
 #include "connections.pb.h"
 #include "control.pb.h"
 #include "fence_resource.pb.h"

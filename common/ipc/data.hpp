@@ -76,12 +76,6 @@ struct DataKept {
     HB_MESSAGE(DataKept, data_kept, HB_F(file))
 };
 
-// From hb-resource to hb-master, which does not answer.
-struct RememberDataMark {
-    DataMark mark;
-    HB_MESSAGE(RememberDataMark, remember_data_mark, HB_F(mark))
-};
-
 // A new hb-membership finishes the write that its predecessor has asked for.
 struct DataMemory {
     DataEntries kept;

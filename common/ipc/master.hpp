@@ -20,12 +20,11 @@
 #include "common/ipc/data.hpp"
 #include "common/ipc/files.hpp"
 #include "common/ipc/group_files.hpp"
+#include "common/ipc/stored.hpp"
 #include "common/model/cluster_state.hpp"
 #include "common/model/host_record.hpp"
 #include "common/model/host_trouble.hpp"
 #include "common/model/ids.hpp"
-#include "common/model/orders.hpp"
-#include "common/model/outage_record.hpp"
 #include "common/model/parcel.hpp"
 #include "common/model/program.hpp"
 #include "common/model/readiness.hpp"
@@ -45,8 +44,6 @@ struct Lookers {
     HB_FIELDS(Lookers, HB_F_AS(uids, looker_uids, Most{limits::kLookers}),
               HB_F_AS(gids, looker_gids, Most{limits::kLookers}), HB_F(readers))
 };
-
-inline constexpr std::size_t kPathBytes = 4096;
 
 // What a daemon is started with. It can be larger than one message of a channel (a thousand
 // groups), so it travels as SetupParts, the first messages after Hello.
@@ -69,21 +66,15 @@ struct Setup {
     FilesMemory files;         // hb-membership only
     Duration suite_age{};      // since the suite was started
     ConfigDigests digests;     // hb-membership only: of the settings before secrets were taken out
-    // hb-comm only: where the witness answered last, also before a reboot.
-    std::optional<IpAddress> witness_address;
     std::vector<CheckMemory> checks = {};  // hb-health only: as its predecessor left them
     DataMemory data = {};                  // hb-membership only
     std::string data_password = {};        // hb-resource only, for the drivers of replicated data
     bool has_weak_key = false;             // the key from which that password comes
     bool is_changing = false;        // hb-resource only: every group begins in maintenance (N2)
     std::uint64_t route_serial = 0;  // hb-resource only: the highest that this host has known (R3)
-    std::map<GroupName, Duration> stop_times = {};   // hb-resource only (L12)
-    std::vector<DataMark> data_marks = {};           // hb-resource only
     std::vector<std::uint64_t> untried_checks = {};  // hb-health only: these have never passed
-    std::optional<OutageRecord> outages = {};        // hb-membership only
     std::vector<std::string> page_keys = {};         // hb-resource only, for hb-connections
-    Orders orders = {};                              // hb-resource only
-    bool has_unsaved_orders = false;
+    StoredFiles stored = {};
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
@@ -91,14 +82,12 @@ struct Setup {
               HB_F(lookers, Spread{}),
               HB_F(known_generations, Most{limits::kNodes}, Given{}, Given{}), HB_F(keys),
               HB_F(pings_known), HB_F(witness_word, Spread{}), HB_F(files, OrNone{}),
-              HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address),
-              HB_F(checks, Most{limits::kHealthChecks}), HB_F(data, OrNone{}),
-              HB_F(data_password, NameOrNone{kPathBytes}), HB_F(has_weak_key), HB_F(is_changing),
-              HB_F(untried_checks, Most{limits::kHealthChecks}), HB_F(route_serial),
-              HB_F(data_marks, Most{limits::kDataSets}), HB_F(outages), HB_F(orders, OrNone{}),
-              HB_F(has_unsaved_orders),
+              HB_F(suite_age), HB_F(digests, Spread{}), HB_F(checks, Most{limits::kHealthChecks}),
+              HB_F(data, OrNone{}), HB_F(data_password, NameOrNone{kPathBytes}), HB_F(has_weak_key),
+              HB_F(is_changing), HB_F(untried_checks, Most{limits::kHealthChecks}),
+              HB_F(route_serial),
               HB_F(page_keys, Most{limits::kAuthKeys}, Bytes{limits::kPageKeyBytes}),
-              HB_F(stop_times, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
+              HB_F(stored, OrNone{}))
 };
 inline std::string_view fault(const Setup& setup) {
     return rank(setup.self) < setup.settings.nodes.size()
@@ -205,17 +194,11 @@ struct CheckPassed {
     HB_MESSAGE(CheckPassed, check_passed, HB_F(question))
 };
 
-// To hb-resource: these are on disk.
-struct OrdersKept {
-    Orders orders;
-    HB_MESSAGE(OrdersKept, orders_kept, HB_F(orders, OrNone{}))
-};
-
 using MasterToDaemon =
     std::variant<SetupPart, NeighbourChannel, ControlSocket, LogFiles, Stop, LineOpened,
                  SettingsPart, CommitSettings, AbandonSettings, ReloadAnswer, LogLevel, WitnessKept,
                  FilesDone, CheckerChannel, ProgramsOnDisk, HostTroubles, AreYouThere, DataKept,
-                 CheckPassed, Parcel, FilesStanding, OrdersKept>;
+                 CheckPassed, Parcel, FilesStanding, Stored>;
 
 // ---- a daemon to hb-master
 
@@ -244,32 +227,10 @@ struct RememberRouteSerial {
     std::uint64_t serial = 0;
     HB_MESSAGE(RememberRouteSerial, remember_route_serial, HB_F(serial, Given{}))
 };
-// hb-resource: keep this on disk as the group's longest stop (L12).
-struct RememberStopTime {
-    GroupName group;
-    Duration took{};  // 0: forget it
-    HB_MESSAGE(RememberStopTime, remember_stop_time, HB_F(group, Name{limits::kGroupNameBytes}),
-               HB_F(took))
-};
-// hb-resource: keep these on disk (O2). Answered by OrdersKept.
-struct RememberOrders {
-    Orders orders;
-    HB_MESSAGE(RememberOrders, remember_orders, HB_F(orders, OrNone{}))
-};
 // hb-membership: keep this on disk (Q2). Answered by WitnessKept.
 struct RememberWitness {
     WitnessWord word;
     HB_MESSAGE(RememberWitness, remember_witness, HB_F(word, Spread{}))
-};
-// hb-membership: keep this on disk, in place of the last one.
-struct RememberOutages {
-    OutageRecord record;
-    HB_MESSAGE(RememberOutages, remember_outages, HB_F(record))
-};
-// hb-comm: the witness has answered from there. Its name may not resolve when it is needed next.
-struct RememberWitnessAddress {
-    IpAddress address;
-    HB_MESSAGE(RememberWitnessAddress, remember_witness_address, HB_F(address))
 };
 // hb-health: keep this for my successor, in place of the last one.
 struct RememberChecks {
@@ -347,9 +308,8 @@ struct StillHere {
 using DaemonToMaster =
     std::variant<Ready, RememberGeneration, Fault, CallStarted, CallFinished, LeaveDone, Alive,
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
-                 SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
-                 RememberChecks, CheckerSilent, StillHere, RememberData, RememberDataMark,
-                 RememberRouteSerial, RememberStopTime, NextPhase, CheckPassed, RememberOutages,
-                 Parcel, PeersFiles, FilesUse, RememberOrders>;
+                 SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberChecks,
+                 CheckerSilent, StillHere, RememberData, RememberRouteSerial, NextPhase,
+                 CheckPassed, Parcel, PeersFiles, FilesUse, Store>;
 
 }  // namespace hb::ipc

@@ -89,8 +89,7 @@ struct DataMark {
     bool is_stamped = false;  // from now on, data without the node's copy number is another copy
     std::optional<DataPosition> acknowledged = {};
     std::string volume = {};  // the mount point under which the copy was last in use
-    HB_FIELDS(DataMark, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(era), HB_F(is_stamped),
-              HB_F(acknowledged), HB_F(volume, NameOrNone{kVolumeBytes}))
+    bool operator==(const DataMark&) const = default;
 };
 
 // A lineage, a token or the name of a replica: printable ASCII without blanks.

@@ -1,5 +1,5 @@
-// The table of state: every file in which a node remembers something, what that file survives, and
-// what the suite does if it is damaged. docs/reference/service.md shows it.
+// The table of state: every file in which a node remembers something, which program writes it, what
+// it survives, and what the suite does if it is damaged. docs/reference/service.md shows it.
 //
 // Drivers, agents and the status page are programs of their own, and keep their own files.
 #pragma once
@@ -7,8 +7,10 @@
 #include <array>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "common/base/event.hpp"
+#include "common/base/fields.hpp"
 
 namespace hb {
 
@@ -36,6 +38,7 @@ enum class StateFile : std::uint8_t {
     kStandby,
     kLost,
 };
+HB_VALUES(StateFile, kGenerations, kLost)
 
 // Each value includes those before it. Only the last one is kept in the state directory.
 enum class Survives : std::uint8_t {
@@ -53,7 +56,9 @@ enum class IfDamaged : std::uint8_t {
 struct StateRow {
     StateFile file{};
     const char* name = "";
+    std::string_view writer;  // the only program that makes its text
     Survives survives{};
+    std::size_t most_bytes = 0;  // of a text that hb-master writes for a daemon (ipc::Store)
     IfDamaged if_damaged = IfDamaged::kForgotten;
     // The log events for a file that cannot be read, and for one that cannot be written.
     const char* lost = "state-lost";
@@ -66,33 +71,35 @@ inline constexpr auto kStateTable = [] {
     using enum Survives;
     using enum IfDamaged;
     constexpr Level kError = Level::kError;
+    constexpr std::size_t kKiB = 1024;
     return std::to_array<StateRow>({
-        {kGenerations, "generations", kPowerLoss, kForgotten, "generation-new",
+        {kGenerations, "generations", "hb-master", kPowerLoss, 0, kForgotten, "generation-new",
          "generation-not-kept", kError},
-        {kData, "data", kPowerLoss, kSetAside, "data-records-lost", "data-not-kept", kError},
-        {kDataMarks, "data-marks", kPowerLoss, kForgotten, "data-marks-lost", "state-not-kept",
+        {kData, "data", "hb-master", kPowerLoss, 0, kSetAside, "data-records-lost", "data-not-kept",
          kError},
-        {kStopTimes, "stop-times", kPowerLoss},
-        {kWitnessAddress, "witness-address", kPowerLoss, kForgotten, "state-lost",
-         "witness-address-not-kept"},
-        {kPassedChecks, "passed-checks", kPowerLoss},
-        {kRehearsed, "rehearsed", kPowerLoss},
-        {kOutages, "outages", kPowerLoss},
-        {kOrders, "orders", kPowerLoss},
-        {kFileHistory, "file-history", kPowerLoss, kForgotten, "history-not-kept",
+        {kDataMarks, "data-marks", "hb-resource", kPowerLoss, 32 * kKiB, kForgotten,
+         "data-marks-lost", "state-not-kept", kError},
+        {kStopTimes, "stop-times", "hb-resource", kPowerLoss, 512 * kKiB},
+        {kWitnessAddress, "witness-address", "hb-comm", kPowerLoss, 8 * kKiB, kForgotten,
+         "state-lost", "witness-address-not-kept"},
+        {kPassedChecks, "passed-checks", "hb-master", kPowerLoss},
+        {kRehearsed, "rehearsed", "hb-finish", kPowerLoss},
+        {kOutages, "outages", "hb-membership", kPowerLoss, 256 * kKiB},
+        {kOrders, "orders", "hb-resource", kPowerLoss, 256 * kKiB},
+        {kFileHistory, "file-history", "hb-master", kPowerLoss, 0, kForgotten, "history-not-kept",
          "history-not-kept"},
-        {kFiles, "files", kPowerLoss},
-        {kChange, "change", kPowerLoss, kNoStart},
-        {kMaintenance, "maintenance", kRestart},
-        {kGroups, "groups", kRestart},
-        {kStarted, "started", kRestart},
-        {kRestarts, "restarts", kRestart},
-        {kCalls, "calls", kRestart},
-        {kRehearsal, "rehearsal", kRestart},
-        {kUntried, "untried", kRestart},
-        {kRoutes, "routes", kRestart},
-        {kStandby, "standby", kCrash},
-        {kLost, "lost", kCrash},
+        {kFiles, "files", "hb-master", kPowerLoss},
+        {kChange, "change", "hb-master", kPowerLoss, 0, kNoStart},
+        {kMaintenance, "maintenance", "hb-resource", kRestart},
+        {kGroups, "groups", "hb-resource", kRestart},
+        {kStarted, "started", "hb-resource", kRestart},
+        {kRestarts, "restarts", "hb-resource", kRestart},
+        {kCalls, "calls", "hb-master", kRestart},
+        {kRehearsal, "rehearsal", "hactl", kRestart},
+        {kUntried, "untried", "hb-resource", kRestart},  // `hactl join` leaves the first one
+        {kRoutes, "routes", "hb-resource", kRestart},
+        {kStandby, "standby", "hb-resource", kCrash},
+        {kLost, "lost", "hb-resource", kCrash},
     });
 }();
 
@@ -102,6 +109,16 @@ inline constexpr auto kStateTable = [] {
 
 [[nodiscard]] inline std::string state_path(const std::string& directory, StateFile file) {
     return directory + "/" + state_row(file).name;
+}
+
+[[nodiscard]] inline Event state_lost(const std::string& directory, StateFile file,
+                                      const std::string& why) {
+    const StateRow& row = state_row(file);
+    const std::string path = state_path(directory, file);
+    std::string text = path + " cannot be used (" + why + "). ";
+    if (row.if_damaged == IfDamaged::kSetAside)
+        text += "The file was renamed to " + path + ".unusable. ";
+    return {row.lost, row.level, text + "This node continues without it", {}};
 }
 
 }  // namespace hb

@@ -21,7 +21,6 @@ class CommDaemon final : public skeleton::Shell<CommCore, CommInput, CommAction>
     [[nodiscard]] unsigned looks_for_gaps() const noexcept override { return 6; }
     [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;
-    void on_parcel(const Parcel& parcel) noexcept override { handle(parcel); }
     void on_line(const std::string& device, runtime::UniqueFd line,
                  const std::string& problem) noexcept override;
     // hb-resource is letting go now, and peers have to hear of it: the last to leave is us.

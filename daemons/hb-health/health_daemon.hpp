@@ -28,7 +28,6 @@ class HealthDaemon final : public skeleton::Shell<HealthCore, HealthInput, Healt
     void on_checker(const std::string& user, runtime::UniqueFd channel) noexcept override {
         checks_->connect(user, std::move(channel));
     }
-    void on_check_passed(const ipc::CheckPassed& news) noexcept override { handle(news); }
     void adopt_settings(const ipc::Setup& before) noexcept override;
 
   private:

@@ -399,7 +399,7 @@ void MasterDaemon::act(const Event& action) {
 void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
                         const std::vector<runtime::UniqueFd>& fds) {
     if (!supervisor_.hear(from, message)) return;
-    suite_.memory.hear(message, settings_for(from).settings);
+    suite_.memory.hear(from, message);
     std::visit(Overloaded{
                    [&](const ipc::Ready&) { troubles_.daemon_answered(from); },
                    [&](const ipc::StillHere& m) { troubles_.daemon_answered(from, m.trouble); },

@@ -9,20 +9,12 @@
 
 #include "common/base/overloaded.hpp"
 #include "common/base/text.hpp"
-#include "daemons/hb-master/state/marks_file.hpp"
 #include "daemons/shared/data/data_file.hpp"
-#include "proto/codec.hpp"
 
 namespace hb::master {
 namespace {
 
 constexpr std::string_view kPassedHeading = "ha-suite passed checks 1\n";
-constexpr std::string_view kOrdersHeading = "ha-suite orders 1\n";
-
-Result<Orders> parse_orders(std::string_view text) {
-    if (!text.starts_with(kOrdersHeading)) return failure("unknown format");
-    return proto::decode<Orders>(text.substr(kOrdersHeading.size()));
-}
 
 }  // namespace
 
@@ -31,18 +23,12 @@ NodeMemory::NodeMemory(StateStore& store, Prepared& prepared, Send send)
       generations_(prepared.store),
       nodes_(prepared.loaded.settings.nodes),
       send_(std::move(send)),
-      word_on_disk_(witness_word(generations_.generations())),
-      witness_address_(store.read(StateFile::kWitnessAddress).value_or("")) {
+      word_on_disk_(witness_word(generations_.generations())) {
     load_data();
-    outages_ = store.load(StateFile::kOutages, proto::decode<OutageRecord>);
-    orders_ = store.load(StateFile::kOrders, parse_orders).value_or(Orders{});
     load_passed_checks(prepared.loaded.settings);
-    if (auto marks = store.load(StateFile::kDataMarks, parse_marks_text))
-        marks_ = std::move(*marks);
-    const std::string times = store.read(StateFile::kStopTimes).value_or("");
-    for (std::string_view line : split(times, '\n'))
-        if (const auto ms = whole_number<std::uint32_t>(take_until(line, ' ')))
-            stop_times_[GroupName(line)] = std::chrono::milliseconds(*ms);
+    for (const StateRow& row : kStateTable)
+        if (auto text = row.most_bytes > 0 ? store.read(row.file) : std::nullopt)
+            texts_[row.file] = {row.file, std::move(*text)};
     if (auto history = store.load(StateFile::kFileHistory, FileHistory::parse))
         history_ = std::move(*history);
     else
@@ -95,7 +81,7 @@ void NodeMemory::save_passed_checks() {
                 fmt::format("{}{}\n", kPassedHeading, fmt::join(passed_checks_, "\n")));
 }
 
-void NodeMemory::hear(const ipc::DaemonToMaster& message, const config::Settings& settings) {
+void NodeMemory::hear(ipc::Program from, const ipc::DaemonToMaster& message) {
     const Overloaded remember{
         [&](const ipc::RememberGeneration& m) {
             if (rank(m.peer) < nodes_.size())
@@ -107,23 +93,7 @@ void NodeMemory::hear(const ipc::DaemonToMaster& message, const config::Settings
         },
         [&](const ipc::RememberWitness& m) { remember_word(m.word); },
         [&](const ipc::RememberData& m) { remember_data(m.file); },
-        [&](const ipc::RememberDataMark& m) {
-            put_mark(marks_, m.mark);
-            store_.save(StateFile::kDataMarks, marks_text(marks_));
-        },
-        [&](const ipc::RememberWitnessAddress& m) {
-            if (!settings.witness) return;
-            const std::string text =
-                fmt::format("{} {}\n", settings.witness->host, m.address.to_string());
-            if (std::exchange(witness_address_, text) != text)
-                store_.save(StateFile::kWitnessAddress, text);
-        },
-        [&](const ipc::RememberStopTime& m) { remember_stop_time(m, settings); },
-        [&](const ipc::RememberOutages& m) {
-            if (std::exchange(outages_, m.record) != m.record)
-                store_.save(StateFile::kOutages, proto::encode(m.record));
-        },
-        [&](const ipc::RememberOrders& m) { remember_orders(m.orders); },
+        [&](const ipc::Store& m) { keep(from, m); },
         [&](const ipc::RememberChecks& m) { checks_ = m.checks; },
         [&](const ipc::CheckPassed& m) { remember_pass(m); },
         [](const auto&) {}};
@@ -136,27 +106,18 @@ void NodeMemory::fill(ipc::Setup& setup, ipc::Program program) const {
     setup.pings_known = std::ranges::any_of(settings.pings, [this](const config::PingNode& ping) {
         return generations_.knows_ping(ping.name);
     });
-    if (program == ipc::Program::kMembership) {
-        setup.data = data_;
-        setup.outages = outages_;
-    }
+    setup.stored.directory = setup.state_dir;
+    for (const auto& [file, text] : texts_)
+        if (state_row(file).writer == to_string(program)) setup.stored.files.push_back(text);
+    if (program == ipc::Program::kMembership) setup.data = data_;
     if (program == ipc::Program::kHealth) {
         setup.checks = checks_;
         for (const config::HealthCheck& check : settings.health)
             if (check.on_owner && std::ranges::count(passed_checks_, question_of(check)) == 0)
                 setup.untried_checks.push_back(question_of(check));
     }
-    if (program == ipc::Program::kResource) {
-        setup.route_serial = generations_.route_serial();
-        setup.data_marks = marks_;
-        setup.orders = orders_;
-        setup.has_unsaved_orders = has_unsaved_orders_;
-        setup.stop_times = stop_times_of(settings);
-    }
+    if (program == ipc::Program::kResource) setup.route_serial = generations_.route_serial();
     if (program != ipc::Program::kComm) return;
-    if (std::string_view rest = witness_address_;
-        settings.witness && take_until(rest, ' ') == settings.witness->host)
-        setup.witness_address = IpAddress::parse(std::string(take_until(rest, '\n')));
     for (const auto& [name, generation] : generations_.generations().peers)
         if (const auto node = settings.find_node(name); node && node != setup.self)
             setup.known_generations[*node] = generation;
@@ -206,34 +167,13 @@ void NodeMemory::remember_data(ipc::DataFile file) {
     });
 }
 
-void NodeMemory::remember_orders(const Orders& orders) {
-    orders_ = orders;
-    has_unsaved_orders_ = true;
-    const std::string text = std::string(kOrdersHeading) + proto::encode(orders);
-    store_.save(StateFile::kOrders, text, [this, text](const std::string& saved) {
-        if (saved != text) return;
-        has_unsaved_orders_ = false;
-        send_(ipc::Program::kResource, ipc::OrdersKept{orders_});
+void NodeMemory::keep(ipc::Program writer, const ipc::Store& news) {
+    ipc::Store& newest = texts_[news.file];
+    if (std::exchange(newest, news) == news) return;
+    store_.save(news.file, news.text, [this, writer, &newest](const std::string& saved) {
+        if (saved == newest.text && std::exchange(newest.is_awaited, false))
+            send_(writer, ipc::Stored{newest.file, saved});
     });
-}
-
-void NodeMemory::remember_stop_time(const ipc::RememberStopTime& news,
-                                    const config::Settings& settings) {
-    stop_times_[news.group] = news.took;
-    stop_times_ = stop_times_of(settings);
-    std::string text;
-    for (const auto& [group, took] : stop_times_)
-        text += fmt::format("{} {}\n", to_ms(took), group);
-    store_.save(StateFile::kStopTimes, text);
-}
-
-std::map<GroupName, Duration> NodeMemory::stop_times_of(const config::Settings& settings) const {
-    std::map<GroupName, Duration> known;
-    for (const config::Group& group : settings.groups)
-        if (const auto found = stop_times_.find(group.name);
-            found != stop_times_.end() && found->second > 0ns)
-            known.insert(*found);
-    return known;
 }
 
 }  // namespace hb::master

@@ -1,5 +1,6 @@
-// NodeMemory: what hb-master remembers for its daemons. They report it by the messages Remember...,
-// and get it back in their Setup. StateStore keeps it on disk.
+// NodeMemory: what hb-master remembers for its daemons. They get it back in their Setup, and
+// StateStore keeps it on disk. Most files are texts of one daemon (ipc::Store). hb-master composes
+// only those to which several programs contribute, or whose writes must keep an order.
 #pragma once
 
 #include <functional>
@@ -20,8 +21,8 @@ class NodeMemory {
     using Send = std::function<void(ipc::Program, const ipc::MasterToDaemon&)>;
     NodeMemory(StateStore& store, Prepared& prepared, Send send);
 
-    // `settings` are those of the sender. Other messages are ignored.
-    void hear(const ipc::DaemonToMaster& message, const config::Settings& settings);
+    // Other messages are ignored.
+    void hear(ipc::Program from, const ipc::DaemonToMaster& message);
     void fill(ipc::Setup& setup, ipc::Program program) const;
     void forget_checks() { checks_.clear(); }
 
@@ -36,11 +37,8 @@ class NodeMemory {
     void save_passed_checks();
     void save_generations(bool have_changed);
     void remember_word(WitnessWord word);
-    void remember_orders(const Orders& orders);
+    void keep(ipc::Program writer, const ipc::Store& news);
     void remember_data(ipc::DataFile file);
-    void remember_stop_time(const ipc::RememberStopTime& news, const config::Settings& settings);
-    [[nodiscard]] std::map<GroupName, Duration> stop_times_of(
-        const config::Settings& settings) const;
 
     StateStore& store_;
     GenerationStore& generations_;
@@ -48,15 +46,9 @@ class NodeMemory {
     Send send_;
     WitnessWord word_on_disk_;  // Q2
     ipc::DataMemory data_;
-    std::vector<DataMark> marks_;
-    std::map<GroupName, Duration> stop_times_;
-    // "HOST ADDRESS\n". The name server may be a group that waits for the witness.
-    std::string witness_address_;
+    std::map<StateFile, ipc::Store> texts_;
     std::vector<std::uint64_t> passed_checks_;  // the oldest first
     FileHistory history_;
-    Orders orders_;
-    bool has_unsaved_orders_ = false;
-    std::optional<OutageRecord> outages_;
     std::vector<ipc::CheckMemory> checks_;  // only for the next hb-health of this run
 };
 

@@ -18,6 +18,7 @@
 #include "common/status/slow_stops.hpp"
 #include "daemons/hb-membership/control/parameter.hpp"
 #include "daemons/hb-membership/views/facts.hpp"
+#include "proto/codec.hpp"
 
 namespace hb::membership {
 namespace {
@@ -111,7 +112,9 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
       edge_(setup.settings.nodes),
       history_(group_names(setup.settings), wall_ns()),
       outages_(setup.self, setup.settings.nodes),
-      recorder_(setup.outages, setup.respawned(), host.now(), wall_ms()),
+      recorder_(setup.stored.load(StateFile::kOutages, proto::decode<OutageRecord>,
+                                  [&host](const Event& lost) { host.log(lost); }),
+                setup.respawned(), host.now(), wall_ms()),
       pings_here_(setup.settings.pings),
       ipfail_news_(setup.self),
       release_(host.clock(), [this]() noexcept { release(); }),
@@ -133,7 +136,8 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
 }
 
 void MembershipDaemon::save_outages() {
-    if (recorder_.take_change()) host_.tell_master(ipc::RememberOutages{recorder_.record()});
+    if (recorder_.take_change())
+        host_.tell_master(ipc::Store{StateFile::kOutages, proto::encode(recorder_.record())});
 }
 
 std::int64_t MembershipDaemon::wall_ns() const {
@@ -487,31 +491,18 @@ void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {
     handle(NewConfig{setup_.digests, data_nodes(s)});
 }
 
-void MembershipDaemon::on_reload_answer(const ipc::ReloadAnswer& answer) noexcept {
-    control_.reloaded(answer);
-}
-
-void MembershipDaemon::on_witness_kept(WitnessWord word) noexcept {
-    handle(WitnessWordKept{word});
-}
-
-void MembershipDaemon::on_data_kept(const ipc::DataKept& kept) noexcept {
-    handle(kept);
-}
-
-void MembershipDaemon::on_files_done(const ipc::FilesDone& done) noexcept {
-    handle(done);
-}
-
-void MembershipDaemon::on_programs_on_disk(const ipc::ProgramsOnDisk& programs) noexcept {
-    handle(programs);
-}
-
-void MembershipDaemon::on_host_troubles(const ipc::HostTroubles& troubles) noexcept {
-    readiness_ = troubles.readiness;
-    handle(troubles);
-    change_.follow(troubles.notice, troubles.record.change_phase);
-    control_.changed();
+void MembershipDaemon::on_master(const ipc::MasterToDaemon& message) noexcept {
+    std::visit(Overloaded{[&](const ipc::LogLevel& m) { control_.log_level_is(m.debug); },
+                          [&](const ipc::ReloadAnswer& m) { control_.reloaded(m); },
+                          [&](const ipc::WitnessKept& m) { handle(WitnessWordKept{m.word}); },
+                          [&](const ipc::HostTroubles& troubles) {
+                              readiness_ = troubles.readiness;
+                              handle(troubles);
+                              change_.follow(troubles.notice, troubles.record.change_phase);
+                              control_.changed();
+                          },
+                          [&](const auto&) { Shell::on_master(message); }},
+               message);
 }
 
 void MembershipDaemon::on_stop(skeleton::Host&) noexcept {

@@ -40,15 +40,9 @@ class MembershipDaemon final
     void on_message(ipc::Program from, ipc::Message message) noexcept override;
     void on_neighbour_gone(ipc::Program neighbour) noexcept override;
     void on_control_socket(runtime::UniqueFd socket) noexcept override;
-    void on_log_level(unsigned debug) noexcept override { control_.log_level_is(debug); }
     [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;
-    void on_reload_answer(const ipc::ReloadAnswer& answer) noexcept override;
-    void on_witness_kept(WitnessWord word) noexcept override;
-    void on_data_kept(const ipc::DataKept& kept) noexcept override;
-    void on_files_done(const ipc::FilesDone& done) noexcept override;
-    void on_programs_on_disk(const ipc::ProgramsOnDisk& programs) noexcept override;
-    void on_host_troubles(const ipc::HostTroubles& troubles) noexcept override;
+    void on_master(const ipc::MasterToDaemon& message) noexcept override;
     // hb-resource leaves the cluster through us: we go when it has gone.
     void on_stop(skeleton::Host& host) noexcept override;
     void on_master_gone(skeleton::Host& host) noexcept override;

@@ -1,11 +1,14 @@
 #include "daemons/hb-resource/group_agents.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 #include <utility>
 
 #include "common/base/assert.hpp"
 #include "common/base/fingerprint.hpp"
+#include "common/base/text.hpp"
 
 namespace hb::resource {
 
@@ -32,9 +35,9 @@ std::uint64_t restart_key(const GroupName& group, const std::string& word) {
 
 }  // namespace
 
-GroupAgents::GroupAgents(runtime::Clock& clock, Callbacks callbacks)
+GroupAgents::GroupAgents(runtime::Clock& clock, Sink sink)
     : clock_(clock),
-      callbacks_(std::move(callbacks)),
+      sink_(std::move(sink)),
       work_(clock, [this]() noexcept { work(); }),
       tell_timer_(clock, [this]() noexcept { tell(); }),
       runner_timer_(clock, [this]() noexcept { wake_runners(); }) {}
@@ -148,24 +151,32 @@ void GroupAgents::forget_restarts(const GroupName& group) {
     note_restarts();
 }
 
+// Each line has a key, and a time of the monotonic clock in nanoseconds.
 void GroupAgents::note_restarts() {
-    Restarts all;
+    std::string all;
     for (const auto& [name, group] : groups_)
         for (std::size_t i = 0; i < group.words.size(); i++)
             for (const MonoTime at : group.runner->restart_times(i))
-                all.emplace(restart_key(name, group.words[i]), at);
+                all += fmt::format("{} {}\n", restart_key(name, group.words[i]),
+                                   at.time_since_epoch().count());
     if (all == kept_restarts_) return;
     kept_restarts_ = std::move(all);
-    keep_restarts(kept_restarts_);
+    sink_(ipc::Store{StateFile::kRestarts, kept_restarts_});
 }
 
-void GroupAgents::recall_restarts(Restarts all) {
-    kept_restarts_ = std::move(all);
-    if (kept_restarts_.empty()) return;
+void GroupAgents::recall_restarts(std::string_view text) {
+    kept_restarts_ = text;
+    std::multimap<std::uint64_t, MonoTime> all;
+    for (std::string_view line : split(text, '\n')) {
+        const auto key = whole_number<std::uint64_t>(take_until(line, ' '));
+        const MonoTime at{Duration(whole_number<std::int64_t>(line).value_or(-1))};
+        if (key && at >= MonoTime{} && at <= clock_.now()) all.emplace(*key, at);
+    }
+    if (all.empty()) return;
     for (const auto& [name, group] : groups_)
         for (std::size_t i = 0; i < group.words.size(); i++)
-            for (auto [one, end] = kept_restarts_.equal_range(restart_key(name, group.words[i]));
-                 one != end; ++one)
+            for (auto [one, end] = all.equal_range(restart_key(name, group.words[i])); one != end;
+                 ++one)
                 group.runner->recall_restart(i, one->second);
 }
 
@@ -203,7 +214,7 @@ void GroupAgents::tell_runs() {
     ipc::GroupRuns present = runs();
     if (present == told_runs_) return;
     told_runs_ = std::move(present);
-    if (callbacks_.on_runs) callbacks_.on_runs(told_runs_);
+    sink_(told_runs_);
 }
 
 void GroupAgents::check_failed(const ipc::RunFailed& failure) {
@@ -262,7 +273,7 @@ void GroupAgents::with_providers(const std::function<void(ProviderWatch::Out&)>&
         } else if (auto* trouble = std::get_if<GroupTrouble>(&action)) {
             results_.emplace_back(std::move(*trouble));
         } else {
-            callbacks_.on_event(std::get<Event>(action));
+            sink_(std::get<Event>(action));
         }
     }
     if (!actions.empty()) work_.arm(clock_.now());
@@ -430,7 +441,7 @@ void GroupAgents::carry_out(std::vector<RunnerAction>& actions, bool of_copies) 
         } else if (const auto* cancelled = std::get_if<CancelOperation>(&action)) {
             call_off(*cancelled, of_copies);
         } else {
-            callbacks_.on_event(std::get<Event>(action));
+            sink_(std::get<Event>(action));
         }
     }
     work_.arm(clock_.now());
@@ -537,11 +548,11 @@ void GroupAgents::tell() noexcept {
     told_at_ = now;
     while (!results_.empty()) {  // step by step: a callback may overtake one that waits
         if (const std::vector<GroupDone> results = next_results(); !results.empty()) {
-            callbacks_.on_done(results);
+            sink_(GroupsDone{results});
         } else {
             const auto trouble = std::get<GroupTrouble>(std::move(results_.front()));
             results_.pop_front();
-            callbacks_.on_trouble(trouble);
+            sink_(trouble);
         }
     }
 }

@@ -2,11 +2,10 @@
 // socket: HostAgents runs the agents of a real host, the simulator those of its own. One CopyWatch
 // looks at the groups that are stopped, and one ProviderWatch calls the providers of addresses.
 //
-// Starts and stops of any number of groups go on side by side. on_done is never called inside
-// start(), stop() or ask(); everything else may be called inside a callback.
+// Starts and stops of any number of groups go on side by side. Results that come close together
+// reach the sink as one GroupsDone, so that two hundred groups cause few publications. No result is
+// told inside start(), stop() or ask(); every method may be called from inside the sink.
 #pragma once
-
-#include <sys/types.h>
 
 #include <cstdint>
 #include <deque>
@@ -21,7 +20,6 @@
 #include "common/base/event.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/settings.hpp"
-#include "common/ipc/connections.hpp"
 #include "common/ipc/health_resource.hpp"
 #include "common/model/host_trouble.hpp"
 #include "common/model/ids.hpp"
@@ -29,43 +27,12 @@
 #include "daemons/hb-resource/groups/copy_watch.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
 #include "daemons/hb-resource/groups/provider_watch.hpp"
-#include "daemons/hb-resource/ownership/ownership_core.hpp"
+#include "daemons/hb-resource/ownership/sink.hpp"
 
 namespace hb::resource {
 
 class GroupAgents {
   public:
-    struct Callbacks {
-        // Never empty; of each group one. What came together, or soon after what was told last, is
-        // told together: what comes of it is published a few times for two hundred groups, not two
-        // hundred times.
-        std::move_only_function<void(const std::vector<GroupDone>&) noexcept> on_done;
-        std::move_only_function<void(const GroupTrouble&) noexcept> on_trouble;
-        std::move_only_function<void(const Event&) noexcept> on_event;
-        // Where a group's addresses are or would be. For every group once the kernel's table is
-        // complete, then at changes.
-        std::move_only_function<void(const GroupPlaces&) noexcept> on_places;
-        // All interfaces without carrier of those that the groups' addresses live on: at the first
-        // look and at every change, at once. May be empty.
-        std::move_only_function<void(const NoCarrier&) noexcept> on_no_carrier;
-        // If there are ping nodes: at the first look and at every change.
-        std::move_only_function<void(const PingPlaces&) noexcept> on_ping_places;
-        std::move_only_function<bool(pid_t group, std::uint32_t cgroup) noexcept> call_started;
-        std::move_only_function<void(pid_t group) noexcept> call_finished;
-        // runs() has changed. May be empty.
-        std::move_only_function<void(const ipc::GroupRuns&) noexcept> on_runs;
-        // The core runs replicated data (data/data_set.hpp). These are empty where there is no
-        // core.
-        std::move_only_function<void(const DataOperation&) noexcept> on_data_operation;
-        std::move_only_function<void(std::uint64_t id) noexcept> on_data_cancelled;
-        std::move_only_function<void(const DriverDone&) noexcept> on_driver_done;
-        // While there are routed addresses: at the first answer and at every change. May be empty.
-        std::move_only_function<void(const BgpState&) noexcept> on_bgp;
-        // What the tests of the host have found. Empty where there is no core.
-        std::move_only_function<void(const HostFinding&) noexcept> on_finding;
-        // For the peers, from hb-connections. Empty where there is no core.
-        std::move_only_function<void(ipc::ConnectionPages) noexcept> on_pages;
-    };
     virtual ~GroupAgents() = default;
     GroupAgents(const GroupAgents&) = delete;
     GroupAgents& operator=(const GroupAgents&) = delete;
@@ -93,16 +60,13 @@ class GroupAgents {
     // ordinary stop goes on unheeded, and the next start waits for that.
     void kill(const GroupName& group);
     void hold_restarts(const GroupName& group, bool on);
-    virtual void plan_tests(const TestPlan& /*plan*/) {}
-    virtual void remember_routes(std::uint32_t /*families*/) {}
     void ask(const GroupName& group);
-    virtual void announce(const GroupName& group) = 0;
-    virtual void keep_announcing(bool /*on*/) {}
-    virtual void use_route_metric(std::uint32_t /*metric*/) {}
     // Maintenance: asked for its status, and not touched.
     virtual void leave_alone(const GroupName& group, bool on);
     // Earlier restarts in place count no more: an admin has looked at it.
     virtual void forget_restarts(const GroupName& group);
+    // Takes the file `restarts`, so that a new hb-resource gives a failing service no more tries.
+    void recall_restarts(std::string_view text);
 
     // The groups that have a health check with `on=owner`, for hb-health.
     [[nodiscard]] ipc::GroupRuns runs() const;
@@ -112,21 +76,18 @@ class GroupAgents {
     void may_take_back(bool on);
     void route_again(const GroupName& group);
 
-    // ---- waiting clients
-    virtual void share_connections(const ipc::ConnectionsSetup& /*setup*/) {}
-    virtual void holders_are(const ipc::GroupHolders& /*holders*/) {}
-    virtual void pages_arrived(const ipc::ConnectionPages& /*pages*/) {}
+    // ---- the rest of the host
+    virtual void act(const HostAction& action) = 0;
     [[nodiscard]] virtual std::optional<HostTrouble> trouble() const { return std::nullopt; }
 
     // ---- replicated data
     virtual void call_driver(const DriverCall& /*call*/, const std::string& /*password*/) {}
-    virtual void end_driver_call(std::uint64_t /*id*/) {}
     void answer_for_data(OperationDone done) { answer(std::move(done)); }
     // The resource whose identity is this name is asked for its status now.
     void look_at_data(const GroupName& group, const DataName& name);
 
   protected:
-    GroupAgents(runtime::Clock& clock, Callbacks callbacks);
+    GroupAgents(runtime::Clock& clock, Sink sink);
     // Before anything else. `retired`: besides those of the settings.
     void begin(const config::Settings& settings, const std::vector<config::Group>& retired);
 
@@ -152,12 +113,6 @@ class GroupAgents {
     virtual void note_started(const std::string& word, bool on) = 0;
     [[nodiscard]] virtual bool was_started(const std::string& word) const = 0;
 
-    // The times of restarts in place, by a fingerprint of group and resource. The next hb-resource
-    // gets them back, so that its start does not give a failing service further tries.
-    using Restarts = std::multimap<std::uint64_t, MonoTime>;
-    virtual void keep_restarts(const Restarts& /*all*/) {}
-    void recall_restarts(Restarts all);
-
     void answer(OperationDone done);
     // Something may have happened to that resource.
     void look(const GroupName& group, std::size_t resource);
@@ -171,7 +126,7 @@ class GroupAgents {
     }
 
     runtime::Clock& clock_;
-    Callbacks callbacks_;
+    Sink sink_;
     TestOnlyRulesDropped dropped_;
 
   private:
@@ -229,7 +184,7 @@ class GroupAgents {
     MonoTime told_at_ = kNever;
     std::set<GroupName> checked_;  // by a health check with `on=owner`
     ipc::GroupRuns told_runs_;
-    Restarts kept_restarts_;
+    std::string kept_restarts_;
     runtime::Timer work_;
     runtime::Timer tell_timer_;
     runtime::Timer runner_timer_;

@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/overloaded.hpp"
 #include "common/base/text.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/host/script_environment.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-resource/host/processes.hpp"
-#include "daemons/hb-resource/host/restarts_file.hpp"
-#include "daemons/hb-resource/host/run_files.hpp"
 #include "daemons/hb-resource/observers/route_lookup.hpp"
 
 namespace hb::resource {
@@ -23,8 +22,6 @@ constexpr Duration kPlacesPause = 50ms;
 constexpr Duration kFaultsPause = 2s;
 // In this time systemd gets the order to stop, so that it does not restart what is killed.
 constexpr Duration kBeforeKill = 250ms;
-// Marks a file of routes that names none of a group. Release 0.3.0 ignores this bit.
-constexpr std::uint32_t kOnlyOfHost = 4;
 
 GroupPlaces places_of(const GroupName& name,
                       const std::vector<std::shared_ptr<ResourceKind>>& resources,
@@ -49,8 +46,8 @@ GroupPlaces places_of(const GroupName& name,
 }  // namespace
 
 HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& settings, const Spec& spec,
-                       Callbacks callbacks)
-    : GroupAgents(loop, std::move(callbacks)),
+                       Sink sink)
+    : GroupAgents(loop, std::move(sink)),
       spec_(spec),
       host_(loop,
             {.directories = spec.directories,
@@ -58,36 +55,35 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
              .cgroup_tree = spec.cgroup_tree,
              .environment = config::script_environment(settings, spec.self, spec.config_dir),
              .settings = settings,
-             .self = spec.self},
-            callbacks_,
+             .self = spec.self,
+             .has_core = spec.has_core,
+             .tell_master = spec.tell_master},
+            sink_,
             {.on_done = [this](OperationDone done) noexcept { call_ended(std::move(done)); },
              .on_change = [this](const HostChange& change) noexcept { notice(change); }}),
       ping_ways_(settings.pings),
       places_timer_(loop, [this]() noexcept { look_at_places(); }),
       faults_timer_(loop, [this]() noexcept { tell_places(); }),
-      bgp_(loop, std::move(callbacks_.on_bgp)),
-      connections_(loop, {std::move(callbacks_.on_pages),
-                          [this](const Event& event) noexcept { callbacks_.on_event(event); }}),
+      bgp_(loop, sink_),
+      connections_(loop, sink_),
       kill_timer_(loop, [this]() noexcept { go_on_killing(); }),
       routes_timer_(loop, [this]() noexcept { look_at_routes(); }) {
-    bgp_.configure(settings);
+    if (spec_.has_core) bgp_.configure(settings);
     begin(settings, spec.retired);
-    if (!spec.run_dir.empty()) recall_restarts(read_restarts(spec.run_dir));
-    const auto found = [this](const HostFinding& finding) {
-        if (const auto* tested = std::get_if<HostTested>(&finding))
+    const auto found = [this](HostNews news) {
+        if (const auto* tested = std::get_if<HostTested>(std::get_if<OwnershipInput>(&news)))
             host_.distrust_disk(tested->state.ailment >= Ailment::kLate);
-        callbacks_.on_finding(finding);
+        sink_(std::move(news));
     };
     if (!spec.state_dir.empty())
-        tests_.emplace(loop, spec.state_dir,
-                       HostTests::Callbacks{
-                           found, [this](const GroupName& name) { return cgroups_of(name); }});
+        tests_.emplace(loop, spec.state_dir, found,
+                       [this](const GroupName& name) { return cgroups_of(name); });
 }
 
 Result<std::unique_ptr<HostAgents>> HostAgents::open(runtime::EventLoop& loop,
                                                      const config::Settings& settings,
-                                                     const Spec& spec, Callbacks callbacks) {
-    std::unique_ptr<HostAgents> agents(new HostAgents(loop, settings, spec, std::move(callbacks)));
+                                                     const Spec& spec, Sink sink) {
+    std::unique_ptr<HostAgents> agents(new HostAgents(loop, settings, spec, std::move(sink)));
     HostAgents* const self = agents.get();
     Result<void> done =
         self->host_.open_addresses({.on_change = [self]() noexcept { self->kernel_changed(); },
@@ -133,14 +129,14 @@ RunnerSettings HostAgents::runner_settings(const config::Settings& settings,
 void HostAgents::regroup(const config::Settings& settings, const config::Regrouping& change) {
     GroupAgents::regroup(settings, change);
     if (auto done = watch_host(); !done)
-        callbacks_.on_event({"mounts-unwatched", Level::kError, done.error().text, {}});
+        sink_(Event{"mounts-unwatched", Level::kError, done.error().text, {}});
 }
 
 void HostAgents::configure(const config::Settings& settings, bool other_ping_nodes) {
     host_.scripts().set_environment(
         config::script_environment(settings, spec_.self, spec_.config_dir));
     host_.configure(settings);
-    bgp_.configure(settings);
+    if (spec_.has_core) bgp_.configure(settings);
     GroupAgents::configure(settings, other_ping_nodes);
     if (other_ping_nodes) ping_ways_ = PingWays(settings.pings);
     look_at_places();
@@ -165,9 +161,23 @@ void HostAgents::call_ended(OperationDone done) noexcept {
     routes_timer_.arm(std::min(routes_timer_.armed(), runtime::now() + kPlacesPause));
 }
 
-void HostAgents::announce(const GroupName& group) {
-    for (const auto& resource : groups_.at(group).resources)
-        resource->announce();
+void HostAgents::act(const HostAction& action) {
+    const Overloaded pass_on{
+        [&](const AnnounceGroup& m) {
+            for (const auto& resource : groups_.at(m.group).resources)
+                resource->announce();
+        },
+        [&](const KeepAnnouncing& m) { host_.addresses().keep_announcing(m.on); },
+        [&](const UseRouteMetric& m) { host_.use_route_metric(m.metric); },
+        [&](const EndDriverCall& m) { host_.drivers().end(m.id); },
+        [&](const TestPlan& plan) {
+            pace_ = plan.pace;
+            if (tests_) tests_->plan(plan);
+        },
+        [&](const ipc::ConnectionsSetup& m) { connections_.configure(m); },
+        [&](const ipc::GroupHolders& m) { connections_.holders_are(m); },
+        [&](const ipc::ConnectionPages& m) { connections_.pages_arrived(m); }};
+    std::visit(pass_on, action);
 }
 
 void HostAgents::leave_alone(const GroupName& group, bool on) {
@@ -184,16 +194,7 @@ void HostAgents::keep_running(const GroupName& group) {
         follow(resources[i]->keep_running(), group, i);
 }
 
-void HostAgents::keep_restarts(const Restarts& all) {
-    if (!spec_.run_dir.empty()) write_restarts(spec_.run_dir, all);
-}
-
 // ---- the processes of groups
-
-void HostAgents::plan_tests(const TestPlan& plan) {
-    pace_ = plan.pace;
-    if (tests_) tests_->plan(plan);
-}
 
 // Nothing tells which of two scripts a process belongs to. The other one may have done something
 // that no kill undoes. For a database it does not matter, because its replica can shut it out.
@@ -252,7 +253,7 @@ Result<void> HostAgents::watch_host() {
         for (const auto& resource : group.resources)
             resource->add_watches(wanted);
     if (auto done = host_.watch_routing(wanted); !done)
-        callbacks_.on_event({"routing-unwatched", Level::kError, done.error().text, {}});
+        sink_(Event{"routing-unwatched", Level::kError, done.error().text, {}});
     return host_.watch_mounts(wanted);
 }
 
@@ -295,8 +296,7 @@ void HostAgents::look_at_places() noexcept {
     tell_places();
     // Ways last: with them nodes are compared (T4).
     look_at_carrier();
-    if (ping_ways_.look(host_.addresses().kernel()) && callbacks_.on_ping_places)
-        callbacks_.on_ping_places(ping_ways_.places());
+    if (ping_ways_.look(host_.addresses().kernel())) sink_(ping_ways_.places());
 }
 
 void HostAgents::tell_places() {
@@ -311,12 +311,11 @@ void HostAgents::tell_places() {
         if (places.problem.empty()) group.lives_on.clear();
         for (const PlacedAddress& place : places.places)
             group.lives_on.insert(place.interface);
-        callbacks_.on_places(places);
+        sink_(places);
     }
 }
 
 void HostAgents::look_at_carrier() {
-    if (!callbacks_.on_no_carrier) return;
     const KernelTable& kernel = host_.addresses().kernel();
     links_seen_ = kernel.links_version();
     std::set<std::string> missing;
@@ -328,7 +327,7 @@ void HostAgents::look_at_carrier() {
     });
     if (missing == no_carrier_) return;
     no_carrier_ = missing;
-    callbacks_.on_no_carrier(NoCarrier{std::move(missing)});
+    sink_(NoCarrier{std::move(missing)});
 }
 
 // Only changes of the main table are reported to this process, so it also asks now and then.
@@ -342,7 +341,7 @@ void HostAgents::look_at_routes() noexcept {
     const auto present = routed_families(host_.addresses().kernel(), interfaces);
     if (!present || present == default_routes_) return;
     const bool is_first = !std::exchange(default_routes_, present);
-    callbacks_.on_finding(DefaultRoutes{*present, is_first ? recall_routes() : 0});
+    sink_(DefaultRoutes{*present, is_first ? recall_routes() : 0});
 }
 
 std::uint32_t HostAgents::recall_routes() const {
@@ -353,11 +352,6 @@ std::uint32_t HostAgents::recall_routes() const {
             for (const auto& resource : group.resources)
                 if (resource->written().type == "VirtualRoute") return 0;
     return stored & (kIpv4Bit | kIpv6Bit);
-}
-
-void HostAgents::remember_routes(std::uint32_t families) {
-    std::ignore =
-        write_run_file(spec_.run_dir, StateFile::kRoutes, std::to_string(families | kOnlyOfHost));
 }
 
 }  // namespace hb::resource

@@ -34,27 +34,20 @@ class HostAgents final : public GroupAgents {
         std::vector<config::Group> retired;  // besides those of the settings
         RunnerSettings limits;               // its deadlines and retries, for every group
         std::string state_dir = {};          // empty: the host is not tested
+        bool has_core = false;               // behind the sink; `--release-all` has none
+        TellMaster tell_master = [](const ipc::DaemonToMaster&) { return true; };
     };
     [[nodiscard]] static Result<std::unique_ptr<HostAgents>> open(runtime::EventLoop& loop,
                                                                   const config::Settings& settings,
-                                                                  const Spec& spec,
-                                                                  Callbacks callbacks);
+                                                                  const Spec& spec, Sink sink);
 
     void regroup(const config::Settings& settings, const config::Regrouping& change) override;
     void configure(const config::Settings& settings, bool other_ping_nodes) override;
     void call_driver(const DriverCall& call, const std::string& password) override {
         host_.call_driver(call, password);
     }
-    void end_driver_call(std::uint64_t id) override { host_.drivers().end(id); }
-    void announce(const GroupName& group) override;
-    void keep_announcing(bool on) override { host_.addresses().keep_announcing(on); }
-    void use_route_metric(std::uint32_t metric) override { host_.use_route_metric(metric); }
     void leave_alone(const GroupName& group, bool on) override;
-    void plan_tests(const TestPlan& plan) override;
-    void remember_routes(std::uint32_t families) override;
-    void share_connections(const ipc::ConnectionsSetup& to) override { connections_.configure(to); }
-    void holders_are(const ipc::GroupHolders& all) override { connections_.holders_are(all); }
-    void pages_arrived(const ipc::ConnectionPages& m) override { connections_.pages_arrived(m); }
+    void act(const HostAction& action) override;
     [[nodiscard]] std::optional<HostTrouble> trouble() const override {
         return connections_.trouble();
     }
@@ -72,14 +65,13 @@ class HostAgents final : public GroupAgents {
     };
 
     HostAgents(runtime::EventLoop& loop, const config::Settings& settings, const Spec& spec,
-               Callbacks callbacks);
+               Sink sink);
     [[nodiscard]] RunnerSettings runner_settings(const config::Settings& settings,
                                                  const config::Group& group) const override;
     void has_resources(const config::Group& group, const GroupName& whole) override;
     void keep_running(const GroupName& group) override;
     void run(std::uint64_t id, const RunOperation& operation) override;
     void cancel(std::uint64_t id) override { host_.cancel(id); }
-    void keep_restarts(const Restarts& all) override;
     void note_started(const std::string& word, bool on) override { host_.started().note(word, on); }
     [[nodiscard]] bool was_started(const std::string& word) const override {
         return host_.started().may_run(word);

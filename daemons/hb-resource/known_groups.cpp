@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "common/config/groups_file.hpp"
+
 namespace hb::resource {
 
 namespace {
@@ -22,9 +24,31 @@ std::optional<config::Layout> reported_layout(const Report& report) {
 
 }  // namespace
 
-Result<LeftBehind> left_behind(const HostMemory& host, const config::Settings& now,
+Result<Memory> read_memory(const StateFiles& host, const std::vector<std::string>& nodes) {
+    const auto text = host.read(StateFile::kMaintenance);
+    if (!text) return std::unexpected(text.error());
+    Result<Memory> memory = *text ? parse_memory(**text, nodes) : Memory{};
+    if (memory) return memory;
+    return failure(fmt::format(
+        "cannot parse {} ({}): this node no longer knows which groups were in maintenance",
+        host.path(StateFile::kMaintenance), memory.error().text));
+}
+
+Result<std::vector<config::Group>> read_groups(const StateFiles& host,
+                                               const std::vector<std::string>& nodes) {
+    const auto text = host.read(StateFile::kGroups);
+    if (!text) return std::unexpected(text.error());
+    auto groups = *text ? config::parse_groups(**text, nodes) : std::vector<config::Group>{};
+    if (groups) return groups;
+    return failure(
+        fmt::format("cannot parse {}: {}. As a result, ha-suite will not notice if a resource "
+                    "that was removed from haresources is still running",
+                    host.path(StateFile::kGroups), groups.error().text));
+}
+
+Result<LeftBehind> left_behind(const StateFiles& host, const config::Settings& now,
                                const Memory& memory) {
-    auto groups = host.read_groups();
+    auto groups = read_groups(host, now.nodes);
     if (!groups) return std::unexpected(groups.error());
     config::Settings last;
     last.groups = std::move(*groups);
@@ -40,18 +64,20 @@ Result<LeftBehind> left_behind(const HostMemory& host, const config::Settings& n
     return result;
 }
 
-Memory memory_for(const HostMemory& host, const config::Settings& now) {
-    Memory memory = host.read_memory().value_or(Memory{});
+Memory memory_for(const StateFiles& host, const config::Settings& now) {
+    Memory memory = read_memory(host, now.nodes).value_or(Memory{});
+    if (memory.empty()) return memory;
     config::Settings last;
-    last.groups = host.read_groups().value_or(std::vector<config::Group>{});
+    last.groups = read_groups(host, now.nodes).value_or(std::vector<config::Group>{});
     for (const config::Group& group : last.groups)
         if (const config::Group* const renamed = config::under_other_name(group, last, now))
             if (auto entry = memory.extract(group.name)) memory[renamed->name] = entry.mapped();
     return memory;
 }
 
-KnownGroups::KnownGroups(HostMemory& host, const config::Settings& now) : host_(host) {
-    auto left = left_behind(host, now, host.read_memory().value_or(Memory{}));
+KnownGroups::KnownGroups(StateFiles& host, const config::Settings& now)
+    : host_(host), nodes_(now.nodes) {
+    auto left = left_behind(host, now, read_memory(host, now.nodes).value_or(Memory{}));
     if (!left) problem_ = left.error().text;
     if (left) {
         for (config::Group& group : left->to_stop)
@@ -78,7 +104,7 @@ Result<void> KnownGroups::write() const {
     for (const auto& [name, group] : retired_)
         all.push_back(group);
     all.insert(all.end(), left_alone_.begin(), left_alone_.end());
-    return host_.write_groups(all);
+    return host_.write(StateFile::kGroups, all.empty() ? "" : groups_text(all, nodes_));
 }
 
 void KnownGroups::change(const config::Settings& to, const config::Regrouping& how) {
@@ -92,7 +118,7 @@ void KnownGroups::released(const GroupName& group) {
 }
 
 Result<void> KnownGroups::forget() const {
-    return host_.write_groups({});
+    return host_.write(StateFile::kGroups, "");
 }
 
 std::string KnownGroups::conflict(const Report& peer, const config::Settings& fresh) const {

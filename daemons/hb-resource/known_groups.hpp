@@ -12,9 +12,16 @@
 #include "common/config/regroup.hpp"
 #include "common/config/settings.hpp"
 #include "common/model/cluster_state.hpp"
-#include "daemons/hb-resource/host_memory.hpp"
+#include "daemons/hb-resource/ownership/memory_file.hpp"
+#include "daemons/hb-resource/state_files.hpp"
 
 namespace hb::resource {
+
+// Without a file there is nothing to remember.
+[[nodiscard]] Result<Memory> read_memory(const StateFiles& host,
+                                         const std::vector<std::string>& nodes);
+[[nodiscard]] Result<std::vector<config::Group>> read_groups(const StateFiles& host,
+                                                             const std::vector<std::string>& nodes);
 
 // What an earlier start or life has left behind: the host remembers it, and it is in no group of
 // `now`.
@@ -22,17 +29,17 @@ struct LeftBehind {
     std::vector<config::Group> to_stop;
     std::vector<config::Group> left_alone;  // in maintenance
 };
-[[nodiscard]] Result<LeftBehind> left_behind(const HostMemory& host, const config::Settings& now,
+[[nodiscard]] Result<LeftBehind> left_behind(const StateFiles& host, const config::Settings& now,
                                              const Memory& memory);
 
 // Returns what the host remembers, under the names that the groups have now.
-[[nodiscard]] Memory memory_for(const HostMemory& host, const config::Settings& now);
+[[nodiscard]] Memory memory_for(const StateFiles& host, const config::Settings& now);
 
 class KnownGroups {
   public:
     // What has been left behind is retired. `problem()`: why that cannot be told; empty: it can.
     // Writes nothing.
-    KnownGroups(HostMemory& host, const config::Settings& now);
+    KnownGroups(StateFiles& host, const config::Settings& now);
     [[nodiscard]] const std::string& problem() const { return problem_; }
     [[nodiscard]] std::vector<config::Group> retired() const;
     // Found at the start, in maintenance: no file names it any more.
@@ -52,7 +59,8 @@ class KnownGroups {
   private:
     void enforce(const config::Settings& settings);
 
-    HostMemory& host_;
+    StateFiles& host_;
+    std::vector<std::string> nodes_;
     std::vector<config::Group> in_force_;
     std::map<GroupName, config::Group> retired_;
     std::vector<config::Group> left_alone_;

@@ -8,9 +8,9 @@
 #include "common/config/checks/assess.hpp"
 #include "common/runtime/cgroup_tree.hpp"
 #include "common/runtime/event_loop.hpp"
-#include "daemons/hb-resource/host/run_directory.hpp"
 #include "daemons/hb-resource/host_agents.hpp"
 #include "daemons/hb-resource/known_groups.hpp"
+#include "daemons/hb-resource/run_directory.hpp"
 
 namespace hb::resource {
 
@@ -59,8 +59,8 @@ int release_all(const ReleaseOptions& options, log::Logger& log) {
         return cannot_tell(log);
     }
 
-    RunDirectory host(options.run_dir, loaded.settings.nodes);
-    auto memory = host.read_memory();
+    RunDirectory host(options.run_dir);
+    auto memory = read_memory(host, loaded.settings.nodes);
     if (!memory) {
         log.log(Level::kError, "memory-unreadable", memory.error().text);
         memory.emplace();
@@ -78,28 +78,24 @@ int release_all(const ReleaseOptions& options, log::Logger& log) {
     runtime::EventLoop loop;
     std::set<GroupName> left;
     std::set<GroupName> failed;
-    auto agents =
-        HostAgents::open(loop, loaded.settings,
-                         {.self = *loaded.self,
-                          .config_dir = options.config_dir,
-                          .run_dir = options.run_dir,
-                          .directories = config::agent_directories(options.config_dir),
-                          .cgroup_tree = cgroups.value_or(""),
-                          .retired = behind->to_stop},
-                         {.on_done =
-                              [&](const std::vector<GroupDone>& results) noexcept {
-                                  for (const GroupDone& done : results) {
-                                      left.erase(done.group);
-                                      if (done.answer != GroupAnswer::kStopped)
-                                          failed.insert(done.group);
-                                  }
-                                  if (left.empty()) loop.stop();
-                              },
-                          .on_trouble = [](const GroupTrouble&) noexcept {},
-                          .on_event = [&](const Event& event) noexcept { log.log(event); },
-                          .on_places = [](const GroupPlaces&) noexcept {},
-                          .call_started = [](pid_t, std::uint32_t) noexcept { return true; },
-                          .call_finished = [](pid_t) noexcept {}});
+    const auto sink = [&](const HostNews& news) {
+        if (const auto* event = std::get_if<Event>(&news)) log.log(*event);
+        const auto* results = std::get_if<GroupsDone>(std::get_if<OwnershipInput>(&news));
+        if (results == nullptr) return;
+        for (const GroupDone& done : results->groups) {
+            left.erase(done.group);
+            if (done.answer != GroupAnswer::kStopped) failed.insert(done.group);
+        }
+        if (left.empty()) loop.stop();
+    };
+    auto agents = HostAgents::open(loop, loaded.settings,
+                                   {.self = *loaded.self,
+                                    .config_dir = options.config_dir,
+                                    .run_dir = options.run_dir,
+                                    .directories = config::agent_directories(options.config_dir),
+                                    .cgroup_tree = cgroups.value_or(""),
+                                    .retired = behind->to_stop},
+                                   sink);
     if (!agents) {
         log.log(Level::kCrit, "release-impossible", agents.error().text);
         return kExitFailed;
@@ -140,7 +136,7 @@ int release_all(const ReleaseOptions& options, log::Logger& log) {
                 {{"HB_GROUP", name}});
     if (failed.empty()) log.log(Level::kInfo, "release-done", "All HA resources relinquished.");
     if (failed.empty() && !some_stay)
-        if (const auto done = host.write_groups({}); !done)
+        if (const auto done = host.write(StateFile::kGroups, ""); !done)
             log.log(Level::kError, "groups-not-written", done.error().text);
     return failed.empty() ? 0 : kExitFailed;
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/overloaded.hpp"
+#include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/coverage.hpp"
 #include "common/config/regroup.hpp"
@@ -26,33 +27,20 @@ std::string retired_label(const config::Group& group) {
 
 constexpr Duration kClockPause = 10s;  // a window opens that much late at most
 
-OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& host,
-                                     const std::vector<config::Group>& retired,
-                                     OwnershipSettings result) {
+OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings result) {
     const config::Settings& settings = setup.settings;
     result.self = setup.self;
     result.config = settings;
     result.incarnation = setup.incarnation;
-    result.memory = memory_for(host, settings);
-    result.was_on_standby = host.read_standby();
     for (const config::Group& group : settings.groups)
         result.groups.push_back({group.name, group.preferred, group.label,
                                  config::resource_fingerprints(group),
                                  config::routed_addresses(group), config::has_shared_disk(group)});
-    for (const config::Group& group : retired)
-        result.retired.push_back({group.name, group.preferred,
-                                  group.label.empty() ? retired_label(group) : group.label});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);
     result.pings_known = setup.pings_known;
     result.route_serial = setup.route_serial;
-    result.data_marks = setup.data_marks;
-    result.stop_times = setup.stop_times;
-    result.lost = host.read_lost();
-    result.untried = host.read_untried();
-    result.orders = result.dropped.o2_disk ? Orders{} : setup.orders;
-    result.has_unsaved_orders = setup.has_unsaved_orders;
     result.is_changing = setup.is_changing;
     result.has_weak_key = setup.has_weak_key;
     for (const config::HealthCheck& check : settings.health)
@@ -64,6 +52,33 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
         for (std::size_t peer = 0; peer < settings.nodes.size(); peer++)
             if (settings.fencing.covers(node_id(by), node_id(peer))) covers.insert(node_id(peer));
     }
+    return result;
+}
+
+std::string text_or_nothing(const StateFiles& host, StateFile file) {
+    return host.read(file).value_or(std::nullopt).value_or("");
+}
+
+std::set<GroupName> untried_groups(const StateFiles& host) {
+    const std::string text = text_or_nothing(host, StateFile::kUntried);
+    std::set<GroupName> groups;
+    for (const std::string_view line : split(text, '\n'))
+        if (!line.empty()) groups.emplace(line);
+    return groups;
+}
+
+// Adds what earlier lives have left on this host.
+OwnershipSettings with_past(OwnershipSettings result, const ipc::Setup& setup, StateFiles& host) {
+    result.stored = setup.stored;
+    for (const StateRow& row : kStateTable)
+        if (row.writer == to_string(Program::kResource) && row.survives != Survives::kPowerLoss)
+            if (auto text = host.read(row.file).value_or(""))
+                result.stored.files.push_back({row.file, std::move(*text)});
+    result.memory = memory_for(host, setup.settings);
+    result.untried = untried_groups(host);
+    for (const config::Group& group : KnownGroups(host, setup.settings).retired())
+        result.retired.push_back({group.name, group.preferred,
+                                  group.label.empty() ? retired_label(group) : group.label});
     return result;
 }
 
@@ -83,55 +98,25 @@ ipc::ConnectionsSetup connections_setup(const ipc::Setup& setup) {
 }  // namespace
 
 ResourceDaemon::ResourceDaemon(skeleton::Host& host, const ipc::Setup& setup,
-                               std::unique_ptr<HostMemory> memory, const MakeAgents& make_agents,
+                               std::unique_ptr<StateFiles> memory, const MakeAgents& make_agents,
                                const OwnershipSettings& basis)
-    : Shell(
-          host,
-          ownership_settings(setup, *memory, KnownGroups(*memory, setup.settings).retired(), basis),
-          host.now()),
+    : Shell(host, with_past(ownership_settings(setup, basis), setup, *memory), host.now()),
       setup_(setup),
       memory_(std::move(memory)),
       known_(*memory_, setup.settings),
+      untried_(untried_groups(*memory_)),
       basis_(basis),
-      agents_(make_agents(known_.retired(), callbacks())),
+      agents_(make_agents(known_.retired(), [this](HostNews news) { from_host(std::move(news)); })),
       failback_windows_(setup.settings.failback_windows),
       clock_(host.clock(), [this]() noexcept { look_at_the_clock(); }) {
+    agents_->recall_restarts(text_or_nothing(*memory_, StateFile::kRestarts));
     say_what_was_found();
-    agents_->share_connections(connections_setup(setup));
+    agents_->act(connections_setup(setup));
     if (!failback_windows_.empty()) look_at_the_clock();
 }
 
-GroupAgents::Callbacks ResourceDaemon::callbacks() {
-    return {
-        .on_done =
-            [this](const std::vector<GroupDone>& results) noexcept { handle(GroupsDone{results}); },
-        .on_trouble = [this](const GroupTrouble& trouble) noexcept { handle(trouble); },
-        .on_event = [this](const Event& event) noexcept { say(event); },
-        .on_places = [this](const GroupPlaces& places) noexcept { handle(places); },
-        .on_no_carrier = [this](const NoCarrier& missing) noexcept { handle(missing); },
-        .on_ping_places = [this](const PingPlaces& places) noexcept { handle(places); },
-        .on_runs =
-            [this](const ipc::GroupRuns& runs) noexcept {
-                host_.send(Program::kHealth, ipc::ResourceToHealth(runs));
-            },
-        .on_data_operation = [this](const DataOperation& operation) noexcept { handle(operation); },
-        .on_data_cancelled =
-            [this](std::uint64_t id) noexcept { handle(DataOperationCancelled{id}); },
-        .on_driver_done = [this](const DriverDone& done) noexcept { handle(done); },
-        .on_bgp = [this](const BgpState& state) noexcept { handle(state); },
-        .on_finding =
-            [this](const HostFinding& finding) noexcept {
-                std::visit([this](const auto& m) { handle(m); }, finding);
-            },
-        .on_pages =
-            [this](ipc::ConnectionPages pages) noexcept {
-                if (host_.queued_bytes(Program::kComm) == 0)
-                    host_.send(Program::kComm, ipc::ResourceToComm(std::move(pages)));
-            }};
-}
-
 void ResourceDaemon::say_what_was_found() {
-    if (const auto memory = memory_->read_memory(); !memory)
+    if (const auto memory = read_memory(*memory_, setup_.settings.nodes); !memory)
         host_.log({"memory-unreadable", Level::kWarn, memory.error().text, {}});
     if (known_.problem().empty())
         write_groups();
@@ -174,13 +159,25 @@ void ResourceDaemon::on_message(Program, ipc::Message message) noexcept {
     if (auto* of_membership = std::get_if<ipc::MembershipToResource>(&message))
         handle(std::move(*of_membership));
     else if (auto* of_comm = std::get_if<ipc::CommToResource>(&message))
-        std::visit(Overloaded{[this](ipc::ConnectionPages& m) { agents_->pages_arrived(m); },
+        std::visit(Overloaded{[this](ipc::ConnectionPages& m) { agents_->act(std::move(m)); },
                               [this](auto& m) { handle(std::move(m)); }},
                    *of_comm);
     else if (auto* of_health = std::get_if<ipc::HealthToResource>(&message))
         from_health(std::get<ipc::GroupsHealth>(*of_health));
     else
         handle(std::get<ipc::FenceToResource>(std::move(message)));
+}
+
+void ResourceDaemon::from_host(HostNews news) {
+    const Overloaded pass_on{
+        [&](OwnershipInput& input) { handle(std::move(input)); },
+        [&](Event& event) { say(std::move(event)); }, [&](ipc::Store& file) { store(file); },
+        [&](ipc::GroupRuns& runs) { host_.send(Program::kHealth, ipc::ResourceToHealth(runs)); },
+        [&](ipc::ConnectionPages& pages) {
+            if (host_.queued_bytes(Program::kComm) == 0)
+                host_.send(Program::kComm, ipc::ResourceToComm(std::move(pages)));
+        }};
+    std::visit(pass_on, news);
 }
 
 // The core comes first: a group that it stops is not restarted.
@@ -250,12 +247,12 @@ void ResourceDaemon::adopt_settings(const ipc::Setup& before) noexcept {
     const auto as_hosts = [](const config::PingNode& p) { return std::tuple(p.name, p.members); };
     const bool other_pings =
         !std::ranges::equal(setup_.settings.pings, before.settings.pings, {}, as_hosts, as_hosts);
-    handle(NewSettings{.to = ownership_settings(setup_, *memory_, {}, basis_),
+    handle(NewSettings{.to = ownership_settings(setup_, basis_),
                        .other_ping_nodes = other_pings,
                        .other_data_password = setup_.data_password != before.data_password,
                        .changed = change.changed});
     agents_->configure(setup_.settings, other_pings);
-    agents_->share_connections(connections_setup(setup_));
+    agents_->act(connections_setup(setup_));
     failback_windows_ = setup_.settings.failback_windows;
     if (!failback_windows_.empty()) {
         look_at_the_clock();
@@ -291,8 +288,20 @@ void ResourceDaemon::look_at_the_clock() {
 
 // ---- what comes of it
 
-void ResourceDaemon::log_if_failed(const Result<void>& written) {
-    if (!written) host_.log({"memory-not-written", Level::kError, written.error().text, {}});
+// A disk may hang, so hb-master has the files written that must reach one.
+void ResourceDaemon::store(const ipc::Store& file) {
+    if (state_row(file.file).survives == Survives::kPowerLoss)
+        host_.tell_master(file);
+    else if (const Result<void> written = memory_->write(file.file, file.text); !written)
+        host_.log({"memory-not-written", Level::kError, written.error().text, {}});
+}
+
+void ResourceDaemon::note_tried(const GroupName& group) {
+    if (untried_.erase(group) == 0) return;
+    std::string text;
+    for (const GroupName& name : untried_)
+        text.append(name).append("\n");
+    store({StateFile::kUntried, text});
 }
 
 // What agents do, they do within a transition that only the core knows.
@@ -316,7 +325,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](ipc::FenceWishes& m) { to_fence(m); },
             [&](ipc::FenceRequest& m) { to_fence(m); },
             [&](StartGroup& m) {
-                log_if_failed(memory_->note_tried(m.group));
+                note_tried(m.group);
                 agents_->start(m.group);
             },
             [&](StopGroup& m) { agents_->stop(m.group); },
@@ -328,8 +337,6 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
                 agents_->hold_restarts(m.group, m.on);
                 if (!m.on) pass_on_failed_checks();
             },
-            [&](TestPlan& m) { agents_->plan_tests(m); },
-            [&](RememberRoutes& m) { agents_->remember_routes(m.families); },
             [&](GroupReleased& m) {
                 agents_->release(m.group);
                 known_.released(m.group);
@@ -338,19 +345,10 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](CompleteGroup& m) { agents_->complete(m.group); },
             [&](ForgetRestarts& m) { agents_->forget_restarts(m.group); },
             [&](LeaveAlone& m) { agents_->leave_alone(m.group, m.on); },
-            [&](Remember& m) { log_if_failed(memory_->write_memory(m.memory)); },
-            [&](RememberStandby& m) { log_if_failed(memory_->write_standby(m.is_on)); },
-            [&](RememberLost& m) { log_if_failed(memory_->write_lost(m.nodes)); },
-            [&](AnnounceGroup& m) { agents_->announce(m.group); },
-            [&](KeepAnnouncing& m) { agents_->keep_announcing(m.on); },
-            [&](ipc::GroupHolders& m) { agents_->holders_are(m); },
             [&](MayTakeBack& m) { agents_->may_take_back(m.on); },
             [&](RouteAgain& m) { agents_->route_again(m.group); },
-            [&](UseRouteMetric& m) { agents_->use_route_metric(m.metric); },
             [&](ipc::RememberRouteSerial& m) { host_.tell_master(m); },
-            [&](ipc::RememberStopTime& m) { host_.tell_master(m); },
-            [&](ipc::RememberOrders& m) { host_.tell_master(m); },
-            [&](ipc::RememberDataMark& m) { host_.tell_master(m); },
+            [&](ipc::Store& m) { store(m); },
             [&](ipc::FilesUse& m) { host_.tell_master(m); },
             [&](LeaveDone& m) {
                 forget_groups(m);
@@ -358,7 +356,6 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
                 host_.exit(0);
             },
             [&](DriverCall& m) { agents_->call_driver(m, setup_.data_password); },
-            [&](EndDriverCall& m) { agents_->end_driver_call(m.id); },
             [&](DataAnswer& m) { agents_->answer_for_data(std::move(m.done)); },
             [&](PrimaryLost& m) { agents_->look_at_data(m.group, m.name); },
             [&](ipc::DataWishes& m) {
@@ -367,8 +364,11 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
                 host_.send(Program::kMembership, ipc::ResourceToMembership(std::move(m)));
             },
             [&](Event& event) { host_.log(event); },
-            [&](auto& m) {
-                host_.send(Program::kMembership, ipc::ResourceToMembership(std::move(m)));
+            [&]<typename Action>(Action& m) {
+                if constexpr (std::constructible_from<HostAction, Action>)
+                    agents_->act(std::move(m));
+                else
+                    host_.send(Program::kMembership, ipc::ResourceToMembership(std::move(m)));
             },
         },
         action);

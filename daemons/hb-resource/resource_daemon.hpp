@@ -21,10 +21,10 @@ class ResourceDaemon final
   public:
     // `retired`: groups besides those of the settings. May throw.
     using MakeAgents = std::function<std::unique_ptr<GroupAgents>(
-        const std::vector<config::Group>& retired, GroupAgents::Callbacks callbacks)>;
+        const std::vector<config::Group>& retired, Sink sink)>;
     // `basis`: what the Setup says nothing of.
     ResourceDaemon(skeleton::Host& host, const ipc::Setup& setup,
-                   std::unique_ptr<HostMemory> memory, const MakeAgents& make_agents,
+                   std::unique_ptr<StateFiles> memory, const MakeAgents& make_agents,
                    const OwnershipSettings& basis = {});
 
     void on_neighbour(ipc::Program neighbour) noexcept override;
@@ -40,13 +40,11 @@ class ResourceDaemon final
     }
     [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;
-    void on_files_standing(const ipc::FilesStanding& files) noexcept override { handle(files); }
-    void on_orders_kept(const ipc::OrdersKept& kept) noexcept override { handle(kept); }
     void on_stop(skeleton::Host&) noexcept override { handle(StopRequested{}); }
     void on_master_gone(skeleton::Host&) noexcept override { handle(MasterGone{}); }
 
   private:
-    [[nodiscard]] GroupAgents::Callbacks callbacks();
+    void from_host(HostNews news);
     void say_what_was_found();
     void from_health(const ipc::GroupsHealth& health);
     void pass_on_failed_checks();
@@ -57,12 +55,14 @@ class ResourceDaemon final
     void look_at_the_clock();
     void before_deadline() override;
     void carry_out(OwnershipAction& action) override;
-    void log_if_failed(const Result<void>& written);
+    void store(const ipc::Store& file);
+    void note_tried(const GroupName& group);
     void say(Event event);
 
     const ipc::Setup& setup_;
-    std::unique_ptr<HostMemory> memory_;
+    std::unique_ptr<StateFiles> memory_;
     KnownGroups known_;
+    std::set<GroupName> untried_;  // H8
     OwnershipSettings basis_;
     std::unique_ptr<GroupAgents> agents_;
     std::vector<ipc::RunFailed> failed_checks_;  // as hb-health said last

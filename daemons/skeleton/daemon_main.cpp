@@ -93,20 +93,13 @@ class Skeleton final : public Process {
     void carry_out(ipc::SettingsPart& part, std::vector<UniqueFd>& fds);
     void carry_out(ipc::CommitSettings& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::AbandonSettings& message, std::vector<UniqueFd>& fds);
-    void carry_out(ipc::CheckPassed& message, std::vector<UniqueFd>& fds);
-    void carry_out(ipc::DataKept& message, std::vector<UniqueFd>& fds);
-    void carry_out(ipc::WitnessKept& message, std::vector<UniqueFd>& fds);
-    void carry_out(ipc::ReloadAnswer& message, std::vector<UniqueFd>& fds);
-    void carry_out(ipc::FilesDone& message, std::vector<UniqueFd>& fds);
-    void carry_out(ipc::ProgramsOnDisk& message, std::vector<UniqueFd>& fds);
-    void carry_out(ipc::HostTroubles& message, std::vector<UniqueFd>& fds);
-    void carry_out(Parcel& message, std::vector<UniqueFd>& fds);
-    void carry_out(ipc::OrdersKept& message, std::vector<UniqueFd>& fds);
-    void carry_out(ipc::FilesStanding& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::AreYouThere& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::Stop& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::LineOpened& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::LogLevel& message, std::vector<UniqueFd>& fds);
+    void carry_out(auto& message, std::vector<UniqueFd>&) {
+        if (daemon_) daemon_->on_master(std::move(message));
+    }
     void set_up(ipc::Setup setup);
     void set_log(const config::Settings& settings);
     void forget_prepared();
@@ -318,46 +311,6 @@ void Skeleton::carry_out(ipc::CommitSettings&, std::vector<UniqueFd>&) {
     tell_master(ipc::SettingsAdopted{});
 }
 
-void Skeleton::carry_out(ipc::ReloadAnswer& message, std::vector<UniqueFd>&) {
-    if (daemon_) daemon_->on_reload_answer(message);
-}
-
-void Skeleton::carry_out(ipc::FilesDone& message, std::vector<UniqueFd>&) {
-    if (daemon_) daemon_->on_files_done(message);
-}
-
-void Skeleton::carry_out(ipc::CheckPassed& message, std::vector<UniqueFd>&) {
-    if (daemon_) daemon_->on_check_passed(message);
-}
-
-void Skeleton::carry_out(ipc::DataKept& message, std::vector<UniqueFd>&) {
-    if (daemon_) daemon_->on_data_kept(message);
-}
-
-void Skeleton::carry_out(ipc::WitnessKept& message, std::vector<UniqueFd>&) {
-    if (daemon_) daemon_->on_witness_kept(message.word);
-}
-
-void Skeleton::carry_out(ipc::ProgramsOnDisk& message, std::vector<UniqueFd>&) {
-    if (daemon_) daemon_->on_programs_on_disk(message);
-}
-
-void Skeleton::carry_out(ipc::HostTroubles& message, std::vector<UniqueFd>&) {
-    if (daemon_) daemon_->on_host_troubles(message);
-}
-
-void Skeleton::carry_out(Parcel& message, std::vector<UniqueFd>&) {
-    if (daemon_) daemon_->on_parcel(message);
-}
-
-void Skeleton::carry_out(ipc::FilesStanding& message, std::vector<UniqueFd>&) {
-    if (daemon_) daemon_->on_files_standing(message);
-}
-
-void Skeleton::carry_out(ipc::OrdersKept& message, std::vector<UniqueFd>&) {
-    if (daemon_) daemon_->on_orders_kept(message);
-}
-
 void Skeleton::carry_out(ipc::AreYouThere&, std::vector<UniqueFd>&) {
     tell_master(ipc::StillHere{daemon_ ? daemon_->trouble() : std::nullopt});
 }
@@ -399,7 +352,7 @@ void Skeleton::carry_out(ipc::LogLevel& message, std::vector<UniqueFd>&) {
     log_.set_least(message.debug > 0 ? Level::kDebug : Level::kInfo);
     if (!setup_ || !daemon_) return;
     setup_->settings.debug = message.debug;
-    daemon_->on_log_level(message.debug);
+    daemon_->on_master(message);
 }
 
 void Skeleton::carry_out(ipc::Stop&, std::vector<UniqueFd>&) {

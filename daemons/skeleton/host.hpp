@@ -56,6 +56,8 @@ class Daemon {
     // What `from` may say to this daemon, and nothing else.
     virtual void on_message(Program from, ipc::Message message) noexcept = 0;
     virtual void on_neighbour_gone(Program neighbour) noexcept = 0;
+    // Every message of hb-master that has no call of its own below.
+    virtual void on_master(const ipc::MasterToDaemon&) noexcept {}
     // This process handled nothing for longer than 3/4 deadtime though it had to (L5). First of
     // all, before anything that waited meanwhile is read.
     virtual void on_gap(Duration) noexcept {}
@@ -69,7 +71,6 @@ class Daemon {
     virtual void on_control_socket(runtime::UniqueFd) noexcept {}
     // To the process that makes the checks of this user (hb-health only).
     virtual void on_checker(const std::string& /*user*/, runtime::UniqueFd) noexcept {}
-    virtual void on_log_level(unsigned /*debug*/) noexcept {}  // the log has it already
     // The configuration was read again. Could `fresh` be had? Why not, or empty. Changes nothing.
     [[nodiscard]] virtual std::string prepare_settings(const ipc::Setup&) noexcept { return {}; }
     // It is had: the Setup that the daemon was made with says so already (its keys are wiped when
@@ -77,23 +78,8 @@ class Daemon {
     virtual void adopt_settings(const ipc::Setup& /*before*/) noexcept {}
     // A serial line that it asked for, or why it is not there.
     virtual void on_line(const std::string&, runtime::UniqueFd, const std::string&) noexcept {}
-    // The answer to a ReloadRequest.
-    virtual void on_reload_answer(const ipc::ReloadAnswer&) noexcept {}
-    // The answer to RememberWitness.
-    virtual void on_witness_kept(WitnessWord) noexcept {}
-    // The answer to RememberData.
-    virtual void on_check_passed(const ipc::CheckPassed&) noexcept {}
-    virtual void on_data_kept(const ipc::DataKept&) noexcept {}
     // hb-master asks for it regularly, and shows it in the status.
     [[nodiscard]] virtual std::optional<HostTrouble> trouble() noexcept { return std::nullopt; }
-    // The answer to a FilesOrder.
-    virtual void on_files_done(const ipc::FilesDone&) noexcept {}
-    // The installed programs were replaced, or put back.
-    virtual void on_programs_on_disk(const ipc::ProgramsOnDisk&) noexcept {}
-    virtual void on_host_troubles(const ipc::HostTroubles&) noexcept {}
-    virtual void on_parcel(const Parcel&) noexcept {}  // hb-comm is to send it
-    virtual void on_files_standing(const ipc::FilesStanding&) noexcept {}
-    virtual void on_orders_kept(const ipc::OrdersKept&) noexcept {}
     // The orderly end. By default the process exits 0.
     virtual void on_stop(Host& host) noexcept { host.exit(0); }
     // Nothing will respawn this process. By default it exits 1. (What was sent to the master and to

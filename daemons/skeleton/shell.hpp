@@ -19,6 +19,17 @@ class Shell : public Daemon {
   public:
     [[nodiscard]] const Core& core() const { return core_; }  // to look at
 
+    // A message of hb-master goes to the core if it is among the core's inputs.
+    void on_master(const ipc::MasterToDaemon& message) noexcept override {
+        std::visit(
+            [this]<typename Message>(const Message& m) {
+                if constexpr (std::constructible_from<Input, std::in_place_type_t<Message>,
+                                                      Message>)
+                    this->handle(Input(m));
+            },
+            message);
+    }
+
   protected:
     template <typename... Arguments>
     explicit Shell(Host& host, Arguments&&... of_core)

@@ -1,6 +1,6 @@
 // The status of a driver, which repeats what a database says, and the files of records and marks.
 #include "common/base/assert.hpp"
-#include "daemons/hb-master/state/marks_file.hpp"
+#include "daemons/hb-resource/data/marks_file.hpp"
 #include "daemons/shared/data/data_file.hpp"
 #include "daemons/shared/data/driver.hpp"
 
@@ -16,8 +16,8 @@ int fuzz_data(const std::uint8_t* data, std::size_t size) {
     if (one && other)
         HB_ASSERT((hb::kinship(*one, *other) == hb::Kinship::kBehind) ==
                   (hb::kinship(*other, *one) == hb::Kinship::kAhead));
-    if (const auto marks = hb::master::parse_marks_text(text))
-        HB_ASSERT(hb::master::parse_marks_text(hb::master::marks_text(*marks)) == *marks);
+    if (const auto marks = hb::resource::parse_marks_text(text))
+        HB_ASSERT(hb::resource::parse_marks_text(hb::resource::marks_text(*marks)) == *marks);
     const std::vector<std::string> nodes = {"node1", "node2", "node3"};
     if (const auto file = hb::master::parse_data_text(text, nodes)) {
         const auto written = hb::master::data_text(*file, nodes);

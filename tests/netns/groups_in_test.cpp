@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/base/overloaded.hpp"
 #include "tests/netns/netns_test.hpp"
 
 namespace hb::netns {
@@ -14,27 +15,27 @@ void GroupsInTest::open(const GroupName& name, const std::vector<config::Resourc
     name_ = name;
     settings_.nodes = {"node1", "node2"};
     settings_.groups.push_back({.name = name, .preferred = node_id(0), .resources = resources});
-    auto opened = HostAgents::open(
-        loop_, settings_, spec,
-        {.on_done =
-             [this](const std::vector<GroupDone>& results) noexcept {
-                 done_.insert(done_.end(), results.begin(), results.end());
-             },
-         .on_trouble =
-             [this](const resource::GroupTrouble& trouble) noexcept {
-                 troubles_ += trouble.text + "\n";
-             },
-         .on_event = [this](const Event& event) noexcept { log_ += event.text + "\n"; },
-         .on_places =
-             [this](const resource::GroupPlaces& places) noexcept { places_.push_back(places); },
-         .on_no_carrier =
-             [this](const resource::NoCarrier& missing) noexcept { no_carrier_ = missing; },
-         .call_started =
-             [this](pid_t pid, std::uint32_t) noexcept {
-                 running_.insert(pid);
-                 return allow_calls_;
-             },
-         .call_finished = [this](pid_t pid) noexcept { running_.erase(pid); }});
+    HostAgents::Spec watched = spec;
+    watched.tell_master = [this](const ipc::DaemonToMaster& message) {
+        if (const auto* call = std::get_if<ipc::CallStarted>(&message))
+            running_.insert(call->group);
+        if (const auto* call = std::get_if<ipc::CallFinished>(&message))
+            running_.erase(call->group);
+        return allow_calls_;
+    };
+    const Overloaded note{
+        [this](const resource::GroupsDone& m) {
+            done_.insert(done_.end(), m.groups.begin(), m.groups.end());
+        },
+        [this](const resource::GroupTrouble& trouble) { troubles_ += trouble.text + "\n"; },
+        [this](const resource::GroupPlaces& places) { places_.push_back(places); },
+        [this](const resource::NoCarrier& missing) { no_carrier_ = missing; }, [](const auto&) {}};
+    auto opened =
+        HostAgents::open(loop_, settings_, watched, [this, note](const resource::HostNews& news) {
+            if (const auto* event = std::get_if<Event>(&news)) log_ += event->text + "\n";
+            if (const auto* input = std::get_if<resource::OwnershipInput>(&news))
+                std::visit(note, *input);
+        });
     ASSERT_TRUE(opened) << opened.error().text;
     agents_ = std::move(*opened);
 }

@@ -98,7 +98,7 @@ TEST(WitnessSocketTest, AsksWhereTheWitnessAnsweredLastIfItsNameIsNotResolved) {
     SilentHost host;
     ipc::Setup setup;
     setup.settings.witness = {.host = "witness.invalid"};
-    setup.witness_address = IpAddress::parse("10.0.0.9");
+    setup.stored.files = {{StateFile::kWitnessAddress, "witness.invalid 10.0.0.9\n"}};
     WitnessSocket socket(
         host, setup, wire::new_witness_key(), [](const FrameHeader&, const WitnessFrame&, bool) {},
         [](WitnessSilence) {});

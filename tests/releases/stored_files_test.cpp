@@ -18,8 +18,8 @@
 #include "daemons/hb-connections/page.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
 #include "daemons/hb-master/state/generation_store.hpp"
-#include "daemons/hb-master/state/marks_file.hpp"
 #include "daemons/hb-postgresql/config_text.hpp"
+#include "daemons/hb-resource/data/marks_file.hpp"
 #include "daemons/hb-witness/witness_store.hpp"
 #include "daemons/shared/data/data_file.hpp"
 #include "proto/codec.hpp"
@@ -99,9 +99,9 @@ TEST(ReleasedFiles, DataRecords) {
 
 TEST(ReleasedFiles, DataMarks) {
     for (const StoredSample& sample : stored_samples("data-marks")) {
-        const auto read = master::parse_marks_text(sample.text);
+        const auto read = resource::parse_marks_text(sample.text);
         ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
-        expect_nothing_lost(sample, master::marks_text(*read));
+        expect_nothing_lost(sample, resource::marks_text(*read));
     }
 }
 

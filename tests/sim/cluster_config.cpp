@@ -58,7 +58,8 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
             group.resources.back().args = {g.address.to_string()};
         }
         if (c.provider_interval)
-            group.resources.push_back({.type = kProviderType, .word = g.name + "-provider"});
+            group.resources.push_back(
+                {.type = kProviderType, .args = {g.name}, .word = kProviderType + ("::" + g.name)});
         s.groups.push_back(std::move(group));
     }
     s.auto_failback = c.auto_failback ? config::AutoFailback::kOn : config::AutoFailback::kOff;

@@ -9,6 +9,7 @@
 
 #include "common/base/ip_address.hpp"
 #include "common/base/time.hpp"
+#include "common/config/address_spec.hpp"
 #include "common/config/settings.hpp"
 #include "common/model/ids.hpp"
 #include "common/model/probe_window.hpp"
@@ -35,6 +36,8 @@ struct GroupSpec {
     [[nodiscard]] std::size_t first_service() const { return has_address ? 1 : 0; }
     // As haresources names that resource.
     [[nodiscard]] std::string word(std::size_t resource) const {
+        if (is_routed && resource == 0)
+            return fmt::format("{}::{}", config::kRoutedType, address.to_string());
         return has_address && resource == 0 ? address.to_string()
                                             : fmt::format("{}-service{}", name, resource);
     }

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "common/base/overloaded.hpp"
 #include "common/config/address_spec.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/process.hpp"
@@ -11,8 +12,8 @@
 namespace hb::sim {
 
 KernelAgents::KernelAgents(Node& node, runtime::Clock& clock, const config::Settings& settings,
-                           const std::vector<config::Group>& retired, Callbacks callbacks)
-    : GroupAgents(clock, std::move(callbacks)),
+                           const std::vector<config::Group>& retired, resource::Sink sink)
+    : GroupAgents(clock, std::move(sink)),
       node_(node),
       tests_(clock, [this]() noexcept { test_host(); }) {
     for (const GroupSpec& g : node.cluster().config().groups)
@@ -51,6 +52,15 @@ void KernelAgents::stop(const GroupName& group) {
 void KernelAgents::forget_restarts(const GroupName& group) {
     node_.cluster().tell([&](Checker& c) { c.forgiven(node_.id(), group); });
     GroupAgents::forget_restarts(group);
+}
+
+void KernelAgents::act(const resource::HostAction& action) {
+    std::visit(Overloaded{[&](const resource::AnnounceGroup& m) { announce(m.group); },
+                          [&](const resource::UseRouteMetric& m) { metric_ = m.metric; },
+                          [&](const resource::TestPlan& m) { plan_ = m; },
+                          [&](const resource::EndDriverCall& m) { end_driver_call(m.id); },
+                          [](const auto&) {}},
+               action);
 }
 
 void KernelAgents::announce(const GroupName& group) {
@@ -123,8 +133,8 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
     }
     const std::string& word = words_.at(operation.group).at(operation.resource);
     if (const auto data = data_.find(word); data != data_.end())
-        return callbacks_.on_data_operation(
-            {id, data->second, operation.operation, operation.timeout});
+        return sink_(
+            resource::DataOperation{id, data->second, operation.operation, operation.timeout});
     node_.tell_master(Kind::kResource, ipc::CallStarted{.group = group});
     resource::RunOperation call = operation;
     call.id = id;
@@ -147,7 +157,7 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
 void KernelAgents::cancel(std::uint64_t id) {
     node_.kernel().end_start(id);
     node_.cluster().provider().cancel(node_.id(), id);
-    if (!data_.empty()) callbacks_.on_data_cancelled(id);
+    if (!data_.empty()) sink_(resource::DataOperationCancelled{id});
 }
 
 void KernelAgents::note_started(const std::string& word, bool on) {
@@ -175,7 +185,7 @@ void KernelAgents::call_driver(const resource::DriverCall& call, const std::stri
                              cluster.config().channel.draw(cluster.world().prng()),
                              [this, group, done](auto&&...) {
                                  node_.tell_master(Kind::kResource, ipc::CallFinished{group});
-                                 callbacks_.on_driver_done(done);
+                                 sink_(done);
                              });
                });
 }
@@ -228,12 +238,10 @@ void KernelAgents::test_host() noexcept {
     resource::HostTested tested{test("state", kernel.state_hangs())};
     for (const std::string& volume : plan_.volumes)
         tested.volumes[volume] = test(volume, kernel.volume_hangs());
-    callbacks_.on_finding(tested);
-    callbacks_.on_finding(kernel.illness() == Illness::kAllDisks
-                              ? resource::GroupsStuck{plan_.suspects}
-                              : resource::GroupsStuck{});
-    callbacks_.on_finding(
-        resource::DefaultRoutes{kernel.illness() == Illness::kNoRoute ? 0U : 1U, 1U});
+    sink_(tested);
+    sink_(kernel.illness() == Illness::kAllDisks ? resource::GroupsStuck{plan_.suspects}
+                                                 : resource::GroupsStuck{});
+    sink_(resource::DefaultRoutes{kernel.illness() == Illness::kNoRoute ? 0U : 1U, 1U});
 }
 
 // ---- places
@@ -248,7 +256,7 @@ void KernelAgents::look_at_places() {
                 places.places.push_back({g.address, kServiceInterface});
                 places.macs = {mac_of(node_.id())};
             }
-        callbacks_.on_places(places);
+        sink_(places);
     }
     looked_ = true;
     look_at_carrier();
@@ -257,14 +265,14 @@ void KernelAgents::look_at_places() {
     for (std::uint32_t h = 0; h < config.ping_hosts; h++)
         ways.interfaces[fmt::format("router{}", h)] = {
             node_.cluster().service().is_far(h) ? kFarInterface : kServiceInterface};
-    callbacks_.on_ping_places(ways);
+    sink_(ways);
 }
 
 void KernelAgents::look_at_carrier() {
     if (!looked_) return;
     resource::NoCarrier missing;
     if (!node_.carrier()) missing.interfaces.insert(kServiceInterface);
-    callbacks_.on_no_carrier(missing);
+    sink_(missing);
     look_at_bgp();
 }
 
@@ -278,7 +286,7 @@ void KernelAgents::look_at_bgp() {
     for (std::size_t g = 0; g < groups.size(); g++)
         if (is_up && groups[g].is_routed && node_.kernel().up(g, 0))
             state.routes.push_back({groups[g].address, node_.kernel().route_metric(g)});
-    callbacks_.on_bgp(state);
+    sink_(state);
 }
 
 }  // namespace hb::sim

@@ -16,17 +16,14 @@ class Node;
 class KernelAgents final : public resource::GroupAgents {
   public:
     KernelAgents(Node& node, runtime::Clock& clock, const config::Settings& settings,
-                 const std::vector<config::Group>& retired, Callbacks callbacks);
+                 const std::vector<config::Group>& retired, resource::Sink sink);
 
     void configure(const config::Settings& settings, bool other_ping_nodes) override;
     void start(const GroupName& group) override;
     void stop(const GroupName& group) override;
-    void announce(const GroupName& group) override;
-    void use_route_metric(std::uint32_t metric) override { metric_ = metric; }
+    void act(const resource::HostAction& action) override;
     void forget_restarts(const GroupName& group) override;
     void call_driver(const resource::DriverCall& call, const std::string& password) override;
-    void end_driver_call(std::uint64_t id) override;
-    void plan_tests(const resource::TestPlan& plan) override { plan_ = plan; }
 
     // The kernel has said where everything is.
     void look_at_places();
@@ -42,6 +39,8 @@ class KernelAgents final : public resource::GroupAgents {
     [[nodiscard]] bool was_started(const std::string& word) const override;
     [[nodiscard]] bool can_kill(const GroupName& group, std::size_t resource) override;
     void kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) override;
+    void announce(const GroupName& group);
+    void end_driver_call(std::uint64_t id);
     void test_host() noexcept;
     [[nodiscard]] bool acts() const;
     void look_at_bgp();

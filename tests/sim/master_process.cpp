@@ -7,7 +7,7 @@
 #include "common/config/compare.hpp"
 #include "common/config/reload_plan.hpp"
 #include "common/model/watchdog_times.hpp"
-#include "daemons/hb-master/state/marks_file.hpp"
+#include "daemons/shared/data/data_file.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/resource_process.hpp"
 
@@ -112,17 +112,11 @@ void MasterProcess::hear(Kind from, const ipc::DaemonToMaster& message) {
                                disk.route_serial = std::max(disk.route_serial, m.serial);
                        });
                    },
-                   [&](const ipc::RememberStopTime& m) {
-                       after_disk({}, [&disk, m] {
-                           if (!disk.full) disk.stop_times[m.group] = m.took;
-                       });
-                   },
-                   [&](const ipc::RememberOrders& m) {
-                       if (!std::exchange(unwritten_orders_, m.orders)) write_orders();
+                   [&](const ipc::Store& m) {
+                       if (unwritten_.insert_or_assign(m.file, m).second) write_text(from, m.file);
                    },
                    [&](const ipc::RememberWitness& m) { remember_witness(m.word); },
                    [&](const ipc::RememberData& m) { remember_data(m.file); },
-                   [&](const ipc::RememberDataMark& m) { remember_mark(m.mark); },
                    [&](const ipc::FilesOrder& m) { orders_.carry_out(m); },
                    [&](const ipc::NextPhase& m) { keeper_.take_step(m); },
                    [](const auto&) {},
@@ -243,10 +237,11 @@ ipc::Setup MasterProcess::setup_for(Kind k, const config::Loaded& loaded) const 
     setup.is_changing = config::holds_groups_still(change_, node_.name()) &&
                         !node_.cluster().config().drop_world.n2_hold;
     if (k == Kind::kMembership) setup.data = {disk.data, unfinished_data_};
-    if (k == Kind::kResource) setup.data_marks = unwritten_marks_.value_or(disk.data_marks);
-    if (k == Kind::kResource) setup.stop_times = disk.stop_times;
-    if (k == Kind::kResource) setup.orders = unwritten_orders_.value_or(disk.orders);
-    setup.has_unsaved_orders = unwritten_orders_.has_value();
+    std::map<StateFile, ipc::Store> newest = unwritten_;
+    for (const auto& [file, text] : disk.texts)
+        newest.try_emplace(file, ipc::Store{file, text});
+    for (const auto& [file, text] : newest)
+        if (state_row(file).writer == to_string(k)) setup.stored.files.push_back(text);
     if (k == Kind::kMembership) setup.digests = config::digests(loaded.settings);
     return setup;
 }
@@ -307,26 +302,12 @@ void MasterProcess::remember_witness(WitnessWord word) {
     });
 }
 
-void MasterProcess::remember_mark(const DataMark& mark) {
-    const bool is_writing = unwritten_marks_.has_value();
-    if (!unwritten_marks_) unwritten_marks_ = node_.disk().data_marks;
-    master::put_mark(*unwritten_marks_, mark);
-    if (!is_writing) write_marks();
-}
-
-void MasterProcess::write_orders() {
-    after_disk(node_.disk().full ? 3s : 1ms, [this] {
-        if (node_.disk().full) return write_orders();
-        node_.disk().orders = *std::exchange(unwritten_orders_, std::nullopt);
-        send(Kind::kResource, ipc::OrdersKept{node_.disk().orders});
-    });
-}
-
-void MasterProcess::write_marks() {
-    after_disk(node_.disk().full ? 3s : node_.disk().takes, [this] {
-        if (node_.disk().full) return write_marks();
-        if (unwritten_marks_) node_.disk().data_marks = std::move(*unwritten_marks_);
-        unwritten_marks_.reset();
+void MasterProcess::write_text(Kind writer, StateFile file) {
+    after_disk(node_.disk().full ? 3s : 1ms, [this, writer, file] {
+        if (node_.disk().full) return write_text(writer, file);
+        const ipc::Store newest = std::move(unwritten_.extract(file).mapped());
+        node_.disk().texts[file] = newest.text;
+        if (newest.is_awaited) send(writer, ipc::Stored{file, newest.text});
     });
 }
 
@@ -337,7 +318,11 @@ void MasterProcess::remember_data(const ipc::DataFile& file) {
         if (disk.full || unfinished_data_ != file) return;
         unfinished_data_.reset();
         if (file.word > disk.witness) write_word(file.word);
-        disk.data = file.entries;
+        const std::vector<std::string>& nodes = running_.settings.nodes;
+        const auto read =
+            master::parse_data_text(master::data_text(file, nodes).value_or(""), nodes);
+        if (!read) return node_.cluster().violated("stored files open", read.error().text);
+        disk.data = read->entries;
         node_.cluster().tell([&](Checker& c) { c.recorded(node_.id(), disk.data); });
         send(Kind::kMembership, ipc::DataKept{{disk.data, disk.witness}});
     });

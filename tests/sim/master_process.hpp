@@ -71,9 +71,7 @@ class MasterProcess final : private master::MasterHost, private master::Settings
     void deliver(Kind to, Node::Work work);
     void write_word(WitnessWord word);
     void remember_witness(WitnessWord word);
-    void remember_mark(const DataMark& mark);
-    void write_marks();
-    void write_orders();
+    void write_text(Kind writer, StateFile file);
     void remember_data(const ipc::DataFile& file);
     void tell_of_change();
     void look_for_silence();
@@ -93,8 +91,7 @@ class MasterProcess final : private master::MasterHost, private master::Settings
     Timings fresh_files_;
     master::SupervisorCore core_;
     master::Supervisor supervisor_;
-    std::optional<Orders> unwritten_orders_;
-    std::optional<std::vector<DataMark>> unwritten_marks_;
+    std::map<StateFile, ipc::Store> unwritten_;
     std::optional<ipc::DataFile> unfinished_data_;
     MasterFiles files_;
     config::ClusterChange change_;

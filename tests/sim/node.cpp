@@ -91,12 +91,10 @@ void Node::boot(bool lose_disk) {
         disk_.pings = false;
         disk_.witness = {};
         disk_.route_serial = 0;
-        disk_.stop_times.clear();
-        disk_.orders = {};
+        disk_.texts.clear();
         disk_.files = {};
         disk_.change = {};
         disk_.data = {};
-        disk_.data_marks = {};
         disk_.was_lost = true;
         cluster_.tell([&](Checker& c) { c.lost_state(id_); });
     }

@@ -41,10 +41,13 @@ class ResourceProcess;
 
 // What a host remembers of groups until it boots.
 struct OnHost {
-    resource::Memory memory;
-    std::vector<config::Group> groups;
-    bool standby = false;  // an admin's stop ends it, too
-    NodeSet lost;
+    std::map<StateFile, std::string> texts;
+    resource::Memory memory;  // as the file `maintenance` has it
+
+    [[nodiscard]] bool has_lost(const std::string& node) const {
+        const auto file = texts.find(StateFile::kLost);
+        return file != texts.end() && ("\n" + file->second).contains("\n" + node + "\n");
+    }
 };
 
 struct StateDirectory {
@@ -55,11 +58,9 @@ struct StateDirectory {
     bool pings = false;
     WitnessWord witness;
     std::uint64_t route_serial = 0;
-    std::map<GroupName, Duration> stop_times;
-    Orders orders;
+    std::map<StateFile, std::string> texts;  // of ipc::Store
     bool has_vote = false;
     DataEntries data;
-    std::vector<DataMark> data_marks;
     bool was_lost = false;  // at some time in this run
     config::FileSet files;
     WorldTime files_since{};

@@ -80,10 +80,8 @@ void Node::end_master() {
 
 void Node::master_exits(bool restarts) {
     world_.say(name_, "suite ends");
-    if (!suite_.wanted) {
-        on_host_.standby = false;
-        on_host_.lost = {};
-    }
+    for (const StateRow& row : kStateTable)
+        if (!suite_.wanted && row.survives == Survives::kCrash) on_host_.texts.erase(row.file);
     end_master();
     if (restarts && suite_.wanted)
         world_.after(100ms, [this, master = suite_.master] {

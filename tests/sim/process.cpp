@@ -47,13 +47,8 @@ void Process::hear_master(const ipc::MasterToDaemon& message) {
                    [&](const ipc::Stop&) { shell_->on_stop(*this); },
                    [&](const ipc::CommitSettings&) { adopt_settings(); },
                    [&](const ipc::AbandonSettings&) { prepared_.reset(); },
-                   [&](const ipc::DataKept& m) { shell_->on_data_kept(m); },
-                   [&](const ipc::OrdersKept& m) { shell_->on_orders_kept(m); },
-                   [&](const ipc::WitnessKept& m) { shell_->on_witness_kept(m.word); },
-                   [&](const ipc::FilesDone& m) { shell_->on_files_done(m); },
-                   [&](const ipc::HostTroubles& m) { shell_->on_host_troubles(m); },
                    [&](const ipc::AreYouThere&) { tell_master(ipc::StillHere{}); },
-                   [](const auto&) { HB_UNREACHABLE(); },
+                   [&](const auto&) { shell_->on_master(message); },
                },
                message);
 }
@@ -90,6 +85,10 @@ runtime::WallTime ProcessClock::wall_time() const {
 void Process::log(const Event& event) {
     World& world = node_.cluster().world();
     if (world.tracing()) world.say(node_.who(kind_), "[{}] {}", event.id, event.text);
+    // No simulated fault damages a file.
+    for (const std::string_view id :
+         {"state-lost", "data-marks-lost", "memory-unreadable", "groups-unknown"})
+        if (event.id == id) node_.cluster().violated("stored files open", event.text);
 }
 
 skeleton::SendResult Process::send(Kind to, ipc::Message message) {

@@ -28,34 +28,25 @@ std::string move_text(const GroupReport& g) {
                        g.move_back ? " and free" : "");
 }
 
-class RunDirectory final : public resource::HostMemory {
+class RunDirectory final : public resource::StateFiles {
   public:
-    explicit RunDirectory(OnHost& kept) : kept_(kept) {}
-    [[nodiscard]] Result<resource::Memory> read_memory() const override { return kept_.memory; }
-    [[nodiscard]] NodeSet read_lost() const override { return kept_.lost; }
-    [[nodiscard]] Result<void> write_lost(NodeSet nodes) override {
-        kept_.lost = nodes;
-        return {};
+    RunDirectory(OnHost& kept, std::vector<std::string> nodes)
+        : kept_(kept), nodes_(std::move(nodes)) {}
+    [[nodiscard]] std::string path(StateFile file) const override { return state_row(file).name; }
+    [[nodiscard]] Result<std::optional<std::string>> read(StateFile file) const override {
+        return kept_.texts.contains(file) ? std::optional(kept_.texts.at(file)) : std::nullopt;
     }
-    [[nodiscard]] Result<void> write_memory(const resource::Memory& memory) override {
-        kept_.memory = memory;
-        return {};
-    }
-    [[nodiscard]] Result<std::vector<config::Group>> read_groups() const override {
-        return kept_.groups;
-    }
-    [[nodiscard]] Result<void> write_groups(const std::vector<config::Group>& groups) override {
-        kept_.groups = groups;
-        return {};
-    }
-    [[nodiscard]] bool read_standby() const override { return kept_.standby; }
-    [[nodiscard]] Result<void> write_standby(bool is_on) override {
-        kept_.standby = is_on;
+    [[nodiscard]] Result<void> write(StateFile file, const std::string& text) override {
+        kept_.texts[file] = text;
+        if (text.empty()) kept_.texts.erase(file);
+        if (file == StateFile::kMaintenance)
+            kept_.memory = resource::read_memory(*this, nodes_).value();
         return {};
     }
 
   private:
     OnHost& kept_;
+    std::vector<std::string> nodes_;
 };
 
 // What no file says.
@@ -75,11 +66,11 @@ ResourceProcess::ResourceProcess(Node& node, ipc::Setup given)
     : Process(node, Kind::kResource, std::move(given),
               [this, &node](Process& host, const ipc::Setup& setup) {
                   return std::make_unique<resource::ResourceDaemon>(
-                      host, setup, std::make_unique<RunDirectory>(node.on_host()),
-                      [&](const std::vector<config::Group>& retired,
-                          resource::GroupAgents::Callbacks callbacks) {
+                      host, setup,
+                      std::make_unique<RunDirectory>(node.on_host(), setup.settings.nodes),
+                      [&](const std::vector<config::Group>& retired, resource::Sink sink) {
                           auto agents = std::make_unique<KernelAgents>(
-                              node, host.clock(), setup.settings, retired, std::move(callbacks));
+                              node, host.clock(), setup.settings, retired, std::move(sink));
                           agents_ = agents.get();
                           return agents;
                       },

@@ -14,9 +14,11 @@
 #include "common/config/checks/check_system.hpp"
 #include "common/config/checks/check_traps.hpp"
 #include "common/config/data_guards.hpp"
-#include "common/config/host/groups_file.hpp"
+#include "common/config/groups_file.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/reload_plan.hpp"
+#include "common/model/state_table.hpp"
+#include "common/runtime/state_file.hpp"
 
 namespace hb::config {
 namespace {
@@ -33,8 +35,10 @@ struct Subject {
 Settings settings_before(const Inquiry& inquiry, const Settings& fresh) {
     if (inquiry.running != nullptr) return inquiry.running->settings;
     Settings before = fresh;
-    if (!inquiry.run_dir.empty() && !fresh.nodes.empty())
-        before.groups = read_groups(inquiry.run_dir, fresh.nodes).value_or(fresh.groups);
+    if (inquiry.run_dir.empty() || fresh.nodes.empty()) return before;
+    if (const auto text = runtime::read_state_file(state_path(inquiry.run_dir, StateFile::kGroups)))
+        before.groups =
+            *text ? parse_groups(**text, fresh.nodes).value_or(fresh.groups) : std::vector<Group>();
     return before;
 }
 

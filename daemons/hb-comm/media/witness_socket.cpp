@@ -10,6 +10,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/net/next_hop.hpp"
 #include "common/runtime/socket_address.hpp"
@@ -35,6 +36,13 @@ bool is_of_a_group(const IpAddress& address, const config::Settings& settings) {
                               &config::AddressSpec::address) > 0;
 }
 
+// The name server may be a group that waits for the witness. The file has the line "HOST ADDRESS".
+std::optional<IpAddress> last_address_of(const std::string& host, const ipc::StoredFiles& stored) {
+    std::string_view rest = stored.text(StateFile::kWitnessAddress);
+    if (take_until(rest, ' ') != host) return std::nullopt;
+    return IpAddress::parse(std::string(take_until(rest, '\n')));
+}
+
 wire::KeyRing ring_of_witness(const std::string& key) {
     auto ring = wire::witness_ring(key);
     if (!ring) throw std::runtime_error("witness: " + ring.error().text);
@@ -52,7 +60,7 @@ WitnessSocket::WitnessSocket(skeleton::Process& process, const ipc::Setup& setup
       keys_(ring_of_witness(key)),
       on_frame_(std::move(on_frame)),
       on_silence_(std::move(on_silence)),
-      remembered_(setup.witness_address),
+      remembered_(last_address_of(host_.host, setup.stored)),
       renew_at_(runtime::now() + longest_silence(setup.settings)),
       resolver_(process.loop()),
       event_(process.loop(), [this](runtime::Readiness) noexcept { drain(); }) {
@@ -118,7 +126,8 @@ void WitnessSocket::answered(MonoTime now) {
     if (!address_) return;
     const IpAddress address = *address_;
     if (std::exchange(remembered_, address) != address) {
-        process_.tell_master(ipc::RememberWitnessAddress{address});
+        process_.tell_master(ipc::Store{StateFile::kWitnessAddress,
+                                        fmt::format("{} {}\n", host_.host, address.to_string())});
         process_.logger().log(Level::kInfo, "witness-address",
                               fmt::format("the witness {} answers at {}, port {}", host_.host,
                                           address.to_string(), host_.port));

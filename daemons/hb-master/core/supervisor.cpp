@@ -19,16 +19,16 @@ bool may_say(Program from, const ipc::DaemonToMaster& message) {
         bool operator()(const ipc::RememberPing&) const { return from == Program::kComm; }
         bool operator()(const ipc::RememberWitness&) const { return from == Program::kMembership; }
         bool operator()(const ipc::RememberData&) const { return from == Program::kMembership; }
-        bool operator()(const ipc::RememberOutages&) const { return from == Program::kMembership; }
-        bool operator()(const ipc::RememberDataMark&) const { return from == Program::kResource; }
-        bool operator()(const ipc::RememberWitnessAddress&) const { return from == Program::kComm; }
         bool operator()(const ipc::RememberChecks&) const { return from == Program::kHealth; }
         bool operator()(const ipc::CheckerSilent&) const { return from == Program::kHealth; }
         bool operator()(const ipc::RememberRouteSerial&) const {
             return from == Program::kResource;
         }
-        bool operator()(const ipc::RememberStopTime&) const { return from == Program::kResource; }
-        bool operator()(const ipc::RememberOrders&) const { return from == Program::kResource; }
+        bool operator()(const ipc::Store& m) const {
+            const StateRow& row = state_row(m.file);
+            return row.writer == to_string(from) && row.survives == Survives::kPowerLoss &&
+                   m.text.size() <= row.most_bytes;
+        }
         bool operator()(const ipc::CallStarted&) const { return from == Program::kResource; }
         bool operator()(const ipc::CallFinished&) const { return from == Program::kResource; }
         bool operator()(const ipc::LeaveDone&) const { return from == Program::kResource; }

@@ -27,21 +27,20 @@ StateStore::StateStore(runtime::EventLoop& loop, log::Logger& log, std::string p
       retry_(loop, [this]() noexcept { try_again(); }) {}
 
 std::optional<std::string> StateStore::read(StateFile file) {
-    const auto text = runtime::read_state_file(state_path(directory_, file));
+    auto text = runtime::read_state_file(state_path(directory_, file));
+    if (const std::size_t most = state_row(file).most_bytes;
+        most > 0 && text && *text && (*text)->size() > most)
+        text = failure("the file is too large");
     if (!text) give_up(file, text.error().text);
     return text.value_or(std::nullopt);
 }
 
 void StateStore::give_up(StateFile file, const std::string& why) {
-    const StateRow& row = state_row(file);
     const std::string path = state_path(directory_, file);
-    std::string text = fmt::format("{} cannot be used ({}). ", path, why);
-    if (row.if_damaged == IfDamaged::kSetAside) {
-        if (std::rename(path.c_str(), (path + ".unusable").c_str()) != 0)
-            throw std::runtime_error(errno_failure(path).error().text);
-        text += fmt::format("The file was renamed to {}.unusable. ", path);
-    }
-    log_.log(row.level, row.lost, text + "This node continues without it");
+    if (state_row(file).if_damaged == IfDamaged::kSetAside &&
+        std::rename(path.c_str(), (path + ".unusable").c_str()) != 0)
+        throw std::runtime_error(errno_failure(path).error().text);
+    log_.log(state_lost(directory_, file, why));
 }
 
 StateStore::Writing& StateStore::writing_of(StateFile file) {

@@ -238,7 +238,7 @@ void CopyCheck::act(const DataFacts& facts, const Use& use, DataOutput& out) {
     stamp(facts, use, out);
     if (mark_ == saved_) return;
     saved_ = mark_;
-    out.actions.emplace_back(ipc::RememberDataMark{mark_});
+    out.actions.emplace_back(mark_);
 }
 
 }  // namespace hb::resource

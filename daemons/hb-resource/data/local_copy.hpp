@@ -26,7 +26,7 @@ struct PrimaryLost {
     DataName name;
 };
 using DataAction =
-    std::variant<DriverCall, EndDriverCall, DataAnswer, PrimaryLost, ipc::RememberDataMark, Event>;
+    std::variant<DriverCall, EndDriverCall, DataAnswer, PrimaryLost, DataMark, Event>;
 
 // The actions of all sets of data, and the ids of their calls.
 struct DataOutput {

@@ -7,7 +7,6 @@
 #include <map>
 #include <set>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "common/base/ip_address.hpp"
@@ -100,6 +99,8 @@ struct PortsTaken {
 
 inline constexpr std::uint32_t kIpv4Bit = 1;
 inline constexpr std::uint32_t kIpv6Bit = 2;
+// Marks a file of routes that names none of a group. Release 0.3.0 ignores this bit.
+inline constexpr std::uint32_t kOnlyOfHost = 4;
 [[nodiscard]] inline std::uint32_t family_bit(const IpAddress& address) {
     return address.is_v4() ? kIpv4Bit : kIpv6Bit;
 }
@@ -108,7 +109,5 @@ struct DefaultRoutes {
     std::uint32_t present = 0;     // by family_bit()
     std::uint32_t remembered = 0;  // as the host's own; the first input has to name them
 };
-
-using HostFinding = std::variant<HostTested, GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes>;
 
 }  // namespace hb::resource

@@ -18,21 +18,19 @@ constexpr std::size_t kMostWaitingPageBytes = std::size_t{1} << 20U;
 
 }  // namespace
 
-ConnectionsLink::ConnectionsLink(runtime::EventLoop& loop, Callbacks callbacks)
-    : loop_(loop),
-      callbacks_(std::move(callbacks)),
-      restart_(loop, [this]() noexcept { start(); }) {}
+ConnectionsLink::ConnectionsLink(runtime::EventLoop& loop, Sink sink)
+    : loop_(loop), sink_(std::move(sink)), restart_(loop, [this]() noexcept { start(); }) {}
 
 void ConnectionsLink::configure(ipc::ConnectionsSetup setup) {
     if (setup == setup_) return;
     setup_ = std::move(setup);
     if (!setup_.groups.empty() && setup_.keys.empty())
-        callbacks_.on_event(
-            {"connections-not-shared",
-             Level::kNotice,
-             "waiting clients will not be told of a failover, because the signing key in authkeys "
-             "has no secret with which the list of connections could be encrypted",
-             {}});
+        sink_(Event{
+            "connections-not-shared",
+            Level::kNotice,
+            "waiting clients will not be told of a failover, because the signing key in authkeys "
+            "has no secret with which the list of connections could be encrypted",
+            {}});
     if (!child_)
         restart_.arm(runtime::now());
     else if (is_wanted())
@@ -98,10 +96,10 @@ void ConnectionsLink::ended(const std::string& how) {
     channel_.reset();
     child_.reset();
     if (!is_wanted()) return;
-    callbacks_.on_event({"connections-ended",
-                         Level::kWarn,
-                         "hb-connections has ended, and will be started again: " + last_end_,
-                         {}});
+    sink_(Event{"connections-ended",
+                Level::kWarn,
+                "hb-connections has ended, and will be started again: " + last_end_,
+                {}});
     restart_.arm(std::max(now, pause_.ends()));
     pause_.begin(restart_.armed());
 }
@@ -109,8 +107,8 @@ void ConnectionsLink::ended(const std::string& how) {
 void ConnectionsLink::read(std::string_view bytes) {
     auto message = proto::decode<ipc::ConnectionsToResource>(bytes);
     if (!message) return child_->signal_group(SIGKILL);
-    std::visit(Overloaded{[this](ipc::ConnectionPages& m) { callbacks_.on_pages(std::move(m)); },
-                          [this](ipc::ConnectionsEvent& m) { callbacks_.on_event(m.event); },
+    std::visit(Overloaded{[this](ipc::ConnectionPages& m) { sink_(std::move(m)); },
+                          [this](ipc::ConnectionsEvent& m) { sink_(m.event); },
                           [this](ipc::ConnectionsTrouble& m) { trouble_ = std::move(m.text); }},
                *message);
 }

@@ -14,16 +14,13 @@
 #include "common/runtime/channel.hpp"
 #include "common/runtime/child_process.hpp"
 #include "daemons/hb-resource/groups/growing_pause.hpp"
+#include "daemons/hb-resource/ownership/sink.hpp"
 
 namespace hb::resource {
 
 class ConnectionsLink {
   public:
-    struct Callbacks {
-        std::move_only_function<void(ipc::ConnectionPages) noexcept> on_pages;
-        std::move_only_function<void(const Event&) noexcept> on_event;
-    };
-    ConnectionsLink(runtime::EventLoop& loop, Callbacks callbacks);
+    ConnectionsLink(runtime::EventLoop& loop, Sink sink);
 
     // Without groups or without keys, no process runs.
     void configure(ipc::ConnectionsSetup setup);
@@ -39,7 +36,7 @@ class ConnectionsLink {
     void send(const ipc::ResourceToConnections& message);
 
     runtime::EventLoop& loop_;
-    Callbacks callbacks_;
+    Sink sink_;
     ipc::ConnectionsSetup setup_;
     ipc::GroupHolders holders_;
     std::string trouble_;    // as the process has told it

@@ -56,7 +56,7 @@ void DriverRunner::run(const DriverCall& asked, const Surroundings& surroundings
         {.before_exec =
              [this, &call](pid_t pid) noexcept {
                  call.pid = pid;
-                 return callbacks_.call_started(pid, call.place.number);
+                 return callbacks_.tell_master(ipc::CallStarted{pid, call.place.number});
              },
          .on_line = take_line,
          .on_exit = [this, &call](const runtime::ExitStatus& end) noexcept { exited(call, end); }});
@@ -64,7 +64,7 @@ void DriverRunner::run(const DriverCall& asked, const Surroundings& surroundings
         call.process = std::move(*started);
         return;
     }
-    if (call.pid >= 0) callbacks_.call_finished(call.pid);
+    if (call.pid >= 0) callbacks_.tell_master(ipc::CallFinished{call.pid});
     call.done.text = fmt::format("cannot run {}: {}", surroundings.program, started.error().text);
     call.has_ended = true;
     deliver_.arm(runtime::now());
@@ -78,7 +78,7 @@ void DriverRunner::end(std::uint64_t id) {
 }
 
 void DriverRunner::exited(Call& call, const runtime::ExitStatus& status) {
-    callbacks_.call_finished(call.pid);
+    callbacks_.tell_master(ipc::CallFinished{call.pid});
     call.has_ended = true;
     call.is_killed = call.is_killed || status.timed_out;
     // A call that was killed as it ended has lost the server that it had started.

@@ -13,6 +13,7 @@
 #include "common/config/host/find_agent.hpp"
 #include "common/runtime/child_process.hpp"
 #include "daemons/hb-resource/host/call_cgroups.hpp"
+#include "daemons/hb-resource/ownership/sink.hpp"
 #include "daemons/shared/data/driver.hpp"
 
 namespace hb::resource {
@@ -21,9 +22,7 @@ class DriverRunner {
   public:
     struct Callbacks {
         std::move_only_function<void(DriverDone) noexcept> on_done;
-        // False: the call must not run.
-        std::move_only_function<bool(pid_t group, std::uint32_t cgroup) noexcept> call_started;
-        std::move_only_function<void(pid_t group) noexcept> call_finished;
+        TellMaster tell_master;  // a call that hb-master cannot be told of does not run
     };
     struct Surroundings {
         std::string program;

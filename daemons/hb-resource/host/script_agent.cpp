@@ -269,12 +269,12 @@ void ScriptAgent::start(Call& call) {
         {.before_exec =
              [this, group, cgroup = call.place.number](pid_t pid) noexcept {
                  *group = pid;
-                 return callbacks_.call_started(pid, cgroup);
+                 return callbacks_.tell_master(ipc::CallStarted{pid, cgroup});
              },
          .on_line = [this, &call](std::string_view text) noexcept { line(call, text, false); },
          .on_exit =
              [this, &call, group](const runtime::ExitStatus& status) noexcept {
-                 callbacks_.call_finished(*group);
+                 callbacks_.tell_master(ipc::CallFinished{*group});
                  exited(call, status);
              }});
     if (call.errors) call.errors->close_script_end();
@@ -285,7 +285,7 @@ void ScriptAgent::start(Call& call) {
         call.dying->arm(runtime::now() + spec.timeout + spec.grace + kDying);
         return;
     }
-    if (*group >= 0) callbacks_.call_finished(*group);
+    if (*group >= 0) callbacks_.tell_master(ipc::CallFinished{*group});
     cgroups_.settle(std::exchange(call.place, {}), call.operation.group);
     not_run(call, fmt::format("cannot run {}: {}", call.operation.script, started.error().text));
 }

@@ -39,6 +39,7 @@
 #include "daemons/hb-resource/groups/call_pacer.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
 #include "daemons/hb-resource/host/call_cgroups.hpp"
+#include "daemons/hb-resource/ownership/sink.hpp"
 
 namespace hb::resource {
 
@@ -69,9 +70,7 @@ class ScriptAgent {
     struct Callbacks {
         std::move_only_function<void(const OperationDone&) noexcept> on_done;
         std::move_only_function<void(const Event&) noexcept> on_event;
-        // False: the call must not run.
-        std::move_only_function<bool(pid_t group, std::uint32_t cgroup) noexcept> call_started;
-        std::move_only_function<void(pid_t group) noexcept> call_finished;
+        TellMaster tell_master;  // a call that hb-master cannot be told of does not run
         // A start or stop takes long, and its script has printed this last. May be empty.
         std::move_only_function<void(const GroupTrouble&) noexcept> on_slow = nullptr;
     };

@@ -6,32 +6,23 @@
 
 namespace hb::resource {
 
-HostServices::HostServices(runtime::EventLoop& loop, Spec spec, GroupAgents::Callbacks& daemon,
-                           Callbacks callbacks)
+HostServices::HostServices(runtime::EventLoop& loop, Spec spec, Sink sink, Callbacks callbacks)
     : loop_(loop),
       settings_(std::move(spec.settings)),
       self_(spec.self),
       directories_(std::move(spec.directories)),
-      daemon_(daemon),
+      has_core_(spec.has_core),
+      sink_(std::move(sink)),
       callbacks_(std::move(callbacks)),
       started_(std::move(spec.run_dir), [this](const Event& event) noexcept { say(event); }),
-      scripts_(
-          loop, std::move(spec.environment), std::move(spec.cgroup_tree),
-          {.on_done = [this](const OperationDone& done) noexcept { answer(done); },
-           .on_event = [this](const Event& event) noexcept { say(event); },
-           .call_started =
-               [this](pid_t pid, std::uint32_t cgroup) noexcept {
-                   return daemon_.call_started(pid, cgroup);
-               },
-           .call_finished = [this](pid_t pid) noexcept { daemon_.call_finished(pid); },
-           .on_slow = [this](const GroupTrouble& line) noexcept { daemon_.on_trouble(line); }}),
+      scripts_(loop, std::move(spec.environment), std::move(spec.cgroup_tree),
+               {.on_done = [this](const OperationDone& done) noexcept { answer(done); },
+                .on_event = [this](const Event& event) noexcept { say(event); },
+                .tell_master = spec.tell_master,
+                .on_slow = [this](const GroupTrouble& line) noexcept { sink_(line); }}),
       drivers_(loop, scripts_.cgroups(),
                {.on_done = [this](DriverDone done) noexcept { driver_done(std::move(done)); },
-                .call_started =
-                    [this](pid_t pid, std::uint32_t cgroup) noexcept {
-                        return daemon_.call_started(pid, cgroup);
-                    },
-                .call_finished = [this](pid_t pid) noexcept { daemon_.call_finished(pid); }}),
+                .tell_master = spec.tell_master}),
       units_(loop, {.on_done = [this](const OperationDone& done) noexcept { answer(done); },
                     .on_event = [this](const Event& event) noexcept { say(event); },
                     .on_change =
@@ -88,7 +79,7 @@ void HostServices::expect_mount(const std::string& directory) {
 }
 
 void HostServices::run_data(const DataOperation& operation) {
-    if (daemon_.on_data_operation) return daemon_.on_data_operation(operation);
+    if (has_core_) return sink_(operation);
     if (operation.operation != Operation::kStop || !operation.spec.nodes.contains(self_))
         return answer({operation.id, OperationDone::Outcome::kNotRunning, ""});
     call_driver({.id = operation.id,
@@ -109,7 +100,7 @@ void HostServices::call_driver(const DriverCall& call, const std::string& passwo
 }
 
 void HostServices::driver_done(DriverDone done) {
-    if (daemon_.on_driver_done) return daemon_.on_driver_done(done);
+    if (has_core_) return sink_(done);
     const bool is_ok = done.end == DriverDone::End::kOk;
     answer({done.id, is_ok ? OperationDone::Outcome::kOk : OperationDone::Outcome::kFailed,
             std::move(done.text)});
@@ -133,7 +124,7 @@ void HostServices::answer(OperationDone done) {
 void HostServices::cancel(std::uint64_t id) {
     scripts_.cancel(id);
     units_.cancel(id);
-    if (daemon_.on_data_cancelled) daemon_.on_data_cancelled(id);
+    if (has_core_) sink_(DataOperationCancelled{id});
 }
 
 }  // namespace hb::resource

@@ -13,7 +13,6 @@
 #include "common/base/result.hpp"
 #include "common/config/host/find_agent.hpp"
 #include "common/runtime/event_loop.hpp"
-#include "daemons/hb-resource/group_agents.hpp"
 #include "daemons/hb-resource/host/driver_runner.hpp"
 #include "daemons/hb-resource/host/kernel_routes.hpp"
 #include "daemons/hb-resource/host/script_agent.hpp"
@@ -21,6 +20,7 @@
 #include "daemons/hb-resource/host/unit_agent.hpp"
 #include "daemons/hb-resource/observers/mount_watch.hpp"
 #include "daemons/hb-resource/observers/routing_watch.hpp"
+#include "daemons/hb-resource/ownership/sink.hpp"
 #include "daemons/shared/network/address_service.hpp"
 
 namespace hb::resource {
@@ -53,14 +53,14 @@ class HostServices {
         std::vector<std::string> environment;
         config::Settings settings = {};
         NodeId self{};
+        bool has_core = false;
+        TellMaster tell_master;
     };
     struct Callbacks {
         std::move_only_function<void(OperationDone) noexcept> on_done;
         std::move_only_function<void(const HostChange&) noexcept> on_change;
     };
-    // `daemon` gets the events, the troubles and the process groups of calls.
-    HostServices(runtime::EventLoop& loop, Spec spec, GroupAgents::Callbacks& daemon,
-                 Callbacks callbacks);
+    HostServices(runtime::EventLoop& loop, Spec spec, Sink sink, Callbacks callbacks);
 
     // Only the callbacks about the kernel's table need to be set.
     [[nodiscard]] Result<void> open_addresses(AddressService::Callbacks callbacks);
@@ -101,7 +101,7 @@ class HostServices {
     void suspect_agent() { callbacks_.on_change({HostChange::Kind::kAgentFault}); }
     void tell(const HostChange& change) { callbacks_.on_change(change); }
     [[nodiscard]] runtime::EventLoop& loop() { return loop_; }
-    void say(const Event& event) { daemon_.on_event(event); }
+    void say(const Event& event) { sink_(event); }
 
   private:
     struct Call {
@@ -116,7 +116,8 @@ class HostServices {
     config::Settings settings_;
     NodeId self_;
     config::AgentDirectories directories_;
-    GroupAgents::Callbacks& daemon_;
+    bool has_core_;
+    Sink sink_;
     Callbacks callbacks_;
     std::map<std::uint64_t, Call> judged_;
     std::map<std::uint64_t, NextStep> next_steps_;

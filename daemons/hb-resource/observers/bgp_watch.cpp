@@ -32,16 +32,16 @@ std::vector<std::string> command_of_hb_bgp(const config::Settings& settings) {
 
 }  // namespace
 
-BgpWatch::BgpWatch(runtime::EventLoop& loop, OnChange on_change)
+BgpWatch::BgpWatch(runtime::EventLoop& loop, Sink sink)
     : loop_(loop),
-      on_change_(std::move(on_change)),
+      sink_(std::move(sink)),
       readable_(loop, [this](runtime::Readiness) noexcept { read(); }),
       restart_(loop, [this]() noexcept { start(); }),
       silence_(loop, [this]() noexcept { check_silence(); }) {}
 
 void BgpWatch::configure(const config::Settings& settings) {
     const std::vector<std::string> argv = command_of_hb_bgp(settings);
-    if (!on_change_ || std::exchange(argv_, argv) == argv) return;
+    if (std::exchange(argv_, argv) == argv) return;
     silent_seconds_ = 0;
     silence_.arm(argv_.empty() ? kForever : runtime::now() + 1s);
     if (child_)
@@ -102,7 +102,7 @@ void BgpWatch::check_silence() noexcept {
 }
 
 void BgpWatch::tell(const BgpState& state) {
-    if (std::exchange(told_, state) != state) on_change_(state);
+    if (std::exchange(told_, state) != state) sink_(state);
 }
 
 }  // namespace hb::resource

@@ -12,14 +12,13 @@
 #include "common/config/settings.hpp"
 #include "common/model/routing.hpp"
 #include "common/runtime/child_process.hpp"
+#include "daemons/hb-resource/ownership/sink.hpp"
 
 namespace hb::resource {
 
 class BgpWatch {
   public:
-    // If it is empty, nothing is watched.
-    using OnChange = std::move_only_function<void(const BgpState&) noexcept>;
-    BgpWatch(runtime::EventLoop& loop, OnChange on_change);
+    BgpWatch(runtime::EventLoop& loop, Sink sink);
 
     void configure(const config::Settings& settings);
 
@@ -30,7 +29,7 @@ class BgpWatch {
     void tell(const BgpState& state);
 
     runtime::EventLoop& loop_;
-    OnChange on_change_;
+    Sink sink_;
     std::vector<std::string> argv_;  // empty while there is no routed address
     std::optional<BgpState> told_;
     std::string complaint_;  // the last sign of why hb-bgp does not work

@@ -29,9 +29,11 @@ bool is_certbot_running() {
 
 }  // namespace
 
-HostTests::HostTests(runtime::EventLoop& loop, const std::string& state_dir, Callbacks callbacks)
+HostTests::HostTests(runtime::EventLoop& loop, const std::string& state_dir, Sink sink,
+                     CgroupsOf cgroups_of)
     : loop_(loop),
-      callbacks_(std::move(callbacks)),
+      sink_(std::move(sink)),
+      cgroups_of_(std::move(cgroups_of)),
       tell_(loop, [this]() noexcept { tell(); }),
       state_(loop, plan_, state_dir, /*is_volume=*/false, [this] { tell_.schedule(); }),
       suspects_timer_(loop, [this]() noexcept { look_at_suspects(); }),
@@ -65,7 +67,7 @@ void HostTests::was_reloaded(const GroupName& group) {
 
 // Each finding may be answered with another plan, so all are collected first.
 void HostTests::tell() noexcept {
-    std::vector<HostFinding> news;
+    std::vector<OwnershipInput> news;
     HostTested tested{state_.finding()};
     for (const auto& [path, test] : volumes_)
         if (test.finding().ailment != Ailment::kNone) tested.volumes[path] = test.finding();
@@ -79,17 +81,16 @@ void HostTests::tell() noexcept {
                              reloaded_at_.contains(group) ? reloaded_at_.at(group) : kNever};
         if (std::exchange(service.told, seen) != seen) news.emplace_back(seen);
     }
-    for (const HostFinding& finding : news)
-        callbacks_.on_finding(finding);
+    for (const OwnershipInput& finding : news)
+        sink_(finding);
 }
 
 void HostTests::look_at_suspects() noexcept {
     if (!plan_.suspects.empty()) suspects_timer_.arm(runtime::now() + plan_.pace.interval / 3);
     std::set<GroupName> stuck;
     for (const GroupName& group : plan_.suspects)
-        if (!waiting_threads(callbacks_.cgroups_of(group).of_services, "D").empty())
-            stuck.insert(group);
-    if (std::exchange(stuck_, stuck) != stuck) callbacks_.on_finding(GroupsStuck{stuck});
+        if (!waiting_threads(cgroups_of_(group).of_services, "D").empty()) stuck.insert(group);
+    if (std::exchange(stuck_, stuck) != stuck) sink_(GroupsStuck{stuck});
 }
 
 void HostTests::look_at_ports() noexcept {
@@ -119,7 +120,7 @@ void HostTests::look_at_ports() noexcept {
 
 Ports HostTests::ports_of_others(const GroupName& group, const std::vector<IpAddress>& addresses,
                                  const std::vector<TcpListener>& listeners) const {
-    const GroupCgroups own = callbacks_.cgroups_of(group);
+    const GroupCgroups own = cgroups_of_(group);
     Ports ports;
     for (const TcpListener& one : listeners)
         if (listens_at(one, addresses) && !own.of_sockets.contains(one.cgroup))
@@ -152,12 +153,12 @@ void HostTests::look_at_taken_ports() noexcept {
         if (std::exchange(told->second, ports) != ports || is_first) news.push_back({group, ports});
     }
     for (const PortsTaken& finding : news)
-        callbacks_.on_finding(finding);
+        sink_(finding);
 }
 
 void HostTests::look_at_listeners(const ServicePlan& plan,
                                   const std::vector<TcpListener>& listeners, Service& service) {
-    const GroupCgroups cgroups = callbacks_.cgroups_of(service.told.group);
+    const GroupCgroups cgroups = cgroups_of_(service.told.group);
     const auto keeps_clients_waiting = [&](const TcpListener& one) {
         return one.has_queue && plan.ports.contains(one.port);
     };

@@ -13,6 +13,7 @@
 #include "daemons/hb-resource/groups/port_record.hpp"
 #include "daemons/hb-resource/observers/disk_trial.hpp"
 #include "daemons/hb-resource/observers/tcp_ports.hpp"
+#include "daemons/hb-resource/ownership/sink.hpp"
 
 namespace hb::resource {
 
@@ -24,12 +25,9 @@ struct GroupCgroups {
 
 class HostTests {
   public:
-    struct Callbacks {
-        std::function<void(const HostFinding&)> on_finding;
-        std::function<GroupCgroups(const GroupName&)> cgroups_of;
-    };
-
-    HostTests(runtime::EventLoop& loop, const std::string& state_dir, Callbacks callbacks);
+    using CgroupsOf = std::function<GroupCgroups(const GroupName&)>;
+    HostTests(runtime::EventLoop& loop, const std::string& state_dir, Sink sink,
+              CgroupsOf cgroups_of);
 
     void plan(const TestPlan& plan);
     void was_reloaded(const GroupName& group);
@@ -56,7 +54,8 @@ class HostTests {
                                         const std::vector<TcpListener>& listeners) const;
 
     runtime::EventLoop& loop_;
-    Callbacks callbacks_;
+    Sink sink_;
+    CgroupsOf cgroups_of_;
     TestPlan plan_;
     runtime::Defer tell_;
     DiskTrial state_;

@@ -86,7 +86,8 @@ void ClientRoutes::judge(MonoTime now) {
     // Any other route may yet go with a group while this process is not there to see it.
     const std::uint32_t certain = proven_ | lacking_;
     if (std::exchange(remembered_, certain) != certain)
-        outbox_.after_publish(RememberRoutes{certain});
+        outbox_.after_publish(
+            ipc::Store{StateFile::kRoutes, std::to_string(certain | kOnlyOfHost)});
 }
 
 bool ClientRoutes::forget(bool dry_run) {

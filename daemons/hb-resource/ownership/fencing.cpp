@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "daemons/hb-resource/groups/soonest.hpp"
 
 namespace hb::resource {
@@ -19,13 +20,12 @@ bool has_failed(const ipc::FenceState& state) {
 
 Fencing::Fencing(const Situation& known, Outbox& outbox, const Contact& contact,
                  MaintenanceRules& maintenance)
-    : known_(known),
-      outbox_(outbox),
-      contact_(contact),
-      maintenance_(maintenance),
-      remembered_lost_(known.s.lost) {
-    for (const auto& [id, p] : known.peers)
-        peers_[id].is_declared_lost = known.s.lost.contains(id);
+    : known_(known), outbox_(outbox), contact_(contact), maintenance_(maintenance) {
+    const auto names = split(known.s.stored.text(StateFile::kLost), '\n');
+    for (const auto& [id, p] : known.peers) {
+        peers_[id].is_declared_lost = std::ranges::count(names, known.name_of(id)) > 0;
+        if (peers_[id].is_declared_lost) remembered_lost_.insert(id);
+    }
 }
 
 bool Fencing::covers(NodeId peer, NodeId by) const {
@@ -284,7 +284,12 @@ void Fencing::keep_losses(MonoTime now) {
         all.insert(id);
         if (!is_fenced(id) && why_not_lost(id).empty()) confirm(id, "an admin, earlier", now);
     }
-    if (std::exchange(remembered_lost_, all) != all) outbox_.before_publish(RememberLost{all});
+    if (std::exchange(remembered_lost_, all) != all) {
+        std::string names;
+        for (const NodeId node : all)
+            names += known_.name_of(node) + "\n";
+        outbox_.before_publish(ipc::Store{StateFile::kLost, std::move(names)});
+    }
 }
 
 bool Fencing::witness_hears_the_lost() {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "common/model/orders.hpp"
 #include "daemons/hb-resource/ownership/admin_wishes.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"

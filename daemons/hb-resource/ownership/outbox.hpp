@@ -26,6 +26,13 @@ class Outbox {
     void say_group(Level level, std::string id, const Group& g, std::string text,
                    Fields fields = {});
 
+    // What an earlier life has stored. A damaged file is logged, and counts as missing.
+    template <typename Value>
+    [[nodiscard]] Value recall(StateFile file, Result<Value> (*parse)(std::string_view)) {
+        const auto log = [this](const Event& lost) { after_publish(lost); };
+        return known_.s.stored.load(file, parse, log).value_or(Value{});
+    }
+
     // To an admin, and into the log.
     void answer(const ipc::AdminRequest& r, bool ok, std::string text);
     // Takes back an answer that has just been given, because it is for a peer.

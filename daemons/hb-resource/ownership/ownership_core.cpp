@@ -52,6 +52,8 @@ const std::optional<Table>& OwnershipCore::table() const {
 
 Impl::Impl(OwnershipSettings to, MonoTime now)
     : known(std::move(to), groups, now), settled_at(now) {
+    known.standby =
+        known.s.stored.find(StateFile::kStandby) != nullptr || orders.standby_persists();
     regrouping.take_first_groups();
 }
 
@@ -203,10 +205,12 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     claims.announce_while_a_node_is_missing();
 
     outbox.release_before(out);
-    if (std::optional<Memory> memory = maintenance.news())
-        out.emplace_back(Remember{std::move(*memory)});
+    if (const std::optional<Memory> memory = maintenance.news())
+        out.emplace_back(
+            ipc::Store{StateFile::kMaintenance, memory_text(*memory, known.s.config.nodes)});
     const bool rows_may_follow = publication.publish(std::move(report), out);
     claims.tell_comm(now, sickness.silent_until(), out);
+    stop_times.save_news(out);
     outbox.release_after(out);
 
     waiting = known.departure.is_said() || contact.is_lost() || starting.is_waiting();

@@ -35,6 +35,7 @@
 #include "daemons/hb-resource/groups/findings.hpp"
 #include "daemons/hb-resource/groups/group_result.hpp"
 #include "daemons/hb-resource/groups/rules.hpp"
+#include "daemons/hb-resource/ownership/memory_file.hpp"
 
 namespace hb::resource {
 
@@ -48,24 +49,12 @@ struct GroupSettings {
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
-// What this host remembers of a group while the suite does not run on it, until it boots (M5).
-struct Remembered {
-    Maintenance maintenance;
-    std::map<NodeId, Keeper> keepers;
-    bool pinned = false;  // it ran here, under a pinned row
-    std::uint64_t pinned_generation = 0;
-    bool others_knew = false;  // enough of them, that it is kept here (M3)
-    bool operator==(const Remembered&) const = default;
-};
-using Memory = std::map<GroupName, Remembered>;
-
 // A reload replaces the whole value.
 struct OwnershipSettings {
     NodeId self{};
     Incarnation incarnation;      // of this hb-resource process
     config::Settings config;      // ha.cf and haresources
     bool has_weak_key = false;    // authkeys is not good enough for a new database
-    bool was_on_standby = false;  // as the host remembers
 
     // ---- derived from `config` once, because the rules ask often
     std::vector<GroupSettings> groups;
@@ -82,13 +71,9 @@ struct OwnershipSettings {
     bool pings_known = false;                  // a ping node has answered
     Memory memory;                             // since the host booted
     bool is_changing = false;                  // N2
-    std::vector<DataMark> data_marks = {};     // D20, D21
     std::uint64_t route_serial = 0;            // R3
-    std::map<GroupName, Duration> stop_times;  // L12
     std::set<GroupName> untried = {};          // H8
-    Orders orders = {};                        // O2
-    bool has_unsaved_orders = false;
-    NodeSet lost = {};  // O5
+    ipc::StoredFiles stored = {};              // each part reads its own files when it is made
 
     Duration start_retry{2s};  // T10: first back-off after a failed start, doubles to 60 s
     TestOnlyRulesDropped dropped;
@@ -168,7 +153,7 @@ using OwnershipInput = std::variant<
     GroupPlaces, NoCarrier, PingPlaces, NewSettings, StopRequested, MasterGone, ipc::GroupsHealth,
     FenceHere, FenceGone, ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer,
     ipc::DataStanding, DataOperation, DataOperationCancelled, DriverDone, BgpState, HostTested,
-    GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding, ipc::OrdersKept>;
+    GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding, ipc::Stored>;
 
 // ---- actions
 
@@ -191,9 +176,6 @@ struct HoldRestarts {  // H4
     GroupName group;
     bool on = false;
 };
-struct RememberRoutes {  // H6
-    std::uint32_t families = 0;
-};
 struct AskGroup {  // what is here? (after a respawn; after cleanup)
     GroupName group;
 };
@@ -210,15 +192,6 @@ struct ForgetRestarts {  // an admin has looked at it
 struct LeaveAlone {
     GroupName group;
     bool on = false;
-};
-struct Remember {  // all of it, instead of what was remembered before
-    Memory memory;
-};
-struct RememberStandby {
-    bool is_on = false;
-};
-struct RememberLost {  // O5
-    NodeSet nodes;
 };
 struct AnnounceGroup {  // gratuitous ARP again, for an owner that stays
     GroupName group;
@@ -243,12 +216,11 @@ struct LeaveDone {
 using OwnershipAction =
     std::variant<ipc::ResourceHello, ipc::Publish, ipc::AdminAnswer, ipc::Watch, ipc::FenceWishes,
                  ipc::FenceRequest, StartGroup, StopGroup, EndStart, AskGroup, GroupReleased,
-                 CompleteGroup, ForgetRestarts, LeaveAlone, Remember, RememberStandby, RememberLost,
-                 AnnounceGroup, KeepAnnouncing, LeaveDone, ipc::DataWishes, DriverCall,
-                 EndDriverCall, DataAnswer, PrimaryLost, UseRouteMetric, ipc::RememberRouteSerial,
-                 ipc::RememberDataMark, RemoveAddresses, ipc::RememberStopTime, KillGroup,
+                 CompleteGroup, ForgetRestarts, LeaveAlone, AnnounceGroup, KeepAnnouncing,
+                 LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryLost,
+                 UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses, KillGroup,
                  ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
-                 RememberRoutes, ipc::RememberOrders, TestPlan, Event>;
+                 ipc::Store, TestPlan, Event>;
 
 class OwnershipCore {
   public:

@@ -94,7 +94,7 @@ struct OwnershipCore::Impl {
     void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
     void on(const BgpState& m, MonoTime) { connectivity.bgp_is(m); }
     void on(const ipc::FilesStanding& m, MonoTime) { known.files = m; }
-    void on(const ipc::OrdersKept& m, MonoTime) { orders.kept(m); }
+    void on(const ipc::Stored& m, MonoTime) { orders.kept(m); }
     void on(const PingPlaces& m, MonoTime) { connectivity.ping_nodes_are(m); }
     void on(const FailbackAllowed& m, MonoTime) { table.allow_failback(m.now); }
     void on(const NewSettings& m, MonoTime now);
@@ -145,7 +145,7 @@ struct OwnershipCore::Impl {
     WatchdogRules watchdog{known, contact, maintenance};
     FailedStarts failed_starts{known, outbox};
     Stopping stopping{known, groups, outbox, contact, maintenance, table};
-    StopTimes stop_times{known, outbox, contact};
+    StopTimes stop_times{known, contact};
     Sickness sickness{known, outbox, connectivity, stopping};
     ServicePorts ports{known, connectivity};
     RouteSerials serials{known, outbox};

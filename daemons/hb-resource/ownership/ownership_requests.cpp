@@ -102,7 +102,7 @@ void Impl::stand_by(const ipc::AdminRequest& r) {
     const bool was = known.standby;
     const bool persists = r.persist || orders.standby_persists();
     if (!r.dry_run) {
-        outbox.before_publish(RememberStandby{true});
+        outbox.before_publish(ipc::Store{StateFile::kStandby, "standby\n"});
         orders.persist_standby(persists);
         if (!std::exchange(known.standby, true))
             outbox.say(Level::kInfo, "standby",
@@ -125,7 +125,7 @@ void Impl::stand_by(const ipc::AdminRequest& r) {
 void Impl::end_standby(const ipc::AdminRequest& r) {
     outbox.answer(r, true, known.standby ? "no longer on standby" : "this node is active already");
     if (r.dry_run) return;
-    outbox.before_publish(RememberStandby{false});
+    outbox.before_publish(ipc::Store{StateFile::kStandby, ""});
     orders.persist_standby(false);
     known.standby = false;
 }

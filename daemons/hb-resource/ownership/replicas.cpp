@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/overloaded.hpp"
 #include "common/config/data_guards.hpp"
 #include "daemons/hb-resource/data/admin_steps.hpp"
 #include "daemons/hb-resource/data/database_set.hpp"
@@ -25,13 +26,13 @@ Replicas::Set& Replicas::set_for(const config::DataSpec& spec) {
     if (const auto found = sets_.find(spec.name); found != sets_.end()) return found->second;
     must_repeat_wishes_ = true;
     Set& set = sets_[spec.name] = {spec, nullptr, /*is_retired=*/true};
-    const auto& marks = known_.s.data_marks;
-    const auto mark = std::ranges::find(marks, spec.name, &DataMark::name);
+    const auto mark = std::ranges::find(found_marks_, spec.name, &DataMark::name);
     if (spec.is_mirror())
         set.data = std::make_unique<MirrorSet>();
     else
-        set.data = std::make_unique<DatabaseSet>(known_.s.self, known_.s.incarnation,
-                                                 mark == marks.end() ? DataMark{spec.name} : *mark);
+        set.data =
+            std::make_unique<DatabaseSet>(known_.s.self, known_.s.incarnation,
+                                          mark == found_marks_.end() ? DataMark{spec.name} : *mark);
     return set;
 }
 
@@ -415,8 +416,14 @@ void Replicas::act(MonoTime now) {
         return set.is_retired && !set.data->is_owner() && set.data->is_idle() &&
                (!has_copy(set) || set.data->has_left(facts_of(set, now)));
     });
+    const Overloaded pass_on{
+        [this](DataMark& mark) {
+            put_mark(marks_, mark);
+            outbox_.after_publish(ipc::Store{StateFile::kDataMarks, marks_text(marks_)});
+        },
+        [this](auto& one) { outbox_.after_publish(std::move(one)); }};
     for (DataAction& action : std::exchange(output_.actions, {}))
-        std::visit([this](auto& one) { outbox_.after_publish(std::move(one)); }, action);
+        std::visit(pass_on, action);
 }
 
 std::vector<DataReport> Replicas::reports(MonoTime now) const {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemons/hb-resource/data/data_set.hpp"
+#include "daemons/hb-resource/data/marks_file.hpp"
 #include "daemons/hb-resource/ownership/address_questions.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
@@ -74,6 +75,9 @@ class Replicas {
     Fencing& fencing_;
     const AddressQuestions& questions_;
     std::vector<config::DataSpec> specs_;  // also those of which this node has no copy
+    const std::vector<DataMark> found_marks_ =
+        outbox_.recall(StateFile::kDataMarks, parse_marks_text);
+    std::vector<DataMark> marks_ = found_marks_;  // D20, D21
     std::map<DataName, Set> sets_;
     PerGroup<GroupCopies> copies_;
     bool has_judged_ = false;  // there has been replicated data in this life

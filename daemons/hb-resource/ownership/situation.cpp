@@ -8,11 +8,7 @@
 namespace hb::resource {
 
 Situation::Situation(OwnershipSettings settings, const GroupList& list, MonoTime now)
-    : s(std::move(settings)),
-      born(now),
-      standby(s.was_on_standby || s.orders.standby),
-      groups(list.configured()),
-      retired(list.retired()) {
+    : s(std::move(settings)), born(now), groups(list.configured()), retired(list.retired()) {
     HB_ASSERT(rank(s.self) < s.config.nodes.size());
     HB_ASSERT(s.fencing.empty() || s.fencing.size() == s.config.nodes.size());
     for (std::size_t r = 0; r < s.config.nodes.size(); r++) {

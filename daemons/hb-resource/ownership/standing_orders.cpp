@@ -6,9 +6,21 @@
 #include <utility>
 
 #include "common/base/fingerprint.hpp"
+#include "proto/codec.hpp"
 
 namespace hb::resource {
 namespace {
+
+constexpr std::string_view kOrdersHeading = "ha-suite orders 1\n";
+
+std::string orders_text(const Orders& orders) {
+    return std::string(kOrdersHeading) + proto::encode(orders);
+}
+
+Result<Orders> parse_orders(std::string_view text) {
+    if (!text.starts_with(kOrdersHeading)) return failure("unknown format");
+    return proto::decode<Orders>(text.substr(kOrdersHeading.size()));
+}
 
 std::uint64_t label_mark(const Group& g) {
     return g.settings.label.empty() ? 0 : fingerprint64(g.settings.label);
@@ -29,11 +41,11 @@ NodeSet other_keepers(const Group& g, NodeId self) {
 }  // namespace
 
 StandingOrders::StandingOrders(const Situation& known, Outbox& outbox, AdminWishes& wishes)
-    : known_(known),
-      outbox_(outbox),
-      wishes_(wishes),
-      stored_(known.s.orders),
-      has_news_(known.s.has_unsaved_orders) {}
+    : known_(known), outbox_(outbox), wishes_(wishes) {
+    if (!known.s.dropped.o2_disk) stored_ = outbox.recall(StateFile::kOrders, parse_orders);
+    if (const ipc::Store* last = known.s.stored.find(StateFile::kOrders))
+        has_news_ = last->is_awaited;
+}
 
 GroupOrders StandingOrders::recall(const Group& g) {
     GroupOrders own{.name = fingerprint64(g.settings.name), .label = label_mark(g)};
@@ -140,7 +152,12 @@ void StandingOrders::save_news() {
     }
     if (!std::exchange(has_news_, false)) return;
     is_unsaved_ = true;
-    outbox_.before_publish(ipc::RememberOrders{stored_});
+    outbox_.before_publish(
+        ipc::Store{StateFile::kOrders, orders_text(stored_), /*is_awaited=*/true});
+}
+
+void StandingOrders::kept(const ipc::Stored& m) {
+    if (m.file == StateFile::kOrders) is_unsaved_ = m.text != orders_text(stored_);
 }
 
 void StandingOrders::describe(Report& report) const {

@@ -2,6 +2,7 @@
 // they outlast a reboot (O2): stops, an admin's maintenance, and a persistent standby.
 #pragma once
 
+#include "common/model/orders.hpp"
 #include "daemons/hb-resource/ownership/admin_wishes.hpp"
 
 namespace hb::resource {
@@ -19,7 +20,7 @@ class StandingOrders {
     [[nodiscard]] bool standby_persists() const { return stored_.standby; }
 
     void save_news();
-    void kept(const ipc::OrdersKept& m) { is_unsaved_ = m.orders != stored_; }
+    void kept(const ipc::Stored& m);
     void describe(Report& report) const;
 
     const RunOrder& add_group(GroupSlot slot) { return entries_.add(slot).order; }
@@ -40,7 +41,7 @@ class StandingOrders {
     AdminWishes& wishes_;
     PerGroup<Entry> entries_;
     Orders stored_;
-    bool has_news_;
+    bool has_news_ = false;
     bool is_unsaved_ = false;
 };
 

@@ -5,26 +5,25 @@
 #include <map>
 
 #include "daemons/hb-resource/ownership/contact.hpp"
-#include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
 namespace hb::resource {
 
 class StopTimes {
   public:
-    StopTimes(const Situation& known, Outbox& outbox, const Contact& contact)
-        : known_(known), outbox_(outbox), contact_(contact), longest_(known.s.stop_times) {}
+    StopTimes(const Situation& known, const Contact& contact);
 
     void note(const Group& g, Duration took, MonoTime now);
     // Returns whether there was a time to forget.
     bool forget(const Group& g);
     [[nodiscard]] Duration longest(const Group& g) const;  // 0: none is known
+    void save_news(std::vector<OwnershipAction>& out);
 
   private:
     const Situation& known_;
-    Outbox& outbox_;
     const Contact& contact_;
     std::map<GroupName, Duration> longest_;
+    bool has_news_ = false;
 };
 
 }  // namespace hb::resource

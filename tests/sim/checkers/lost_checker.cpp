@@ -51,7 +51,7 @@ void LostChecker::follow(NodeId node, Loss& loss) {
         return n.timings().witness_line && witness.serves(n.id());
     };
     if (lost.powered() || !survivor.all_work() || !asks(survivor) ||
-        !survivor.on_host().lost.contains(node) || lacks_all_data(survivor))
+        !survivor.on_host().has_lost(cluster_.config().node_name(node)) || lacks_all_data(survivor))
         loss.told_since = now;
     if (now - loss.told_since > 2 * deadtime && loss.known_in_boot != witness.boots()) {
         // Q4: while a vote for the lost node waits for the disk, the survivor gets no answer.

@@ -68,8 +68,9 @@ class Dummy final : public skeleton::Daemon {
                         to_ms(setup_.settings.keepalive), to_ms(before.settings.keepalive),
                         setup_.keys ? setup_.keys->keys.size() : 0));
     }
-    void on_log_level(unsigned debug) noexcept override {
-        say(fmt::format("debug level {}", debug));
+    void on_master(const ipc::MasterToDaemon& message) noexcept override {
+        if (const auto* level = std::get_if<ipc::LogLevel>(&message))
+            say(fmt::format("debug level {}", level->debug));
     }
     void on_stop(Host&) noexcept override {
         say("stop");

@@ -7,13 +7,11 @@
 #include <fstream>
 
 #include "common/config/parser.hpp"
-#include "daemons/hb-resource/host/run_directory.hpp"
+#include "daemons/hb-resource/run_directory.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::resource {
 namespace {
-
-using config::parse_groups, config::read_groups;
 
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -45,7 +43,7 @@ class KnownGroupsTest : public ::testing::Test {
     }
     const TestDirectory run_;
     const std::string dir_ = run_.string();
-    RunDirectory host_{dir_, {"a", "b"}};
+    RunDirectory host_{dir_};
 };
 
 const char* const kFirst = "a 10.0.0.5 one two\nb 10.0.0.6\n";
@@ -53,15 +51,15 @@ const char* const kFirst = "a 10.0.0.5 one two\nb 10.0.0.6\n";
 TEST_F(KnownGroupsTest, TheFileIsReadAsItWasWritten) {
     const config::Settings now =
         groups("b 10.0.0.5/24/eth0 Delay::3 web::a\na IPv6addr::fd00::5/64/eth0\n");
-    ASSERT_TRUE(RunDirectory(dir_, now.nodes).write_groups(now.groups));
-    const auto read = read_groups(dir_, now.nodes);
+    ASSERT_TRUE(KnownGroups(host_, now).write());
+    const auto read = read_groups(host_, now.nodes);
     ASSERT_TRUE(read);
     EXPECT_EQ(lines(*read), lines(now.groups));
     EXPECT_EQ(read->front().preferred, node_id(1));
     EXPECT_EQ(read->front().resources[1].args, now.groups.front().resources[1].args);
-    ASSERT_TRUE(RunDirectory(dir_, now.nodes).write_groups({}));
+    ASSERT_TRUE(KnownGroups(host_, now).forget());
     EXPECT_TRUE(fs::is_empty(dir_));
-    EXPECT_THAT(*read_groups(dir_, now.nodes), IsEmpty());
+    EXPECT_THAT(*read_groups(host_, now.nodes), IsEmpty());
 }
 
 TEST_F(KnownGroupsTest, WhatCannotBeUnderstoodIsToldAndNotLookedFor) {
@@ -115,7 +113,7 @@ TEST_F(KnownGroupsTest, WhatWasRemovedEarlierGoesFirst) {
 
 TEST_F(KnownGroupsTest, WhatIsThereInAnotherWayIsLeftBehindButAnAddress) {
     const config::Settings now = groups("a 10.0.0.5 10.0.0.8/24/eth0 Filesystem::/dev/x::/a\n");
-    ASSERT_TRUE(RunDirectory(dir_, now.nodes).write_groups(now.groups));
+    ASSERT_TRUE(KnownGroups(host_, now).write());
     EXPECT_THAT(
         lines(left_behind(host_, groups("a 10.0.0.5 10.0.0.8/24/eth1 Filesystem::/dev/x::/b\n"), {})
                   ->to_stop),
@@ -125,13 +123,13 @@ TEST_F(KnownGroupsTest, WhatIsThereInAnotherWayIsLeftBehindButAnAddress) {
 TEST_F(KnownGroupsTest, WhatCannotBeReadIsNotOverwrittenByAStart) {
     std::ofstream(dir_ + "/groups") << "{}";
     EXPECT_NE(KnownGroups(host_, groups(kFirst)).problem(), "");
-    EXPECT_FALSE(read_groups(dir_, {"a", "b"}));
+    EXPECT_FALSE(read_groups(host_, {"a", "b"}));
 }
 
 TEST_F(KnownGroupsTest, AGroupOfANodeThatHaCfDoesNotNameAnyMoreIsFound) {
     const config::Settings now = groups(kFirst);
-    ASSERT_TRUE(RunDirectory(dir_, now.nodes).write_groups(now.groups));
-    const auto read = read_groups(dir_, {"a", "z"});
+    ASSERT_TRUE(KnownGroups(host_, now).write());
+    const auto read = read_groups(host_, {"a", "z"});
     ASSERT_TRUE(read);
     EXPECT_EQ(lines(*read), lines(now.groups));
 }

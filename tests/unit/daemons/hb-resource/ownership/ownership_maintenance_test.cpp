@@ -78,9 +78,13 @@ TEST(Maintenance, AnAdminsWordIsPublishedWithItsKeeperAndRemembered) {
     EXPECT_EQ(a.mine().maintenance.by, kA);
     EXPECT_GE(a.mine().maintenance.counter, 7U) << "not below our generation";
     EXPECT_EQ(a.mine().keepers.at(kA), (Keeper{.generation = 7, .step = 1, .released = false}));
-    ASSERT_TRUE(a.did<Remember>());
-    EXPECT_LT(a.place<Remember>(), a.place<ipc::Publish>()) << "before others may count on it";
-    EXPECT_TRUE(a.newest<Remember>().memory.at("g").maintenance.on);
+    ASSERT_GE(a.place(StateFile::kMaintenance), 0);
+    EXPECT_LT(a.place(StateFile::kMaintenance), a.place<ipc::Publish>())
+        << "before others may count on it";
+    EXPECT_TRUE(parse_memory(a.stored(StateFile::kMaintenance), settings(kA).config.nodes)
+                    .value()
+                    .at("g")
+                    .maintenance.on);
     EXPECT_TRUE(a.newest<LeaveAlone>().on);
     EXPECT_TRUE(a.newest<ipc::AdminAnswer>().ok);
     a.tell(off());
@@ -215,8 +219,11 @@ TEST(Maintenance, WhoLeavesWithNothingStillLearnsOfIt) {
         r.groups["g"].maintenance = kOn;
         r.groups["g"].keepers[kA] = {.generation = 7, .step = 1, .released = false};
     });
-    ASSERT_TRUE(b.did<Remember>());
-    EXPECT_TRUE(b.newest<Remember>().memory.at("g").keepers.contains(kA));
+    ASSERT_GE(b.place(StateFile::kMaintenance), 0);
+    EXPECT_TRUE(parse_memory(b.stored(StateFile::kMaintenance), settings(kA).config.nodes)
+                    .value()
+                    .at("g")
+                    .keepers.contains(kA));
 }
 
 // ---- the next life

@@ -35,11 +35,11 @@ TEST(OwnershipOrders, AStopNeedsAPeerThatKnowsItAndCountsWhenItIsOnDisk) {
     a.peer_reports(GroupState::kStopped, 1, takes_orders);
     EXPECT_TRUE(a.ask(RequestKind::kStop, ipc::Scope::kGroup).ok);
     EXPECT_EQ(a.mine().state, GroupState::kStopping);
-    a.tell(ipc::OrdersKept{});
+    a.tell(ipc::Stored{StateFile::kOrders, "ha-suite orders 1\n"});
     EXPECT_TRUE(a.core().report().has_unsaved_orders);
     OwnershipSettings booted = settings(kA);
-    booted.orders = a.newest<ipc::RememberOrders>().orders;
-    a.tell(ipc::OrdersKept{booted.orders});
+    booted.stored.files = {{StateFile::kOrders, a.stored(StateFile::kOrders)}};
+    a.tell(ipc::Stored{StateFile::kOrders, a.stored(StateFile::kOrders)});
     EXPECT_FALSE(a.core().report().has_unsaved_orders);
 
     Scene again(kA, booted);

@@ -97,7 +97,7 @@ TEST_F(Past, ARouteThatGoesWithTheGroupIsNotMissed) {
     a_.tell(DefaultRoutes{0});
     pass(20s);
     EXPECT_FALSE(a_.mine().no_route);
-    EXPECT_EQ(a_.newest<RememberRoutes>().families, 0U);
+    EXPECT_EQ(a_.stored(StateFile::kRoutes), "4");
 }
 
 TEST_F(Past, NorIsOneThatTheGroupBroughtLateAndLostEarly) {

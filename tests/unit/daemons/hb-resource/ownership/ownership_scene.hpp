@@ -159,6 +159,20 @@ class Scene {
             return std::holds_alternative<T>(a);
         }));
     }
+    // Where that file is first stored among the actions; -1: it is not.
+    std::ptrdiff_t place(StateFile file) const {
+        const auto it = std::ranges::find_if(out_, [file](const OwnershipAction& a) {
+            return std::holds_alternative<ipc::Store>(a) && std::get<ipc::Store>(a).file == file;
+        });
+        return it == out_.end() ? -1 : it - out_.begin();
+    }
+    std::string stored(StateFile file) const {
+        std::string text;
+        for (const OwnershipAction& action : out_)
+            if (const auto* m = std::get_if<ipc::Store>(&action); m != nullptr && m->file == file)
+                text = m->text;
+        return text;
+    }
     void forget() { out_.clear(); }
     const GroupReport& mine() { return core_.report().groups.at("g"); }
     OwnershipCore& core() { return core_; }

@@ -1,4 +1,4 @@
-#include "common/config/host/groups_file.hpp"
+#include "common/config/groups_file.hpp"
 
 #include <fmt/format.h>
 
@@ -9,8 +9,6 @@
 #include "common/base/limits.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/parser.hpp"
-#include "common/model/state_table.hpp"
-#include "common/runtime/state_file.hpp"
 
 namespace hb::config {
 
@@ -78,21 +76,6 @@ Result<std::vector<Group>> parse_groups(std::string_view text,
     } catch (const Json::exception& e) {
         return failure(e.what());
     }
-}
-
-Result<std::vector<Group>> read_groups(const std::string& run_dir,
-                                       const std::vector<std::string>& nodes) {
-    const std::string path = state_path(run_dir, StateFile::kGroups);
-    const auto text = runtime::read_state_file(path);
-    if (!text) return std::unexpected(text.error());
-    if (!*text) return std::vector<Group>{};
-    auto groups = parse_groups(**text, nodes);
-    if (!groups)
-        return failure(
-            fmt::format("cannot parse {}: {}. As a result, ha-suite will not notice if a resource "
-                        "that was removed from haresources is still running",
-                        path, groups.error().text));
-    return groups;
 }
 
 }  // namespace hb::config

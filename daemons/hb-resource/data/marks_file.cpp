@@ -1,10 +1,10 @@
-#include "daemons/hb-master/state/marks_file.hpp"
+#include "daemons/hb-resource/data/marks_file.hpp"
 
 #include <fmt/format.h>
 
 #include "common/base/text.hpp"
 
-namespace hb::master {
+namespace hb::resource {
 namespace {
 
 constexpr std::string_view kMarksHeading = "ha-suite data-marks 1";
@@ -52,4 +52,4 @@ Result<std::vector<DataMark>> parse_marks_text(std::string_view text) {
     return failure("the file is truncated");
 }
 
-}  // namespace hb::master
+}  // namespace hb::resource

@@ -1,4 +1,4 @@
-#include "daemons/hb-resource/host/memory_file.hpp"
+#include "daemons/hb-resource/ownership/memory_file.hpp"
 
 #include <fmt/format.h>
 
@@ -6,8 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/limits.hpp"
-#include "common/runtime/state_file.hpp"
-#include "daemons/hb-resource/host/run_files.hpp"
 
 namespace hb::resource {
 
@@ -44,6 +42,7 @@ Remembered parse_group(const Json& from, const std::vector<std::string>& nodes) 
 }  // namespace
 
 std::string memory_text(const Memory& memory, const std::vector<std::string>& nodes) {
+    if (memory.empty()) return {};
     Json groups = Json::object();
     for (const auto& [name, m] : memory) {
         Json keepers = Json::object();
@@ -76,25 +75,6 @@ Result<Memory> parse_memory(std::string_view text, const std::vector<std::string
     } catch (const Json::exception& e) {
         return failure(e.what());
     }
-}
-
-Result<Memory> read_memory(const std::string& run_dir, const std::vector<std::string>& nodes) {
-    const std::string path = state_path(run_dir, StateFile::kMaintenance);
-    const auto text = runtime::read_state_file(path);
-    if (!text) return std::unexpected(text.error());
-    if (!*text) return Memory{};
-    Result<Memory> memory = parse_memory(**text, nodes);
-    if (!memory)
-        return failure(fmt::format(
-            "cannot parse {} ({}): this node no longer knows which groups were in maintenance",
-            path, memory.error().text));
-    return memory;
-}
-
-Result<void> write_memory(const std::string& run_dir, const Memory& memory,
-                          const std::vector<std::string>& nodes) {
-    return write_run_file(run_dir, StateFile::kMaintenance,
-                          memory.empty() ? "" : memory_text(memory, nodes));
 }
 
 }  // namespace hb::resource

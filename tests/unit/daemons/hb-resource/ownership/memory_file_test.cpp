@@ -1,7 +1,9 @@
-#include "daemons/hb-resource/host/memory_file.hpp"
+#include "daemons/hb-resource/ownership/memory_file.hpp"
 
 #include <gtest/gtest.h>
 
+#include "daemons/hb-resource/known_groups.hpp"
+#include "daemons/hb-resource/run_directory.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::resource {
@@ -66,12 +68,13 @@ TEST(MemoryFile, WhatCannotBeUnderstoodIsAnError) {
 TEST(MemoryFile, NoFileIsNothingAndNothingIsNoFile) {
     const TestDirectory run;
     const std::string directory = run.string();
-    EXPECT_EQ(read_memory(directory, kNodes)->size(), 0U);
-    ASSERT_TRUE(write_memory(directory, some(), kNodes));
-    EXPECT_EQ(*read_memory(directory, kNodes), some());
-    ASSERT_TRUE(write_memory(directory, {}, kNodes));
+    RunDirectory files(directory);
+    EXPECT_EQ(read_memory(files, kNodes)->size(), 0U);
+    ASSERT_TRUE(files.write(StateFile::kMaintenance, memory_text(some(), kNodes)));
+    EXPECT_EQ(*read_memory(files, kNodes), some());
+    ASSERT_TRUE(files.write(StateFile::kMaintenance, memory_text({}, kNodes)));
     EXPECT_EQ(::rmdir(directory.c_str()), 0) << "something is left in it";
-    EXPECT_FALSE(write_memory(directory, some(), kNodes));
+    EXPECT_FALSE(files.write(StateFile::kMaintenance, memory_text(some(), kNodes)));
 }
 
 }  // namespace

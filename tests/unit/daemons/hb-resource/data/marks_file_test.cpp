@@ -1,8 +1,8 @@
-#include "daemons/hb-master/state/marks_file.hpp"
+#include "daemons/hb-resource/data/marks_file.hpp"
 
 #include <gtest/gtest.h>
 
-namespace hb::master {
+namespace hb::resource {
 namespace {
 
 constexpr std::string_view kVersionOne =
@@ -35,4 +35,4 @@ TEST(MarksFile, ForgetsTheMarkThatHasRestedLongest) {
 }
 
 }  // namespace
-}  // namespace hb::master
+}  // namespace hb::resource

@@ -21,8 +21,4 @@ namespace hb::config {
 [[nodiscard]] Result<std::vector<Group>> parse_groups(std::string_view text,
                                                       const std::vector<std::string>& nodes);
 
-// No file: there are none.
-[[nodiscard]] Result<std::vector<Group>> read_groups(const std::string& run_dir,
-                                                     const std::vector<std::string>& nodes);
-
 }  // namespace hb::config

@@ -8,7 +8,7 @@
 #include "common/base/result.hpp"
 #include "common/model/data_record.hpp"
 
-namespace hb::master {
+namespace hb::resource {
 
 // Data that has left haresources keeps its mark until the room is needed.
 void put_mark(std::vector<DataMark>& marks, const DataMark& mark);
@@ -16,4 +16,4 @@ void put_mark(std::vector<DataMark>& marks, const DataMark& mark);
 [[nodiscard]] std::string marks_text(const std::vector<DataMark>& marks);
 [[nodiscard]] Result<std::vector<DataMark>> parse_marks_text(std::string_view text);
 
-}  // namespace hb::master
+}  // namespace hb::resource

@@ -1,5 +1,6 @@
 subdir('base')
 subdir('model')
+subdir('compat')
 subdir('status')
 subdir('config')
 subdir('change')

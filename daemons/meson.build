@@ -116,6 +116,7 @@ core_sources += files(
   'hb-resource/ownership/holders.cpp',
   'hb-resource/ownership/leaving.cpp',
   'hb-resource/ownership/maintenance_rules.cpp',
+  'hb-resource/ownership/node_conditions.cpp',
   'hb-resource/ownership/outbox.cpp',
   'hb-resource/ownership/owner_table.cpp',
   'hb-resource/ownership/ownership_core.cpp',

@@ -10,6 +10,7 @@
 
 #include "comm_membership.pb.h"
 #include "comm_resource.pb.h"
+#include "common/compat/condition_fields.hpp"
 #include "common/ipc/comm_membership.hpp"
 #include "common/ipc/comm_resource.hpp"
 #include "common/ipc/connections.hpp"
@@ -134,6 +135,15 @@ void load(Report& to, auto from, Reader& in, Relayed) {
     Result<Report> report = from_bytes<pb::Report, Report>(from.get(), limits::kBodyBytes);
     if (!report) return in.refuse(report.error().text);
     to = std::move(*report);
+}
+
+void store(const auto& from, auto to, Writer& out, Translated) {
+    if (!from.empty()) store_fields(compat::to_fields(from), to.message, out);
+}
+void load(auto& to, auto from, Reader& in, Translated) {
+    decltype(compat::to_fields(to)) fields;
+    load_fields(fields, from.message, in);
+    if (in.good()) to = compat::from_fields(fields);
 }
 
 #define HB_CODEC(Value, Message, most)                  \

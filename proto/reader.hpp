@@ -27,7 +27,7 @@ class Writer {
 
   private:
     Texts* texts_ = nullptr;
-    std::map<std::string_view, std::uint32_t> places_;
+    std::map<std::string, std::uint32_t> places_;
 };
 
 // Remembers what the first field out of bounds was. Values read after that are harmless and not to

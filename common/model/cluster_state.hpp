@@ -21,6 +21,7 @@
 #include "common/base/time.hpp"
 #include "common/model/cause.hpp"
 #include "common/model/cluster_files.hpp"
+#include "common/model/condition.hpp"
 #include "common/model/data_record.hpp"
 #include "common/model/group_map.hpp"
 #include "common/model/ids.hpp"
@@ -192,7 +193,7 @@ struct LearnedPorts {
 struct GroupReport {
     std::uint64_t bar = 0;
     GroupState state = GroupState::kUnknown;
-    bool start_failed = false;
+    Conditions conditions;                // the detail of kStartFailed is in `reason`
     bool move_away = false;               // standby as Heartbeat means it: one-shot
     bool wanted = false;                  // takeover asked for here: one-shot
     bool pinned = false;                  // the owner repeats its row's pin
@@ -201,57 +202,33 @@ struct GroupReport {
     std::string gate_reason;     // while we own the row and may not start it: why, for people
     std::string gate_rule;       // ... and the rule of the gate; empty: one of T9
     bool weak_evidence = false;  // started without a control on its interface (G8)
-    bool given_up = false;       // with start_failed: so often that it is tried ever more slowly
+    bool given_up = false;       // with kStartFailed: so often that it is tried ever more slowly
     unsigned failures = 0;       // starts that failed here in a row, for our own successor
-    std::string trouble;         // what went wrong while it runs here, for people
     // A move asked for at this node: one-shot. `move_back`: and pinned no longer.
     std::optional<NodeId> move_to;
     bool move_back = false;
     Maintenance maintenance;
     std::map<NodeId, Keeper> keepers;
-    bool no_carrier = false;   // an interface here that its addresses live on has no carrier
-    bool port_silent = false;  // ... has one, and the owner has not answered there yet
-    std::string ill;           // a health check of it fails here, for people; empty: none does
-    bool unchecked = false;    // ... or has not said anything yet
+    bool port_silent = false;  // the owner has not answered yet on an interface of the group
     // That brought it into this state here, as far as a row did, or answers it.
     TransitionId transition;
     // Fingerprints of its resources (L9). They are sent only while a peer has another haresources.
     std::vector<std::uint64_t> resources;
-    TroubleKind trouble_kind{};
-    std::string last_failure;   // of a start here, until one succeeds or an admin cleans up
-    bool no_arp = false;        // it has addresses, and no peer can ask the network for any of them
-    std::string no_data;        // why the node's copy of the group's data cannot become primary
-    bool no_session = false;    // `no_carrier` is said because a routed address has no BGP session
-    Duration longest_stop{};    // on this node (L12); 0: none is known
-    bool is_regrouped = false;  // a member runs one of its resources in another group (L9)
-    std::string sick;           // H1: how the host fails its self-test, for people
-    std::string full_disk;      // H1: a directory that has no room left
-    bool has_stepped_aside = false;  // H3
-    bool no_route = false;           // H6
+    bool no_arp = false;      // it has addresses, and no peer can ask the network for any of them
+    Duration longest_stop{};  // on this node (L12); 0: none is known
     bool is_unsteady = false;        // H8: the group does not fail back to this node yet
     LearnedPorts ports;
-    // For people: why the service may not start on this node (section 18).
-    std::string no_files;
-    std::string failed_test;
-    std::string old_files;
-    std::string no_unit;
-    std::string unready;  // the copy of the data is in sync, but would not serve properly
     RunOrder order;
     bool is_restarting = false;  // O3
     bool has_recovered = false;  // T10: a failure has ended by itself, so nothing fails back
-    HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
+    HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(conditions, Translated{}), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
-              HB_F(trouble, Shared{}), HB_F(move_to), HB_F(move_back), HB_F(maintenance, OrNone{}),
-              HB_F(keepers, Most{limits::kNodes}, Given{}), HB_F(no_carrier), HB_F(port_silent),
-              HB_F(transition, OrNone{}), HB_F(ill, Shared{}), HB_F(unchecked),
-              HB_F(gate_rule, Shared{}), HB_F(resources, Most{limits::kResourcesPerGroup}),
-              HB_F(trouble_kind, OrUnknown{}), HB_F(last_failure, Shared{}), HB_F(no_arp),
-              HB_F(no_data, Shared{}), HB_F(no_session), HB_F(longest_stop), HB_F(is_regrouped),
-              HB_F(sick, Shared{}), HB_F(full_disk, Shared{}), HB_F(has_stepped_aside),
-              HB_F(no_route), HB_F(is_unsteady), HB_F(ports, OrNone{}), HB_F(no_files, Shared{}),
-              HB_F(failed_test, Shared{}), HB_F(old_files, Shared{}), HB_F(no_unit, Shared{}),
-              HB_F(unready, Shared{}), HB_F(order, OrNone{}), HB_F(is_restarting),
+              HB_F(move_to), HB_F(move_back), HB_F(maintenance, OrNone{}),
+              HB_F(keepers, Most{limits::kNodes}, Given{}), HB_F(port_silent),
+              HB_F(transition, OrNone{}), HB_F(gate_rule, Shared{}),
+              HB_F(resources, Most{limits::kResourcesPerGroup}), HB_F(no_arp), HB_F(longest_stop),
+              HB_F(is_unsteady), HB_F(ports, OrNone{}), HB_F(order, OrNone{}), HB_F(is_restarting),
               HB_F(has_recovered))
 };
 
@@ -295,6 +272,10 @@ struct Report {
               HB_F(working_routes),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
+
+// These add the conditions that follow from the other members of a report.
+[[nodiscard]] Conditions conditions_in(const GroupReport& group);
+[[nodiscard]] Conditions conditions_in(const Report& node, const GroupName& group);
 
 // How an owner was connected when somebody wanted the group there (T4).
 struct AsWanted {

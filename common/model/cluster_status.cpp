@@ -10,11 +10,6 @@ namespace hb {
 
 namespace {
 
-std::string lacks_network(const GroupReport& report) {
-    return report.no_session ? "has no BGP session"
-                             : "has no carrier on the group's network interface";
-}
-
 // What is said of one group by those who know something of it.
 struct Word {
     const NodeView* node = nullptr;
@@ -52,32 +47,6 @@ void say(GroupSummary& summary, CauseKind kind, std::string reason) {
 void add_remark_on_node(GroupSummary& group, const std::string& text) {
     for (std::string* to : {&group.reason, &group.remarks})
         *to += (to->empty() ? "" : ". ") + text;
-}
-
-// Tools of earlier releases look for each obstacle that they know in a member of its own.
-void add_obstacles(GroupSummary& summary, const Word& word) {
-    using enum Obstacle;
-    const NodeId node = word.node->node;
-    const Obstacles found = Obstacles(*word.node->report) | Obstacles(*word.report);
-    for (const ObstacleRow& row : obstacle_table()) {
-        if (!found.has(row.kind)) continue;
-        const std::string detail = detail_of(row, *word.report);
-        if (row.kind == kNoSession) summary.no_session.push_back(node);
-        if (row.kind == kNoSession || row.kind == kNoCarrier)
-            summary.cut_off[node] = std::string("the node ") + row.words;
-        else if (row.kind == kIll)
-            summary.ill[node] = detail;
-        else if (row.kind == kStartFailed)
-            summary.cannot_run[node] = detail.empty() ? "the group failed to start" : detail;
-        else if (row.kind == kFailedBefore)
-            summary.failed_before[node] = detail;
-        else if (row.kind == kNoData)
-            summary.no_data[node] = detail;
-        else if (row.kind == kUnchecked)
-            summary.unchecked.push_back(node);
-        else if (row.kind > kNoPing)
-            summary.obstacles.push_back({node, row.kind, detail});
-    }
 }
 
 bool lists_resource(const Report& report, const GroupName& group, std::uint64_t resource) {
@@ -129,10 +98,11 @@ class Story {
         summary.preferred = group_.preferred;
         for (const Word& word : heard_) {
             summary.by_node[word.node->node] = word.report->state;
-            add_obstacles(summary, word);
-            if (!word.report->trouble.empty())
-                summary.troubles.push_back(
-                    {word.node->node, word.report->trouble_kind, word.report->trouble});
+            for (Condition one : conditions_in(*word.report)) {
+                if (one.kind == ConditionKind::kStartFailed && one.detail.empty())
+                    one.detail = "the group failed to start";
+                summary.conditions[word.node->node].add(std::move(one));
+            }
         }
         if (const Word* holder = find_holder())
             held(*holder, summary);
@@ -227,7 +197,7 @@ class Story {
         const std::string& owner = holder.node->name;
         summary.owner = holder.node->node;
         summary.state = r.state;
-        summary.unreachable = r.no_carrier;
+        summary.unreachable = r.conditions.is_unreachable();
         const bool by_table = row_ != nullptr && row_->owner == holder.node->node;
         if (r.state == GroupState::kFailed) {
             say(summary, CauseKind::kStopFailed,
@@ -257,15 +227,17 @@ class Story {
                     "the groups yet",
                     r.reason.empty() ? "the group stays on " + owner + " for now" : r.reason));
         }
-        if (!r.trouble.empty()) add_remark(summary, fmt::format("on {}, {}", owner, r.trouble));
-        if (!r.last_failure.empty())
-            add_remark(summary,
-                       fmt::format("at an earlier attempt on {}, {}", owner, r.last_failure));
-        if (r.no_carrier)
+        if (!r.conditions.remarks().empty())
+            add_remark(summary, fmt::format("on {}, {}", owner, r.conditions.remarks()));
+        if (r.conditions.has(ConditionKind::kFailedBefore))
+            add_remark(summary, fmt::format("at an earlier attempt on {}, {}", owner,
+                                            r.conditions.detail(ConditionKind::kFailedBefore)));
+        if (r.conditions.is_unreachable())
             add_remark(summary, fmt::format("clients cannot reach the group, because {} {}", owner,
-                                            lacks_network(r)));
-        if (!r.ill.empty())
-            add_remark(summary, fmt::format("the health check fails on {}: {}", owner, r.ill));
+                                            in_words(*r.conditions.first_repelling())));
+        if (r.conditions.has(ConditionKind::kIll))
+            add_remark(summary, fmt::format("the health check fails on {}: {}", owner,
+                                            r.conditions.detail(ConditionKind::kIll)));
         if (r.weak_evidence)
             add_remark(
                 summary,
@@ -282,7 +254,7 @@ class Story {
     void others_that_cannot(GroupSummary& summary) const {
         for (const Word& word : heard_) {
             const GroupReport& r = *word.report;
-            if (r.port_silent && !r.no_carrier && !word.node->report->standby &&
+            if (r.port_silent && !r.conditions.is_unreachable() && !word.node->report->standby &&
                 r.state == GroupState::kStopped && summary.state == GroupState::kRunning)
                 add_remark(summary, fmt::format("the group will move back to {0} when the switch "
                                                 "port of {0} starts forwarding packets",
@@ -295,18 +267,19 @@ class Story {
                     fmt::format(
                         "the group once failed on {}, so only 'hactl move --back' moves it back",
                         word.node->name));
-            else if (waits && !r.no_route)
+            else if (waits && !r.conditions.has(ConditionKind::kNoRoute))
                 add_remark(
                     summary,
                     fmt::format(
                         "the group will move back when {} has been steady for the failback_delay, "
                         "or by 'hactl move --back' if that host has just joined",
                         word.node->name));
-            if (r.state == GroupState::kStopped && !r.trouble.empty())
-                add_remark(summary, fmt::format("on {}, {}", word.node->name, r.trouble));
+            if (r.state == GroupState::kStopped && !r.conditions.remarks().empty())
+                add_remark(summary,
+                           fmt::format("on {}, {}", word.node->name, r.conditions.remarks()));
             const bool is_said =
                 word.node->node == summary.owner || summary.cause.kind == CauseKind::kStartFailed;
-            if (r.start_failed && !r.reason.empty() && !is_said)
+            if (r.conditions.has(ConditionKind::kStartFailed) && !r.reason.empty() && !is_said)
                 add_remark_on_node(
                     summary, fmt::format("{} cannot run the group: {}", word.node->name, r.reason));
         }
@@ -318,11 +291,11 @@ class Story {
         if (holder == nullptr) return;
         for (const NodeView& other : view_.nodes)
             if (&other != holder->node && is_heard(other) && other.report &&
-                summary.troubles.size() < limits::kNodes &&
                 runs_in_other_group(*holder, group_.name, *other.report))
-                summary.troubles.push_back({other.node, TroubleKind::kCopyStays,
-                                            "one of its resources runs there too, because that "
-                                            "node's haresources has it in another group"});
+                summary.conditions[other.node].add(
+                    {ConditionKind::kCopyStays,
+                     "one of its resources runs there too, because that "
+                     "node's haresources has it in another group"});
     }
 
     void order(GroupSummary& summary) const {
@@ -401,7 +374,8 @@ class Story {
         summary.owner = row_->owner;
         summary.state = GroupState::kStopped;
         const Word* word = word_of(row_->owner);
-        if (word != nullptr && word->report->gate_reason.empty() && word->report->start_failed)
+        if (word != nullptr && word->report->gate_reason.empty() &&
+            word->report->conditions.has(ConditionKind::kStartFailed))
             failures(summary);
         else
             say(summary, CauseKind::kWaits, owner_says());
@@ -431,7 +405,7 @@ class Story {
         summary.cause = {CauseKind::kStartFailed};
         bool given_up = true;
         for (const Word& word : heard_) {
-            if (!word.report->start_failed) {
+            if (!word.report->conditions.has(ConditionKind::kStartFailed)) {
                 given_up = false;
                 continue;
             }
@@ -448,7 +422,7 @@ class Story {
     }
 
     void name_unfit_nodes(GroupSummary& summary) const {
-        for (const auto& [id, why] : summary.no_data)
+        for (const auto& [id, why] : summary.nodes_with(ConditionKind::kNoData))
             add_remark_on_node(summary, fmt::format("{} cannot run the group: {}", name(id), why));
     }
 
@@ -577,19 +551,12 @@ bool is_removing(const StatusView& view, const std::vector<ConfiguredGroup>& gro
 }
 
 std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
-    std::vector<NodeId> all = g.unchecked;
-    all.insert(all.end(), g.no_session.begin(), g.no_session.end());
-    all.push_back(g.preferred);
+    std::vector<NodeId> all{g.preferred};
     if (g.slow_stop) all.push_back(g.slow_stop->node);
     for (const std::optional<NodeId>& node : {g.owner, g.cause.node, g.decided_by})
         if (node) all.push_back(*node);
     if (!g.by_node.empty()) all.push_back(g.by_node.rbegin()->first);
-    for (const auto* texts : {&g.cannot_run, &g.ill, &g.cut_off, &g.failed_before, &g.no_data})
-        if (!texts->empty()) all.push_back(texts->rbegin()->first);
-    for (const ObstacleOn& obstacle : g.obstacles)
-        all.push_back(obstacle.node);
-    for (const GroupTroubleOn& trouble : g.troubles)
-        all.push_back(trouble.node);
+    if (!g.conditions.empty()) all.push_back(g.conditions.rbegin()->first);
     for (const FailingCheck& check : g.failing_checks)
         all.push_back(check.node);
     return all;
@@ -606,8 +573,8 @@ bool has_unseen_peer(const ClusterStatus& status) {
 // A node that has been allowed to start a group has already ruled out another owner.
 bool may_be_served_elsewhere(const GroupSummary& group) {
     if (group.maintenance || group.is_stopped) return false;
-    const bool was_allowed =
-        holds(group.state) || !group.cannot_run.empty() || !group.failed_before.empty();
+    const bool was_allowed = holds(group.state) || group.has(ConditionKind::kStartFailed) ||
+                             group.has(ConditionKind::kFailedBefore);
     return group.unreachable || !was_allowed;
 }
 
@@ -619,6 +586,34 @@ void add_remark(GroupSummary& group, const std::string& text) {
     sentence[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
     for (std::string* to : {&group.reason, &group.remarks})
         *to += to->empty() ? text : ". " + sentence;
+}
+
+const Conditions& GroupSummary::on(NodeId node) const {
+    static const Conditions kWell;
+    const auto found = conditions.find(node);
+    return found == conditions.end() ? kWell : found->second;
+}
+
+std::map<NodeId, std::string> GroupSummary::nodes_with(ConditionKind kind) const {
+    std::map<NodeId, std::string> details;
+    for (const auto& [node, there] : conditions)
+        if (there.has(kind)) details[node] = there.detail(kind);
+    return details;
+}
+
+Conditions spare_conditions(const ClusterStatus& status, const GroupSummary& group, NodeId node) {
+    using enum ConditionKind;
+    const NodeSummary& there = status.nodes.at(rank(node));
+    const auto state = group.by_node.find(node);
+    Conditions all = group.on(node);
+    all.remove(kGivesAway);
+    all.add_if(there.status != NodeStatus::kActive || !there.in_view, kAway);
+    all.add_if(there.leaving, kLeaving);
+    all.add_if(there.standby, kStandby);
+    all.add_if(there.isolated, kIsolated);
+    all.add_if(there.no_ping_answers, kNoPing);
+    all.add_if(state == group.by_node.end() || state->second != GroupState::kStopped, kNotReported);
+    return all;
 }
 
 bool sees_cluster(const ClusterStatus& status) {
@@ -672,13 +667,7 @@ std::optional<std::uint64_t> DataSummary::lag_of(const CopySummary& copy) const 
 
 bool is_served(const GroupSummary& group) {
     if (group.state != GroupState::kRunning || !group.owner || group.unreachable) return false;
-    const auto has_failed = [&](const GroupTroubleOn& trouble) {
-        return trouble.node == group.owner &&
-               (trouble.kind == TroubleKind::kRestarting || trouble.kind == TroubleKind::kFailed ||
-                trouble.kind == TroubleKind::kStalled ||
-                trouble.kind == TroubleKind::kNeedsPowerOff);
-    };
-    return !group.ill.contains(*group.owner) && std::ranges::none_of(group.troubles, has_failed);
+    return group.on(*group.owner).first(Impact::kInterrupted) == nullptr;
 }
 
 std::string_view fault(const ClusterStatus& status) {

@@ -16,7 +16,6 @@
 #include "common/model/cluster_state.hpp"
 #include "common/model/ids.hpp"
 #include "common/model/link_state.hpp"
-#include "common/model/obstacle.hpp"
 #include "common/model/outage_record.hpp"
 #include "common/model/readiness.hpp"
 #include "common/model/status_view.hpp"
@@ -95,20 +94,6 @@ struct GroupCourse {
               HB_F(move_to), HB_F(stays_by_request), HB_F(hold))
 };
 
-struct GroupTroubleOn {
-    NodeId node{};
-    TroubleKind kind{};
-    std::string text;
-    HB_FIELDS(GroupTroubleOn, HB_F(node), HB_F(kind, OrUnknown{}), HB_F(text))
-};
-
-struct ObstacleOn {
-    NodeId node{};
-    Obstacle kind{};
-    std::string detail;
-    HB_FIELDS(ObstacleOn, HB_F(node), HB_F(kind, OrUnknown{}), HB_F(detail))
-};
-
 // The health check that keeps a group from being served on a node.
 struct FailingCheck {
     NodeId node{};
@@ -146,23 +131,14 @@ struct GroupSummary {
     bool may_run_twice = false;
     std::string label;                         // of haresources, for people; may be empty
     bool unreachable = false;                  // its network has no carrier where it runs
-    std::map<NodeId, std::string> cannot_run;  // nodes where its start failed, and why
-    std::string shares;  // a service or disk that another group has, too; empty: none
-    std::map<NodeId, std::string> ill;      // nodes where a health check of it fails, and why
-    std::map<NodeId, std::string> cut_off;  // nodes where no client would reach it, and why
+    std::string shares;      // a service or disk that another group has, too; empty: none
     std::string blocked_by;  // the rule of the protocol that keeps it from being started
     // None: the table has no row, this node has not reported, or its daemons are older than 0.2.0.
     std::optional<GroupCourse> course;
     Cause cause = {};                       // with which `reason` begins
     std::optional<NodeId> decided_by = {};  // the coordinator, if that is a decision of its table
     std::string remarks = {};               // the rest of `reason`
-    std::vector<GroupTroubleOn> troubles = {};
-    std::map<NodeId, std::string> failed_before =
-        {};                              // nodes that may try again, and why it failed
-    std::vector<NodeId> unchecked = {};  // nodes where a health check of it has no result yet
-    std::map<NodeId, std::string> no_data = {};  // nodes whose copy cannot become primary, and why
-    std::vector<IpAddress> routed = {};          // its addresses that BGP announces
-    std::vector<NodeId> no_session = {};  // those of `cut_off` that cannot announce one of them
+    std::vector<IpAddress> routed = {};     // its addresses that BGP announces
     // For people: "10.0.0.5, 10.0.0.6". A long list is cut. Older daemons leave it empty.
     std::string addresses = {};
     // For how long is_down() has held, through all attempts to start the group.
@@ -172,27 +148,25 @@ struct GroupSummary {
     std::vector<FailingCheck> failing_checks = {};  // at most one for each node
     std::optional<SlowStop> slow_stop = {};  // the longest, of the nodes that are heard
     bool maintenance_by_admin = false;       // as in Maintenance
-    // Those that have no member of their own above. common/status/obstacle.hpp reads both.
-    std::vector<ObstacleOn> obstacles = {};
+    std::map<NodeId, Conditions> conditions = {};  // as the nodes that are heard report them
     bool is_stopped = false;   // by an admin (O1)
     bool order_known = false;  // all nodes that are heard, and take orders, agree on that
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
+    [[nodiscard]] const Conditions& on(NodeId node) const;
+    // Returns the detail for each node that has this condition.
+    [[nodiscard]] std::map<NodeId, std::string> nodes_with(ConditionKind kind) const;
+    [[nodiscard]] bool has(ConditionKind kind) const { return !nodes_with(kind).empty(); }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
               HB_F(by_node, Most{limits::kNodes}, Given{}), HB_F(maintenance),
               HB_F(maintenance_known), HB_F(transition, OrNone{}), HB_F(may_run_twice),
-              HB_F(label, NameOrNone{limits::kGroupNameBytes}), HB_F(unreachable),
-              HB_F(cannot_run, Most{limits::kNodes}, Given{}), HB_F(shares),
-              HB_F(ill, Most{limits::kNodes}, Given{}), HB_F(blocked_by),
-              HB_F(cut_off, Most{limits::kNodes}, Given{}), HB_F(course), HB_F(cause, Spread{}),
-              HB_F(decided_by), HB_F(remarks, Sentence{limits::kEventTextBytes}),
-              HB_F(troubles, Most{limits::kNodes}), HB_F(waits_for),
+              HB_F(label, NameOrNone{limits::kGroupNameBytes}), HB_F(unreachable), HB_F(shares),
+              HB_F(blocked_by), HB_F(course), HB_F(cause, Spread{}), HB_F(decided_by),
+              HB_F(remarks, Sentence{limits::kEventTextBytes}), HB_F(waits_for),
               HB_F(failing_checks, Most{limits::kNodes}),
-              HB_F(failed_before, Most{limits::kNodes}, Given{}),
-              HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}),
-              HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}),
-              HB_F(addresses), HB_F(down_for), HB_F(slow_stop), HB_F(maintenance_by_admin),
-              HB_F(obstacles, Most{32 * limits::kNodes}), HB_F(is_stopped), HB_F(order_known))
+              HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(addresses), HB_F(down_for),
+              HB_F(slow_stop), HB_F(maintenance_by_admin), HB_F(conditions, Translated{}),
+              HB_F(is_stopped), HB_F(order_known))
 };
 
 // Appends to `reason` and `remarks`.
@@ -290,6 +264,11 @@ struct ClusterStatus {
 };
 // All that it names is among its nodes.
 [[nodiscard]] std::string_view fault(const ClusterStatus& status);
+
+// Returns all conditions that bear on a takeover by this node. Giving the group away does not last,
+// and is left out.
+[[nodiscard]] Conditions spare_conditions(const ClusterStatus& status, const GroupSummary& group,
+                                          NodeId node);
 
 // Returns false if the node that was asked cannot know what the other nodes run: it is starting,
 // has no quorum, or lacks a group that a peer beyond its reach may be serving.

@@ -7,7 +7,6 @@
 
 #include "common/base/text.hpp"
 #include "common/config/check_target.hpp"
-#include "common/status/obstacle.hpp"
 
 namespace hb {
 namespace {
@@ -34,11 +33,12 @@ std::string short_name_of(const config::HealthCheck& check) {
 // cause, so the check is blamed only while the failure quotes it. A long quotation is cut.
 bool is_to_blame(const config::HealthCheck& line, const CheckState& check,
                  const GroupSummary& group, NodeId node) {
-    if (!line.on_owner) return check.fails && group.ill.contains(node);
-    const Obstacle failure =
-        group.cannot_run.contains(node) ? Obstacle::kStartFailed : Obstacle::kFailedBefore;
+    if (!line.on_owner) return check.fails && group.on(node).has(ConditionKind::kIll);
+    const ConditionKind failure = group.on(node).has(ConditionKind::kStartFailed)
+                                      ? ConditionKind::kStartFailed
+                                      : ConditionKind::kFailedBefore;
     return check.idle && !check.said.empty() &&
-           detail_of(failure, group, node).contains(check.said.substr(0, 24));
+           group.on(node).detail(failure).contains(check.said.substr(0, 24));
 }
 
 void blame_check(ClusterStatus& status, const config::Settings& settings,
@@ -74,7 +74,8 @@ std::vector<std::string> names_of_checks(const std::vector<config::HealthCheck>&
 
 void note_failing_checks(ClusterStatus& status, const config::Settings& settings) {
     if (std::ranges::all_of(status.groups, [](const GroupSummary& group) {
-            return group.ill.empty() && group.cannot_run.empty() && group.failed_before.empty();
+            return !group.has(ConditionKind::kIll) && !group.has(ConditionKind::kStartFailed) &&
+                   !group.has(ConditionKind::kFailedBefore);
         }))
         return;
     const std::vector<std::string> names = names_of_checks(settings.health);

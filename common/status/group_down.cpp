@@ -95,7 +95,7 @@ class DownGroup {
         return group_.blocked_by == rule;
     }
     [[nodiscard]] bool has_failed() const {
-        return !group_.cannot_run.empty() && group_.blocked_by.empty() &&
+        return group_.has(ConditionKind::kStartFailed) && group_.blocked_by.empty() &&
                group_.state != GroupState::kUnknown;
     }
     [[nodiscard]] bool all_stand_by() const {
@@ -127,7 +127,8 @@ class DownGroup {
                 status_.witness->word.step() != WitnessWord::Step::kWithout);
     }
     [[nodiscard]] bool lacks_data() const {
-        return !group_.no_data.empty() && group_.no_data.size() == group_.by_node.size();
+        return group_.has(ConditionKind::kNoData) &&
+               group_.nodes_with(ConditionKind::kNoData).size() == group_.by_node.size();
     }
     [[nodiscard]] bool waits_for_data() const { return is_blocked_by(kDataRule) || lacks_data(); }
     [[nodiscard]] bool waits_for_unheard() const {
@@ -173,7 +174,7 @@ class DownGroup {
 
     [[nodiscard]] std::string after_failure() const {
         std::vector<std::string> commands;
-        for (const auto& entry : group_.cannot_run)
+        for (const auto& entry : group_.nodes_with(ConditionKind::kStartFailed))
             commands.push_back(command_for(status_, entry.first, "cleanup " + shown_));
         return fmt::format("{}, then run {}",
                            group_.failing_checks.empty() ? "repair the cause" : kRepairOrEditCheck,
@@ -189,7 +190,7 @@ class DownGroup {
                               (!copy.report->problem.empty() || !copy.report->caution.empty());
                    });
         };
-        if (group_.no_data.size() == status_.nodes.size() &&
+        if (group_.nodes_with(ConditionKind::kNoData).size() == status_.nodes.size() &&
             std::ranges::any_of(status_.data, has_troubled_copy))
             return fmt::format(
                 "repair the problem that is reported for the data of {0}. If the newest copy is "
@@ -202,7 +203,8 @@ class DownGroup {
                               copy.report->state == CopyState::kGood;
                    });
         };
-        if (!group_.no_data.empty() && std::ranges::any_of(status_.data, lacks_first_choice))
+        if (group_.has(ConditionKind::kNoData) &&
+            std::ranges::any_of(status_.data, lacks_first_choice))
             return fmt::format("run 'hactl data force {}' on the node whose data you want", shown_);
         if (!waits_for_data()) return {};
         return fmt::format(
@@ -229,14 +231,14 @@ Problem why_down(const ClusterStatus& status, const GroupSummary& group) {
                           ? make_problem("group-failed", group.name, down.sentence(), down.remedy())
                           : make_problem("group-down", group.name, down.sentence(), down.remedy());
     if (!down.quotes_reason()) problem.details = group.reason;
-    if (!problem.details.empty() && !group.cannot_run.empty())
+    if (!problem.details.empty() && group.has(ConditionKind::kStartFailed))
         problem.details += ". The output of resource scripts is in 'journalctl -u ha-suite'";
     return problem;
 }
 
 std::string failed_starts_text(const ClusterStatus& status, const GroupSummary& group) {
-    std::map<NodeId, std::string> failures = group.cannot_run;
-    failures.insert(group.failed_before.begin(), group.failed_before.end());
+    std::map<NodeId, std::string> failures = group.nodes_with(ConditionKind::kStartFailed);
+    failures.merge(group.nodes_with(ConditionKind::kFailedBefore));
     std::vector<NodeId> nodes;
     std::set<std::string> causes;
     for (const auto& [node, why] : failures) {

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "common/status/group_down.hpp"
-#include "common/status/obstacle.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 
@@ -23,13 +22,12 @@ class GroupSearch {
         : status_(status), group_(group), shown_(group.shown()), out_{out, group.name} {}
 
     void run() {
-        for (const GroupTroubleOn& trouble : group_.troubles)
-            look_at(trouble);
-        for (const ObstacleOn& obstacle : group_.obstacles)
-            if (obstacle.kind == Obstacle::kNoUnit)
-                lacks_unit(obstacle);
-            else
-                look_at_host(obstacle);
+        for (const auto& [node, conditions] : group_.conditions)
+            for (const Condition& one : conditions) {
+                look_at(node, one);
+                if (one.kind == ConditionKind::kNoUnit) lacks_unit(node, one);
+                look_at_host(name(node), one);
+            }
         if (group_.maintenance) return look_at_maintenance();
         if (group_.is_stopped) return look_at_stop();
         if (!runs_or_will()) return;
@@ -119,7 +117,7 @@ class GroupSearch {
     void is_down() {
         Problem& down = out_.all.emplace_back(why_down(status_, group_));
         const auto is_orderly = [](const NodeSummary& n) { return n.in_view || n.leaving; };
-        if (group_.cannot_run.empty() && group_.failed_before.empty() &&
+        if (!group_.has(ConditionKind::kStartFailed) && !group_.has(ConditionKind::kFailedBefore) &&
             std::ranges::all_of(status_.nodes, is_orderly))
             down.allow(kStepTime, fmt::format("{} is about to start", shown_));
     }
@@ -142,19 +140,17 @@ class GroupSearch {
                          fmt::format("waiting for a node to report that it runs {}", shown_));
     }
 
-    [[nodiscard]] bool runs_by_hand() const {
-        return std::ranges::count(group_.troubles, TroubleKind::kCopyRuns, &GroupTroubleOn::kind) >
-               0;
-    }
+    [[nodiscard]] bool runs_by_hand() const { return group_.has(ConditionKind::kCopyRuns); }
 
     [[nodiscard]] bool is_retrying() const {
         return group_.state != GroupState::kRunning && group_.owner &&
-               group_.failed_before.contains(*group_.owner);
+               group_.on(*group_.owner).has(ConditionKind::kFailedBefore);
     }
 
     [[nodiscard]] std::optional<NodeId> able_spare() const {
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
-            if (node_id(r) != group_.owner && obstacles(status_, group_, node_id(r)) == Obstacles())
+            if (node_id(r) != group_.owner &&
+                spare_conditions(status_, group_, node_id(r)).first(Outlook::kUnproven) == nullptr)
                 return node_id(r);
         return std::nullopt;
     }
@@ -176,8 +172,8 @@ class GroupSearch {
         }
         std::string text = fmt::format("{} has been {} {} for more than {}", shown_,
                                        to_string(group_.state), where(), to_string(kLongCall));
-        for (const GroupTroubleOn& trouble : group_.troubles)
-            if (trouble.kind == TroubleKind::kSlow) text += ": " + trouble.text;
+        for (const auto& [node, line] : group_.nodes_with(ConditionKind::kSlow))
+            text += ": " + line;
         out_.add("group-slow", text,
                  fmt::format("run 'journalctl -u ha-suite' on {} to see which script is still "
                              "running. The script will be killed after agent_timeout",
@@ -188,7 +184,8 @@ class GroupSearch {
 
     void look_at_service() {
         const std::optional<NodeId> spare = group_.unreachable ? able_spare() : std::nullopt;
-        if (group_.unreachable && std::ranges::count(group_.no_session, group_.owner) == 0)
+        if (group_.unreachable &&
+            !(group_.owner && group_.on(*group_.owner).has(ConditionKind::kNoSession)))
             out_.add("group-unreachable",
                      fmt::format(
                          "{} runs {}, but clients cannot reach it, because the group's network "
@@ -209,29 +206,28 @@ class GroupSearch {
                      "hactl why " + shown_)
                 .explain(group_.reason);
         if (!group_.owner) return;
-        if (group_.ill.contains(*group_.owner)) fails_on_owner(*group_.owner);
-        if (std::ranges::count(group_.unchecked, *group_.owner) > 0) is_unchecked(*group_.owner);
+        if (group_.on(*group_.owner).has(ConditionKind::kIll)) fails_on_owner(*group_.owner);
+        if (group_.on(*group_.owner).has(ConditionKind::kUnchecked)) is_unchecked(*group_.owner);
     }
 
     [[nodiscard]] std::string illness_on(const std::vector<NodeId>& nodes) const {
         if (std::string text = failing_check_text(status_, group_, nodes); !text.empty())
             return text;
         return fmt::format("its health check fails on {}: {}", name(nodes.front()),
-                           group_.ill.at(nodes.front()));
+                           group_.on(nodes.front()).detail(ConditionKind::kIll));
     }
 
     // One sentence then speaks of both nodes.
     [[nodiscard]] bool is_ill_like_owner(NodeId node) const {
         if (group_.state != GroupState::kRunning || !group_.owner) return false;
-        const auto owners = group_.ill.find(*group_.owner);
-        return owners != group_.ill.end() &&
-               owners->second == detail_of(Obstacle::kIll, group_, node) &&
+        const Condition* const owners = group_.on(*group_.owner).find(ConditionKind::kIll);
+        return owners != nullptr && owners->detail == group_.on(node).detail(ConditionKind::kIll) &&
                !failing_check_text(status_, group_, {*group_.owner, node}).empty();
     }
 
     void fails_on_owner(NodeId owner) {
         std::vector<NodeId> nodes;
-        for (const auto& entry : group_.ill)
+        for (const auto& entry : group_.nodes_with(ConditionKind::kIll))
             if (entry.first == owner || is_ill_like_owner(entry.first))
                 nodes.push_back(entry.first);
         const std::optional<NodeId> spare = able_spare();
@@ -261,99 +257,103 @@ class GroupSearch {
 
     // ---- does it run once, and is it watched?
 
-    void look_at(const GroupTroubleOn& trouble) {
-        const std::string& node = name(trouble.node);
+    void look_at(NodeId on, const Condition& trouble) {
+        const std::string& node = name(on);
         const std::string text =
-            fmt::format("{} has a problem on {}: {}", shown_, node, trouble.text);
-        switch (trouble.kind) {
-            case TroubleKind::kUnknown:
-            case TroubleKind::kRestarted:
-            case TroubleKind::kSlow:
+            fmt::format("{} has a problem on {}: {}", shown_, node, trouble.detail);
+        if (trouble.kind == ConditionKind::kRestarting) {
+            if (group_.state != GroupState::kRunning) return;
+            out_.add("resource-restarting", text,
+                     fmt::format("run 'journalctl -u ha-suite' on {}", node))
+                .explain(group_.reason)
+                .allow(kStepTime,
+                       fmt::format("a resource of {} is being restarted on {}", shown_, node));
+            return;
+        }
+        if (trouble.kind == ConditionKind::kFailed) {
+            out_.add("resource-failed", text,
+                     fmt::format("repair the resource, or run 'hactl maintenance off {}' so "
+                                 "that ha-suite handles the failure",
+                                 shown_));
+            return;
+        }
+        if (trouble.kind == ConditionKind::kNotMonitored) {
+            out_.add("not-monitored", text,
+                     "repair the 'status' action of the resource's script. If the resource "
+                     "does not need monitoring, set 'monitor off' for it");
+            return;
+        }
+        if (trouble.kind == ConditionKind::kCopyRuns) {
+            out_.add("copy-runs", text,
+                     fmt::format(
+                         "check whether the resource is really running on {}, and stop it if it is",
+                         node));
+            return;
+        }
+        if (trouble.kind == ConditionKind::kCopyStays) {
+            if (std::ranges::any_of(status_.nodes, [](const NodeSummary& each) {
+                    return each.config_differs.haresources;
+                })) {
+                out_.add("copy-runs", text,
+                         "run 'hactl apply' on the node that has the correct haresources");
                 return;
-            case TroubleKind::kRestarting:
-                if (group_.state != GroupState::kRunning) return;
-                out_.add("resource-restarting", text,
-                         fmt::format("run 'journalctl -u ha-suite' on {}", node))
-                    .explain(group_.reason)
-                    .allow(kStepTime,
-                           fmt::format("a resource of {} is being restarted on {}", shown_, node));
-                return;
-            case TroubleKind::kFailed:
-                out_.add("resource-failed", text,
-                         fmt::format("repair the resource, or run 'hactl maintenance off {}' so "
-                                     "that ha-suite handles the failure",
-                                     shown_));
-                return;
-            case TroubleKind::kNotMonitored:
-                out_.add("not-monitored", text,
-                         "repair the 'status' action of the resource's script. If the resource "
-                         "does not need monitoring, set 'monitor off' for it");
-                return;
-            case TroubleKind::kCopyRuns:
-                out_.add(
-                    "copy-runs", text,
-                    fmt::format(
-                        "check whether the resource is really running on {}, and stop it if it is",
-                        node));
-                return;
-            case TroubleKind::kCopyStays:
-                if (std::ranges::any_of(status_.nodes, [](const NodeSummary& each) {
-                        return each.config_differs.haresources;
-                    })) {
-                    out_.add("copy-runs", text,
-                             "run 'hactl apply' on the node that has the correct haresources");
-                    return;
-                }
-                out_.add(
-                    "copy-runs", text,
-                    fmt::format("stop the resource by hand on {}: it may be running on two nodes",
-                                node));
-                return;
-            case TroubleKind::kPartStays:
-                out_.add("not-monitored", text,
-                         "stop the resource by hand, then run " + cleanup_on(trouble.node));
-                return;
-            case TroubleKind::kStalled:
-                out_.add("group-stalled", text,
-                         fmt::format(
-                             "on {}, look for the cause with 'dmesg' and in the service's log",
-                             node))
-                    .explain(group_.reason);
-                return;
-            case TroubleKind::kNeedsPowerOff:
-                out_.add("group-stalled", text,
-                         fmt::format("switch {} off, so that another node can take over", node))
-                    .explain(group_.reason);
-                return;
-            case TroubleKind::kPortClosed:
-                out_.add("port-closed", text,
-                         fmt::format("repair the service on {}. If the port was given up on "
-                                     "purpose, run 'hactl cleanup {}'",
-                                     node, shown_));
-                return;
-            case TroubleKind::kPortBlocked:
-                out_.add("port-blocked",
-                         fmt::format("{} runs {}, but {} reports that {}", shown_, where(), node,
-                                     trouble.text),
-                         fmt::format("open the port in the firewall of {}. If it is closed only "
-                                     "to {}, run 'hactl cleanup {}'",
-                                     owner_name(), node, shown_));
-                return;
-            case TroubleKind::kProviderFails:
-                out_.add("provider-fails", text,
-                         fmt::format("check the provider's API and its credentials on {}. "
-                                     "ha-suite keeps trying, and the service keeps running",
-                                     node));
-                return;
-            case TroubleKind::kNotRouted:
-                out_.add("not-routed", text, how_to_route(node)).explain(group_.reason);
-                return;
-            case TroubleKind::kConflict:
-                out_.add("address-conflict", text,
-                         "find the host with that MAC address, and remove the conflicting IP "
-                         "address from it")
-                    .explain(group_.reason);
-                return;
+            }
+            out_.add("copy-runs", text,
+                     fmt::format("stop the resource by hand on {}: it may be running on two nodes",
+                                 node));
+            return;
+        }
+        if (trouble.kind == ConditionKind::kPartStays) {
+            out_.add("not-monitored", text,
+                     "stop the resource by hand, then run " + cleanup_on(on));
+            return;
+        }
+        if (trouble.kind == ConditionKind::kStalled) {
+            out_.add("group-stalled", text,
+                     fmt::format("on {}, look for the cause with 'dmesg' and in the service's log",
+                                 node))
+                .explain(group_.reason);
+            return;
+        }
+        if (trouble.kind == ConditionKind::kNeedsPowerOff) {
+            out_.add("group-stalled", text,
+                     fmt::format("switch {} off, so that another node can take over", node))
+                .explain(group_.reason);
+            return;
+        }
+        if (trouble.kind == ConditionKind::kPortClosed) {
+            out_.add("port-closed", text,
+                     fmt::format("repair the service on {}. If the port was given up on "
+                                 "purpose, run 'hactl cleanup {}'",
+                                 node, shown_));
+            return;
+        }
+        if (trouble.kind == ConditionKind::kPortBlocked) {
+            out_.add("port-blocked",
+                     fmt::format("{} runs {}, but {} reports that {}", shown_, where(), node,
+                                 trouble.detail),
+                     fmt::format("open the port in the firewall of {}. If it is closed only "
+                                 "to {}, run 'hactl cleanup {}'",
+                                 owner_name(), node, shown_));
+            return;
+        }
+        if (trouble.kind == ConditionKind::kProviderFails) {
+            out_.add("provider-fails", text,
+                     fmt::format("check the provider's API and its credentials on {}. "
+                                 "ha-suite keeps trying, and the service keeps running",
+                                 node));
+            return;
+        }
+        if (trouble.kind == ConditionKind::kNotRouted) {
+            out_.add("not-routed", text, how_to_route(node)).explain(group_.reason);
+            return;
+        }
+        if (trouble.kind == ConditionKind::kConflict) {
+            out_.add("address-conflict", text,
+                     "find the host with that MAC address, and remove the conflicting IP "
+                     "address from it")
+                .explain(group_.reason);
+            return;
         }
     }
 
@@ -367,18 +367,17 @@ class GroupSearch {
                                           name(away.front()));
     }
 
-    void lacks_unit(const ObstacleOn& obstacle) {
-        const std::string& node = name(obstacle.node);
+    void lacks_unit(NodeId on, const Condition& obstacle) {
+        const std::string& node = name(on);
         out_.add("unit-missing",
                  fmt::format("{} would fail to start on {}, because {}", shown_, node,
                              obstacle.detail),
                  fmt::format("repair that on {}. ha-suite notices the repair by itself", node))
-            .on(obstacle.node);
+            .on(on);
     }
 
     // All groups of a node report these, and the node gets one finding of each kind.
-    void look_at_host(const ObstacleOn& obstacle) {
-        const std::string& node = name(obstacle.node);
+    void look_at_host(const std::string& node, const Condition& obstacle) {
         const auto add = [&](ProblemId id, const char* advice) {
             Problem one =
                 make_problem(id, node,
@@ -390,12 +389,12 @@ class GroupSearch {
             };
             if (std::ranges::none_of(out_.all, is_same)) out_.all.push_back(std::move(one));
         };
-        if (obstacle.kind == Obstacle::kSick)
+        if (obstacle.kind == ConditionKind::kSick)
             add("host-sick",
                 "look for the cause with 'dmesg'. The node recovers by itself once the host works "
                 "again");
-        if (obstacle.kind == Obstacle::kFullDisk) add("disk-full", "make room on that disk");
-        if (obstacle.kind == Obstacle::kNoRoute)
+        if (obstacle.kind == ConditionKind::kFullDisk) add("disk-full", "make room on that disk");
+        if (obstacle.kind == ConditionKind::kNoRoute)
             add("no-route", "restore the route. If it was removed on purpose, run 'hactl cleanup'");
     }
 
@@ -404,12 +403,12 @@ class GroupSearch {
     // Other findings name the obstacles of a whole node, of its data and of its routes. If none
     // does, add_spare_problems() notices.
     void look_at_spare(NodeId node) {
-        using enum Obstacle;
+        using enum ConditionKind;
         const std::string& there = name(node);
-        const Obstacles found = obstacles(status_, group_, node);
-        const ObstacleRow* const first = found.first();
-        if (first == nullptr || first->kind == kAway || first->of_node != nullptr) return;
-        const auto text = [&](Obstacle obstacle) {
+        const Conditions found = spare_conditions(status_, group_, node);
+        const Condition* const first = found.first(Outlook::kUnproven);
+        if (first == nullptr || (first->kind >= kAway && first->kind <= kNoPing)) return;
+        const auto text = [&](ConditionKind obstacle) {
             return fmt::format("{0} cannot take over {1}, because {0} {2}", there, shown_,
                                to_string(obstacle));
         };
@@ -449,12 +448,13 @@ class GroupSearch {
                      "add on=owner to the check with 'hactl edit ha.cf'",
                      name(node)))
             .on(node, true)
-            .explain(fmt::format("{} reports {}", name(node), group_.ill.at(node)));
+            .explain(fmt::format("{} reports {}", name(node),
+                                 group_.on(node).detail(ConditionKind::kIll)));
     }
 
     void could_not_start(NodeId node, bool is_barred) {
-        const std::string why =
-            detail_of(is_barred ? Obstacle::kStartFailed : Obstacle::kFailedBefore, group_, node);
+        const std::string why = group_.on(node).detail(is_barred ? ConditionKind::kStartFailed
+                                                                 : ConditionKind::kFailedBefore);
         const auto check = std::ranges::find(group_.failing_checks, node, &FailingCheck::node);
         std::string text = fmt::format("{} may fail to take over {}", name(node), shown_);
         if (!is_retrying())  // `group-retrying` names the cause
@@ -491,10 +491,10 @@ void add_spare_problems(const ClusterStatus& status, const GroupSummary& group, 
     std::vector<std::string> reasons;
     for (std::size_t r = 0; r < status.nodes.size(); ++r) {
         if (node_id(r) == group.owner) continue;
-        const ObstacleRow* const first = obstacles(status, group, node_id(r)).first();
+        const Conditions found = spare_conditions(status, group, node_id(r));
+        const Condition* const first = found.first(Outlook::kUnproven);
         if (first == nullptr || is_mentioned(status.nodes[r].name)) return;
-        reasons.push_back(status.nodes[r].name + " " +
-                          in_words(*first, detail_of(first->kind, group, node_id(r))));
+        reasons.push_back(status.nodes[r].name + " " + in_words(*first));
     }
     if (reasons.empty() || is_mentioned(group.name)) return;
     const std::string text =

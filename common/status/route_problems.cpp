@@ -37,7 +37,7 @@ class RouteSearch {
         for (const GroupSummary& group : status_.groups) {
             const auto state = group.by_node.find(id_);
             if (state == group.by_node.end()) continue;
-            is_fit = is_fit && std::ranges::count(group.no_session, id_) == 0;
+            is_fit = is_fit && !group.on(id_).has(ConditionKind::kNoSession);
             for (const IpAddress& address : group.routed)
                 if (auto found = look_at(group, state->second, address)) {
                     out_.push_back(std::move(*found));
@@ -63,7 +63,7 @@ class RouteSearch {
         const std::string compare =
             fmt::format("on {}, compare the configuration of {} with the output of 'hactl bgp {}'",
                         node_.name, bgp_.daemon, bgp_.daemon == "FRR" ? "frr" : "bird");
-        if (!bgp_.can_announce(address) && std::ranges::count(group.no_session, id_) > 0)
+        if (!bgp_.can_announce(address) && group.on(id_).has(ConditionKind::kNoSession))
             return make_problem("no-bgp-session", group.name,
                                 fmt::format("{0} cannot announce {1} over BGP, so clients {2} "
                                             "{3} on {0}. Reason: {4}",

@@ -8,7 +8,6 @@
 #include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
 #include "common/base/words.hpp"
-#include "common/status/obstacle.hpp"
 
 namespace hb {
 
@@ -21,10 +20,11 @@ Serving serving_of(const GroupSummary& group, bool has_outage, bool is_in_sight)
 }
 
 Spare spare_on(const ClusterStatus& status, const GroupSummary& group, NodeId node) {
-    const Obstacles found = obstacles(status, group, node);
-    if (found.first() == nullptr) return {};
-    const bool cannot = found.first(Hindrance::kRepels) != nullptr || would_fail_to_start(found);
-    return {cannot ? Takeover::kNo : Takeover::kMaybe, found.first()->words};
+    const Conditions found = spare_conditions(status, group, node);
+    const Condition* const first = found.first(Outlook::kUnproven);
+    if (first == nullptr) return {};
+    const bool cannot = found.first(Outlook::kDefective) != nullptr;
+    return {cannot ? Takeover::kNo : Takeover::kMaybe, to_string(first->kind)};
 }
 
 Failover failover_to(Takeover best, const ClusterStatus& status, const GroupSummary& group) {

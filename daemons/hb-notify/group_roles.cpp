@@ -25,9 +25,11 @@ std::optional<GroupRoles::Role> GroupRoles::role_in(const ClusterStatus& status,
     }
     const NodeSummary& here = status.nodes.at(rank(status.self));
     if (here.leaving) return Role{"stopped", {}};
-    for (const auto* unfit : {&group.cut_off, &group.ill, &group.cannot_run})
-        if (const auto why = unfit->find(status.self); why != unfit->end())
-            return Role{"unfit", why->second};
+    // Programs act on this word, so its causes are those that the manual lists.
+    using enum ConditionKind;
+    for (const ConditionKind kind : {kNoSession, kNoCarrier, kIll, kStartFailed})
+        if (const Condition* const why = group.on(status.self).find(kind))
+            return Role{"unfit", why->detail.empty() ? "the node " + in_words(*why) : why->detail};
     if (here.standby) return Role{"unfit", "the node is on standby"};
     if (here.isolated) return Role{"unfit", "the node is isolated"};
     return Role{"standby", {}};

@@ -434,8 +434,8 @@ void GroupAgents::carry_out(std::vector<RunnerAction>& actions, bool of_copies) 
                 keep_running(done->group);
             results_.emplace_back(*done);
         } else if (const auto* trouble = std::get_if<GroupTrouble>(&action)) {
-            if (trouble->kind == TroubleKind::kRestarting ||
-                trouble->kind == TroubleKind::kRestarted)
+            if (trouble->kind == ConditionKind::kRestarting ||
+                trouble->kind == ConditionKind::kRestarted)
                 note_restarts();
             results_.emplace_back(*trouble);
         } else if (const auto* cancelled = std::get_if<CancelOperation>(&action)) {

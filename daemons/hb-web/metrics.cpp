@@ -196,7 +196,10 @@ void write_groups(const ClusterStatus& status, Exposition& out) {
                "failed a health check on that node.");
     for (const GroupSummary& g : status.groups)
         for (std::size_t r = 0; r < status.nodes.size(); ++r)
-            out.value(g.cannot_run.contains(node_id(r)) || g.ill.contains(node_id(r)) ? 1 : 0,
+            out.value(g.on(node_id(r)).has(ConditionKind::kStartFailed) ||
+                              g.on(node_id(r)).has(ConditionKind::kIll)
+                          ? 1
+                          : 0,
                       {{"group", g.shown()}, {"node", status.nodes[r].name}});
 }
 

@@ -227,12 +227,13 @@ void ResourceProcess::trace_report(const Report& before, const Report& now) cons
         if (old != before.groups.end()) was = old->second;
         if (was.state != g.state || was.bar != g.bar || was.move_away != g.move_away ||
             was.maintenance != g.maintenance || was.keepers != g.keepers ||
-            was.start_failed != g.start_failed || was.wanted != g.wanted ||
-            was.move_to != g.move_to || before.view != now.view)
+            was.conditions.has(ConditionKind::kStartFailed) !=
+                g.conditions.has(ConditionKind::kStartFailed) ||
+            was.wanted != g.wanted || was.move_to != g.move_to || before.view != now.view)
             world.say(who, "says {}: {} bar {}{}{}{}{}{}{} in view {}", name, to_string(g.state),
                       g.bar, maintenance_text(g), g.move_away ? ", move-away" : "",
-                      g.start_failed ? ", start failed" : "", g.wanted ? ", wanted" : "",
-                      move_text(g), g.pinned ? ", pinned" : "",
+                      g.conditions.has(ConditionKind::kStartFailed) ? ", start failed" : "",
+                      g.wanted ? ", wanted" : "", move_text(g), g.pinned ? ", pinned" : "",
                       now.view ? to_string(*now.view) : "-");
         if (was.gate_reason != g.gate_reason && !g.gate_reason.empty())
             world.say(who, "gate of {} closed: {}", name, g.gate_reason);

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "common/status/group_down.hpp"
-#include "common/status/obstacle.hpp"
 #include "common/status/remedies.hpp"
 
 namespace hb::control {
@@ -77,10 +76,11 @@ std::string state_and_reason(const GroupSummary& group, const ClusterStatus& now
 
 // What keeps the group from that node, as far as the status shows it. Empty: nothing.
 std::string obstacle(const GroupSummary& group, NodeId node, const ClusterStatus& now) {
-    const ObstacleRow* const first = obstacles(now, group, node).first(Hindrance::kRepels);
+    const Conditions found = spare_conditions(now, group, node);
+    const Condition* const first =
+        found.forbid() ? found.first(Outlook::kForbidden) : found.first_repelling();
     if (first == nullptr) return {};
-    return now.nodes.at(rank(node)).name + " " +
-           in_words(*first, detail_of(first->kind, group, node));
+    return now.nodes.at(rank(node)).name + " " + in_words(*first);
 }
 
 // A node that has just died still counts as available when the stop is accepted.
@@ -190,12 +190,14 @@ std::string Wish::failed_start(const GroupSummary& group, const ClusterStatus& n
     else
         for (std::size_t r = 0; r < now.nodes.size(); ++r)
             if (node_id(r) != node_ && now.nodes[r].in_view) wanted.push_back(node_id(r));
-    if (wanted.empty() ||
-        !std::ranges::all_of(wanted, [&](NodeId node) { return group.cannot_run.contains(node); }))
+    if (wanted.empty() || !std::ranges::all_of(wanted, [&](NodeId node) {
+            return group.on(node).has(ConditionKind::kStartFailed);
+        }))
         return {};
     return fmt::format("{0} could not start {1}: {3}. The group is now running on {2}",
                        now.nodes.at(rank(wanted[0])).name, group.shown(),
-                       now.nodes.at(rank(*group.owner)).name, group.cannot_run.at(wanted[0]));
+                       now.nodes.at(rank(*group.owner)).name,
+                       group.on(wanted[0]).detail(ConditionKind::kStartFailed));
 }
 
 // hb-resource drops a wish when the table grants it, and when it gives up. It is judged only when
@@ -206,14 +208,16 @@ bool Wish::is_cancelled(const GroupSummary& group, const ClusterStatus& now) con
     // The course shows only the wishes of the node that was asked.
     if (!group.course || node_ != now.self) return false;
     const bool has_arrived = is_at_rest(group) && group.owner == group.course->destination;
-    if (!has_arrived && !(group.course->pinned && group.cannot_run.empty())) return false;
+    if (!has_arrived && !(group.course->pinned && !group.has(ConditionKind::kStartFailed)))
+        return false;
     const GroupCourse& course = *group.course;
     const std::optional<NodeId> to = destination(group, node_);
     if (!to)
         return course.destination == node_ && group.state == GroupState::kRunning &&
                !course.move_away && !course.move_to && !now.nodes.at(rank(node_)).standby;
     const bool stands = course.move_to == to || (course.wanted && *to == node_);
-    if (stands || course.destination == *to || group.cannot_run.contains(*to)) return false;
+    if (stands || course.destination == *to || group.on(*to).has(ConditionKind::kStartFailed))
+        return false;
     // A group that is not pinned goes home by auto_failback, without a wish.
     return request_.kind != ipc::RequestKind::kMoveBack || course.pinned ||
            !obstacle(group, *to, now).empty();
@@ -235,11 +239,11 @@ std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& 
     return fmt::format("Reason: {}", fmt::join(obstacles, "; "));
 }
 
-// A node that is allowed another attempt is no longer in `cannot_run`, but still reports its error.
+// A node that is allowed another attempt is eligible again, but still reports its error.
 std::string Wish::last_start_error(const GroupSummary& group, const ClusterStatus& now) const {
     if (request_.stay) return {};
     const std::optional<NodeId> to = destination(group, node_);
-    for (const auto& [node, error] : group.failed_before)
+    for (const auto& [node, error] : group.nodes_with(ConditionKind::kFailedBefore))
         if ((to ? node == *to : node != node_) && obstacle(group, node, now).empty())
             return fmt::format("the request did not succeed, and {}. At the last attempt on {}, {}",
                                where_it_is(group, now), now.nodes.at(rank(node)).name, error);
@@ -254,7 +258,8 @@ std::string Wish::failed_order(const GroupSummary& group, const ClusterStatus& n
     if (request_.kind == ipc::RequestKind::kRestart && group.state == GroupState::kRunning &&
         group.owner != groups_.at(group.name).owner)
         return "the group did not start again on its node; " + state_and_reason(group, now);
-    if (stops || group.cannot_run.empty() || group.cannot_run.size() < group.by_node.size())
+    if (stops || !group.has(ConditionKind::kStartFailed) ||
+        group.nodes_with(ConditionKind::kStartFailed).size() < group.by_node.size())
         return {};
     const Problem down = why_down(now, group);
     return down.text + "\n  " + down.remedy;

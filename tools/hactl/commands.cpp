@@ -145,7 +145,7 @@ void name_failures_elsewhere(const ClusterStatus& status, NodeId cleaned) {
     for (const GroupSummary& group : status.groups)
         for (const auto& [node, state] : group.by_node)
             if (node != cleaned &&
-                (state == GroupState::kFailed || group.cannot_run.contains(node)))
+                (state == GroupState::kFailed || group.on(node).has(ConditionKind::kStartFailed)))
                 fmt::print(stderr, "hactl: {} has failed on {}. To clear the failure, run {}\n",
                            group.shown(), name_of(status, node),
                            command_for(status, node, "cleanup"));
@@ -176,7 +176,8 @@ bool is_undone_by_change(const RequestOptions& options, const ClusterStatus& sta
 bool changes_anything(const ipc::AdminRequest& request, const ClusterStatus& before) {
     const NodeId node = request.node.value_or(before.self);
     const auto has_failed = [&](const GroupSummary& group) {
-        return group.cannot_run.contains(node) || group.failed_before.contains(node) ||
+        return group.on(node).has(ConditionKind::kStartFailed) ||
+               group.on(node).has(ConditionKind::kFailedBefore) ||
                (group.slow_stop && group.slow_stop->node == node);
     };
     return !Wish(request, before).missing(before).empty() ||

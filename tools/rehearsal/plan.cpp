@@ -6,7 +6,6 @@
 
 #include "common/base/text.hpp"
 #include "common/status/incident.hpp"
-#include "common/status/obstacle.hpp"
 
 namespace hb::rehearsal {
 namespace {
@@ -61,8 +60,7 @@ class Planner {
             std::vector<NodeId> way = peers_;
             way.insert(way.begin(), status_.self);
             std::erase_if(way, [&](NodeId node) {
-                return node == group.owner ||
-                       obstacles(status_, group, node).has(Obstacle::kNoData);
+                return node == group.owner || group.on(node).has(ConditionKind::kNoData);
             });
             if (way.empty() || !group.owner) continue;
             way.push_back(*group.owner);

@@ -12,7 +12,6 @@
 #include "common/config/shown_names.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/incident.hpp"
-#include "common/status/obstacle.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/control/wish.hpp"
 #include "tools/hactl/diagnose/notify.hpp"
@@ -347,8 +346,7 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
 
 Player::Found Player::by_hand(const Step& step) {
     for (const GroupSummary& group : std::vector(status_.groups))
-        if (group.owner != step.node &&
-            !obstacles(status_, group, step.node).has(Obstacle::kNoData))
+        if (group.owner != step.node && !group.on(step.node).has(ConditionKind::kNoData))
             if (Found finding = move(group.name, step.node)) return finding;
     const std::string& peer = settings_.node_name(step.node);
     const bool is_cable = step.kind == StepKind::kCable;

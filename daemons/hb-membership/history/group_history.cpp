@@ -168,7 +168,7 @@ std::optional<GroupStory> GroupHistory::tell(const GroupName& name, const Status
                                .transition = r.transition,
                                .reason = r.reason,
                                .gate_reason = r.gate_reason,
-                               .trouble = r.trouble});
+                               .trouble = r.conditions.remarks()});
     }
     return story;
 }

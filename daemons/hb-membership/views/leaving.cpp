@@ -1,7 +1,5 @@
 #include "daemons/hb-membership/views/leaving.hpp"
 
-#include "common/model/obstacle.hpp"
-
 namespace hb::membership {
 namespace {
 
@@ -37,8 +35,7 @@ bool eligible(const Question& q, NodeId n, const GroupName& group) {
     if (n != q.self && !q.peers[rank(n)].connected()) return false;
     const Report* report = report_of(q, n);
     if (report == nullptr) return false;
-    const auto it = report->groups.find(group);
-    return it != report->groups.end() && !(Obstacles(*report) | Obstacles(it->second)).forbid();
+    return report->groups.contains(group) && !conditions_in(*report, group).forbid();
 }
 
 bool row_unanswered(const Question& q, NodeId leaving, const GroupName& group, const Row& row) {

@@ -306,7 +306,7 @@ void MembershipCore::Impl::tell_of_witness(MonoTime now, Actions& out) {
         const Report* const report = resource_there && own.report() ? &*own.report() : nullptr;
         // D16: the vote is given once, and the node with the good copy may come back behind a cut.
         const auto lacks_data = [&](const auto& group) {
-            return is_stopped(group) && !group.second.no_data.empty();
+            return is_stopped(group) && group.second.conditions.has(ConditionKind::kNoData);
         };
         const bool has_no_use_for_vote = report != nullptr && !report->groups.empty() &&
                                          std::ranges::all_of(report->groups, lacks_data);

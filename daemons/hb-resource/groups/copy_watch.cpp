@@ -341,13 +341,13 @@ void CopyWatch::tell_trouble(const GroupName& name, Group& group, Out& out) {
     const auto first =
         std::ranges::find_if(group.resources, [](const Resource& r) { return !r.trouble.empty(); });
     const auto silent = std::ranges::find_if(group.resources, &Resource::has_timed_out);
-    GroupTrouble trouble{name, "", TroubleKind::kCopyRuns};
+    GroupTrouble trouble{name, "", ConditionKind::kCopyRuns};
     if (first != group.resources.end()) {
         trouble.text = first->trouble;
-        if (first->step == Step::kStuck) trouble.kind = TroubleKind::kCopyStays;
+        if (first->step == Step::kStuck) trouble.kind = ConditionKind::kCopyStays;
     } else if (silent != group.resources.end()) {
         trouble.text = fmt::format("the status check of {} timed out", silent->settings.word);
-        trouble.kind = TroubleKind::kNotMonitored;
+        trouble.kind = ConditionKind::kNotMonitored;
     }
     if (std::exchange(group.trouble, trouble.text) != trouble.text) out.emplace_back(trouble);
 }

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/base/time.hpp"
-#include "common/model/cause.hpp"
+#include "common/model/condition.hpp"
 #include "common/model/ids.hpp"
 
 namespace hb::resource {
@@ -35,7 +35,7 @@ struct GroupDone {
 struct GroupTrouble {
     GroupName group;
     std::string text;
-    TroubleKind kind{};
+    ConditionKind kind = ConditionKind::kRemark;
     bool operator==(const GroupTrouble&) const = default;
 };
 

@@ -464,7 +464,7 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
 void GroupRunner::cannot_monitor(std::size_t resource, const std::string& why,
                                  std::vector<RunnerAction>& out) {
     ill_[resource] = fmt::format("{} is not monitored, because {}", word(resource), why);
-    out.emplace_back(GroupTrouble{settings_.group, ill_[resource], TroubleKind::kNotMonitored});
+    out.emplace_back(GroupTrouble{settings_.group, ill_[resource], ConditionKind::kNotMonitored});
 }
 
 void GroupRunner::not_monitored(std::size_t resource, const OperationDone& done,
@@ -508,7 +508,7 @@ bool GroupRunner::restarts_too_often(std::size_t resource, const OperationDone& 
                            how,
                            {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
     if (!too_often && ill_.empty())
-        out.emplace_back(GroupTrouble{settings_.group, how, TroubleKind::kRestarted});
+        out.emplace_back(GroupTrouble{settings_.group, how, ConditionKind::kRestarted});
     return too_often;
 }
 
@@ -530,7 +530,7 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
             GroupTrouble{settings_.group,
                          fmt::format("{} failed ({}) and was restarted (attempt {} of {})",
                                      word(resource), problem, count, settings_.restarts),
-                         TroubleKind::kRestarting});
+                         ConditionKind::kRestarting});
         return begin_restart(resource, out);
     }
     wear_out(fmt::format("{} failed after {} restart{} ({})", word(resource), count,
@@ -543,7 +543,7 @@ void GroupRunner::ails(std::size_t resource, const std::string& problem,
     const std::string how =
         fmt::format("{} runs only in part, because {}", word(resource), problem);
     if (std::exchange(ill_[resource], how) != how)
-        out.emplace_back(GroupTrouble{settings_.group, how, TroubleKind::kRestarting});
+        out.emplace_back(GroupTrouble{settings_.group, how, ConditionKind::kRestarting});
 }
 
 void GroupRunner::give_up(std::size_t resource, const std::string& problem, MonoTime now,
@@ -677,7 +677,7 @@ void GroupRunner::only_say(std::size_t resource, const std::string& problem, Mon
                            : " and will be restarted when this host passes its self-test"),
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
     out.emplace_back(GroupTrouble{settings_.group, how,
-                                  left_alone_ ? TroubleKind::kFailed : TroubleKind::kStalled});
+                                  left_alone_ ? ConditionKind::kFailed : ConditionKind::kStalled});
 }
 
 void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& out) {
@@ -690,8 +690,9 @@ void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& ou
 }
 
 void GroupRunner::tell_remaining_trouble(std::vector<RunnerAction>& out) const {
-    out.emplace_back(GroupTrouble{settings_.group, ill_.empty() ? "" : ill_.begin()->second,
-                                  left_alone_ ? TroubleKind::kFailed : TroubleKind::kNotMonitored});
+    out.emplace_back(
+        GroupTrouble{settings_.group, ill_.empty() ? "" : ill_.begin()->second,
+                     left_alone_ ? ConditionKind::kFailed : ConditionKind::kNotMonitored});
 }
 
 void GroupRunner::begin_restart(std::size_t resource, std::vector<RunnerAction>& out) {

@@ -254,10 +254,10 @@ void ProviderWatch::routed(const GroupName& name, Address& address, const Operat
     }
     // Another agent cannot tell a failure of the API from an address that is elsewhere.
     const bool is_elsewhere =
-        !address.was_here || (address.trouble_kind == TroubleKind::kNotRouted &&
+        !address.was_here || (address.trouble_kind == ConditionKind::kNotRouted &&
                               address.settings.provider == Provider::kTellsWhere);
     note_trouble(
-        name, address, is_elsewhere ? TroubleKind::kNotRouted : TroubleKind::kProviderFails,
+        name, address, is_elsewhere ? ConditionKind::kNotRouted : ConditionKind::kProviderFails,
         "the provider's address could not be routed here: " + detail_or_outcome(done), out);
     address.must_route =
         !address.was_here || question_after(address.settings, Duration{}, now) == kForever;
@@ -285,21 +285,22 @@ void ProviderWatch::asked(const GroupName& name, Address& address, const Operati
             ? fmt::format("{} does not find its address here", address.settings.word)
             : "the provider did not say where the address is: " + detail_or_outcome(done);
     if (is_elsewhere && !may)
-        return note_trouble(name, address, TroubleKind::kNotRouted,
+        return note_trouble(name, address, ConditionKind::kNotRouted,
                             found + (groups_.at(name).left_alone
                                          ? ", and the group is in maintenance"
                                          : ", and a node that cannot be reached may be using it"),
                             out);
     // A failure that lasts keeps the words of the attempt to repair it.
-    if (address.trouble.empty() || (is_sure && address.trouble_kind != TroubleKind::kNotRouted))
-        note_trouble(name, address, is_sure ? TroubleKind::kNotRouted : TroubleKind::kProviderFails,
-                     found, out);
+    if (address.trouble.empty() || (is_sure && address.trouble_kind != ConditionKind::kNotRouted))
+        note_trouble(name, address,
+                     is_sure ? ConditionKind::kNotRouted : ConditionKind::kProviderFails, found,
+                     out);
     if (!may) return;
     address.must_route = true;
     address.due = std::max(now, address.pause.ends());
 }
 
-void ProviderWatch::note_trouble(const GroupName& name, Address& address, TroubleKind kind,
+void ProviderWatch::note_trouble(const GroupName& name, Address& address, ConditionKind kind,
                                  const std::string& text, Out& out) {
     address.trouble_kind = kind;
     if (std::exchange(address.trouble, text) == text) return;
@@ -314,9 +315,9 @@ void ProviderWatch::note_trouble(const GroupName& name, Address& address, Troubl
 
 void ProviderWatch::tell_trouble(const GroupName& name, Out& out) {
     Group& group = groups_.at(name);
-    GroupTrouble gravest{name, "", TroubleKind::kProviderFails};
+    GroupTrouble gravest{name, "", ConditionKind::kProviderFails};
     for (const auto& [word, address] : group.addresses)
-        if (!address.trouble.empty() && gravest.kind != TroubleKind::kNotRouted)
+        if (!address.trouble.empty() && gravest.kind != ConditionKind::kNotRouted)
             gravest = {name, address.trouble, address.trouble_kind};
     const GroupTrouble before = std::exchange(group.trouble, gravest);
     if (before != gravest && !(before.text.empty() && gravest.text.empty()))

@@ -68,7 +68,7 @@ class ProviderWatch {
         Duration between_questions{};                  // grows while the address needs no routing
         std::optional<std::uint64_t> stop_waits = {};  // the runner's call
         bool skips_stop = false;
-        TroubleKind trouble_kind{};
+        ConditionKind trouble_kind{};
         std::string trouble = {};
     };
     struct Group {
@@ -97,7 +97,7 @@ class ProviderWatch {
                        MonoTime now, Out& out);
     void asked(const GroupName& name, Address& address, const OperationDone& done, MonoTime now,
                Out& out);
-    static void note_trouble(const GroupName& name, Address& address, TroubleKind kind,
+    static void note_trouble(const GroupName& name, Address& address, ConditionKind kind,
                              const std::string& text, Out& out);
     void tell_trouble(const GroupName& name, Out& out);
 

@@ -326,7 +326,7 @@ void ScriptAgent::tell_last_lines() noexcept {
         if (!call->is_over && !call->last_line.empty() && !call->operation.is_quiet)
             lines.push_back({call->operation.group,
                              fmt::format("{} says: {}", call->operation.word, call->last_line),
-                             TroubleKind::kSlow});
+                             ConditionKind::kSlow});
     for (const GroupTrouble& line : lines)
         if (callbacks_.on_slow) callbacks_.on_slow(line);
 }

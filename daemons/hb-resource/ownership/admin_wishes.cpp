@@ -30,37 +30,14 @@ std::string number_of_groups(std::size_t n) {
     return fmt::format("{} group{}", n, n == 1 ? "" : "s");
 }
 
+std::string objection_in_words(const Conditions& owner, const Conditions& target, Motive motive) {
+    const Condition* const found = objection(owner, target, motive);
+    return found == nullptr ? "" : in_words(*found);
+}
+
 }  // namespace
 
-// ---- obstacles
-
-GroupReport AdminWishes::report_of(NodeId node, const Group& g) const {
-    if (node != known_.s.self) {
-        const GroupReport* const said = known_.said_by(node, g.settings.name);
-        return said != nullptr ? *said : GroupReport{};
-    }
-    GroupReport own = known_.own_report(g);
-    connectivity_.describe(g, own);
-    return own;
-}
-
-// A new wish replaces the one to give the group away.
-Obstacles AdminWishes::obstacles_of(NodeId node, const Group& g) const {
-    const Obstacles all = node == known_.s.self ? known_.own_obstacles(g, contact_.is_isolated())
-                                                : known_.obstacles_of(node, g.settings.name);
-    return all.without(Obstacle::kGivesAway);
-}
-
-// Returns the words for an obstacle that --force can override, or the empty text.
-std::string AdminWishes::doubt_on(NodeId node, const Group& g) const {
-    const GroupReport said = report_of(node, g);
-    // Scripts have always been able to move a group to a node without a carrier.
-    const ObstacleRow* const doubt = Obstacles(said)
-                                         .without(Hindrance::kForbids)
-                                         .without(Obstacle::kNoCarrier)
-                                         .first(Hindrance::kRanksLast);
-    return doubt == nullptr ? "" : in_words(*doubt, detail_of(*doubt, said));
-}
+// ---- what --force overrides
 
 // The nodes among which the request lets the group choose.
 std::vector<NodeId> AdminWishes::destinations(const ipc::AdminRequest& r, const Group& g) const {
@@ -78,19 +55,21 @@ bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
     if (r.force) return false;
     for (const auto& [name, g] : known_.groups) {
         if (!known_.in_scope(g, r) || g.maintenance.on || !g.row()) continue;
-        // Files that are broken on both nodes are one more reason to leave the service running.
-        const Obstacles of_owner(report_of(g.row()->owner, g));
-        if (!doubt_on(g.row()->owner, g).empty() && !would_fail_to_start(of_owner)) continue;
+        const NodeId owner = g.row()->owner;
+        const auto doubt_on = [&](NodeId node) {
+            return objection_in_words(conditions_.faults_on(owner, g),
+                                      conditions_.faults_on(node, g), Motive::kAdmin);
+        };
         const std::vector<NodeId> nodes = destinations(r, g);
         const auto is_doubtful = [&](NodeId node) {
-            return node != g.row()->owner && known_.in_view(node) && !doubt_on(node, g).empty();
+            return node != owner && known_.in_view(node) && !doubt_on(node).empty();
         };
         if (nodes.empty() || !std::ranges::all_of(nodes, is_doubtful)) continue;
         outbox_.answer(r, false,
                        fmt::format("{} is healthy on its current node, but this command would move "
                                    "it to {}, which {}. Use --force to move the group anyway",
                                    g.settings.shown(), known_.name_of(nodes.front()),
-                                   doubt_on(nodes.front(), g)));
+                                   doubt_on(nodes.front())));
         return true;
     }
     return false;
@@ -105,8 +84,10 @@ void AdminWishes::note(const ipc::AdminRequest& r, const Group& g, const GroupWi
 
 std::string AdminWishes::why_no_restart(const ipc::AdminRequest& r, const Group& g) const {
     if (std::string why = refusal_of(known_.s.self, g); !why.empty()) return why;
-    if (r.force || !would_fail_to_start(Obstacles(report_of(known_.s.self, g)))) return {};
-    return fmt::format("the node {}. Use --force to try anyway", doubt_on(known_.s.self, g));
+    const Conditions own = conditions_.faults_on(known_.s.self, g);
+    const std::string doubt = objection_in_words(own, own, Motive::kRestart);
+    if (r.force || doubt.empty()) return {};
+    return fmt::format("the node {}. Use --force to try anyway", doubt);
 }
 
 // ---- standby
@@ -190,10 +171,12 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
 // Why the node cannot have the group; empty: it can.
 std::string AdminWishes::refusal_of(NodeId node, const Group& g) const {
     if (g.maintenance.on) return kInMaintenance;
-    const Obstacles found = obstacles_of(node, g);
-    if (const ObstacleRow* const first = found.first(Hindrance::kForbids))
-        return "the node " + in_words(*first, detail_of(*first, report_of(node, g)));
-    return found.has(Obstacle::kNotReported) ? "the group is not in that node's haresources" : "";
+    Conditions found = conditions_.on(node, g);
+    found.remove(ConditionKind::kGivesAway);  // a new wish replaces that one
+    if (const Condition* const first = found.first(Outlook::kForbidden))
+        return "the node " + in_words(*first);
+    return found.has(ConditionKind::kNotReported) ? "the group is not in that node's haresources"
+                                                  : "";
 }
 
 // An explicit move pins the group where it goes (T4).
@@ -281,8 +264,7 @@ void AdminWishes::drop_takeover(const Group& g, MonoTime now) {
     GroupWishes& w = wishes_[g];
     if (!w.wanted_since) w.wanted_since = now;  // from an earlier life of this process
     const bool is_done = (g.row() && g.row()->owner == known_.s.self) ||
-                         g.state() == GroupState::kRunning ||
-                         Obstacles(known_.own_report(g)).forbid();
+                         g.state() == GroupState::kRunning || conditions_.to_report(g).forbid();
     if (!is_done && now - *w.wanted_since < patience()) return;
     w.wanted = false;
     w.wanted_since.reset();

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "daemons/hb-resource/ownership/connectivity.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
+#include "daemons/hb-resource/ownership/node_conditions.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
@@ -17,14 +17,14 @@ namespace hb::resource {
 class AdminWishes {
   public:
     AdminWishes(const Situation& known, Outbox& outbox, const Contact& contact,
-                const Connectivity& connectivity)
-        : known_(known), outbox_(outbox), contact_(contact), connectivity_(connectivity) {}
+                const NodeConditions& conditions)
+        : known_(known), outbox_(outbox), contact_(contact), conditions_(conditions) {}
 
     void standby(const ipc::AdminRequest& r);
     void takeover(const ipc::AdminRequest& r, MonoTime now);
     void move(const ipc::AdminRequest& r, MonoTime now);
     void move_back(const ipc::AdminRequest& r, MonoTime now);
-    // Returns the obstacle that would keep the group from starting here again, or the empty text.
+    // Returns what would keep the group from starting here again, or the empty text.
     [[nodiscard]] std::string why_no_restart(const ipc::AdminRequest& r, const Group& g) const;
     void note_restart(const Group& g) { wishes_[g].restart = true; }
 
@@ -50,10 +50,7 @@ class AdminWishes {
     void note(const ipc::AdminRequest& r, const Group& g, const GroupWishes& wish);
     [[nodiscard]] bool is_in_view(const ipc::AdminRequest& r);
     [[nodiscard]] std::string refusal_of(NodeId node, const Group& g) const;
-    [[nodiscard]] GroupReport report_of(NodeId node, const Group& g) const;
-    [[nodiscard]] Obstacles obstacles_of(NodeId node, const Group& g) const;
     [[nodiscard]] bool can_have(NodeId node, const Group& g) const;
-    [[nodiscard]] std::string doubt_on(NodeId node, const Group& g) const;
     [[nodiscard]] std::vector<NodeId> destinations(const ipc::AdminRequest& r,
                                                    const Group& g) const;
     void drop_takeover(const Group& g, MonoTime now);
@@ -66,7 +63,7 @@ class AdminWishes {
     const Situation& known_;
     Outbox& outbox_;
     const Contact& contact_;
-    const Connectivity& connectivity_;
+    const NodeConditions& conditions_;
     PerGroup<GroupWishes> wishes_;
 };
 

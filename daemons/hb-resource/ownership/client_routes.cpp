@@ -106,8 +106,9 @@ std::uint32_t ClientRoutes::working_on(NodeId node) const {
     const Report* const report = known_.report_of(node);
     if (report == nullptr) return 0;
     if (!tells_only_of_losses(report)) return report->working_routes.value_or(0);
-    const bool lacks_one =
-        std::ranges::any_of(report->groups, [](const auto& g) { return g.second.no_route; });
+    const bool lacks_one = std::ranges::any_of(report->groups, [](const auto& g) {
+        return g.second.conditions.has(ConditionKind::kNoRoute);
+    });
     return lacks_one ? 0 : ~report->lost_routes;
 }
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 
 #include "daemons/hb-resource/groups/soonest.hpp"
 
@@ -13,8 +12,8 @@ namespace {
 
 // As failback sees it.
 bool worse(const Connection& a, const Connection& than) {
+    if (objection(than.faults, a.faults, Motive::kOptional) != nullptr) return true;
     if (than.is_cut()) return a.blind;  // where both are, it stays
-    if (a.obstacles.first(Hindrance::kRanksLast) != nullptr) return true;
     return a.opinion && than.opinion && a.sure < than.reached;
 }
 
@@ -28,30 +27,11 @@ bool as_it_was_wanted(const Group& g, const Connection& owner_has) {
 
 }  // namespace
 
-void Connectivity::describe(const Group& g, GroupReport& r) const {
-    r.no_session = bgp_ && !known_.s.dropped.r4_session &&
-                   !std::ranges::all_of(g.settings.routed, [this](const IpAddress& one) {
-                       return bgp_->can_announce(one);
-                   });
-    r.no_carrier =
-        r.no_session || std::ranges::any_of(g.addresses.interfaces, [&](const std::string& on) {
-            return no_carrier_.contains(on);
-        });
-    if (const auto ill = ill_.find(g.settings.name); ill != ill_.end()) r.ill = ill->second;
-    r.no_unit = g.addresses.no_unit;
-    r.unready = g.copies.unready;
-    r.no_route = routes_.lacks_route(g);
-    if (g.sickness.is_sick()) r.sick = g.sickness.finding.text;
-    r.full_disk = g.sickness.full_disk;
-    r.failed_test = known_.files_of(g).failed_test;
-    r.old_files = known_.files_of(g).old_files;
-    r.unchecked = unchecked_.contains(g.settings.name) || (!bgp_ && !g.settings.routed.empty());
-}
-
 bool Connectivity::is_unsteady(NodeId n, const Group& g, MonoTime now) const {
     if (n != known_.s.self) {
         const GroupReport* const said = known_.said_by(n, g.settings.name);
-        return said != nullptr && (said->is_unsteady || said->no_route);
+        return said != nullptr &&
+               (said->is_unsteady || said->conditions.has(ConditionKind::kNoRoute));
     }
     const bool is_disturbed = disturbed_at_ && !known_.s.dropped.h8_steady &&
                               now < *disturbed_at_ + known_.s.config.failback_delay;
@@ -120,28 +100,9 @@ Connection Connectivity::connection(NodeId n, const Group& g) const {
         c.reached = count(ping->reachable);
         c.sure = known_.s.dropped.t4_unsure ? c.reached : c.reached - count(ping->unsure);
     }
-    if (n == known_.s.self) {
-        GroupReport own;
-        describe(g, own);
-        c.obstacles = Obstacles(own);
-    } else if (const auto& report = known_.peers.at(n).report) {
-        if (const auto said = report->groups.find(g.settings.name); said != report->groups.end())
-            c.obstacles =
-                Obstacles(said->second).without(Hindrance::kForbids).without(Hindrance::kIsShown);
-    }
-    // H6: a route that no member has speaks against none of them.
-    const auto has_route = [&](const Member& m) { return routes_.is_better(m.node, n, g); };
-    if (c.obstacles.has(Obstacle::kNoRoute) && known_.view &&
-        std::ranges::none_of(known_.view->members, has_route))
-        c.obstacles = c.obstacles.without(Obstacle::kNoRoute);
-    if (known_.s.dropped.t4_health)
-        c.obstacles = c.obstacles.without(Obstacle::kIll).without(Obstacle::kUnchecked);
+    c.faults = conditions_.faults_on(n, g);
     const bool can_tell = has_ping_nodes(g) && (contact_.pings_count() || pings_answer_a_node_);
-    c.blind = c.obstacles.without(Obstacle::kSick)
-                      .without(Obstacle::kFullDisk)
-                      .without(Obstacle::kOldFiles)
-                      .first(Hindrance::kRanksLast) != nullptr ||
-              (can_tell && c.opinion && c.reached == 0);
+    c.blind = can_tell && c.opinion && c.reached == 0;
     return c;
 }
 
@@ -153,9 +114,9 @@ std::optional<CauseKind> Connectivity::better(const Connection& a, const Connect
     if (opinion_is_awaited(a, than, now) || !better_connected(a, than)) return {};
     if (!than.is_cut()) return CauseKind::kPingNodes;
     // Behind a dying switch one node loses its carrier after the other. `fall` did this for checks.
-    if (!than.obstacles.has(Obstacle::kIll) && !g.reach.owner_is_cut_for(carrier_settles(g), now))
+    if (!than.faults.has(ConditionKind::kIll) && !g.reach.owner_is_cut_for(carrier_settles(g), now))
         return {};
-    return than.obstacles.first(Hindrance::kRepels)->cause;
+    return condition_row(than.faults.first_repelling()->kind).cause;
 }
 
 Duration Connectivity::carrier_settles(const Group& g) const {
@@ -193,8 +154,8 @@ void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) con
             continue;
         }
         Connection than = has;
-        if (has.obstacles.has(Obstacle::kNoRoute) && !routes_.is_better(c.node, owner, g))
-            than.obstacles = has.obstacles.without(Obstacle::kNoRoute);
+        if (has.faults.has(ConditionKind::kNoRoute) && !routes_.is_better(c.node, owner, g))
+            than.faults.remove(ConditionKind::kNoRoute);
         if (!stays) c.better_reach = better(c.connection, than, g, now);
         if (c.node != in.preferred) continue;
         const bool awaited = opinion_is_awaited(c.connection, has, now);
@@ -249,7 +210,8 @@ void Connectivity::note_wanted(const Group& g, NodeId owner, const Connection& o
         const GroupReport* const said = known_.said_by(owner, g.settings.name);
         there = said == nullptr ? GroupState::kUnknown : said->state;
     }
-    if (wish && there != GroupState::kUnknown && !owner_has.blind) wish->no_carrier = false;
+    if (wish && there != GroupState::kUnknown && owner_has.is_better_than(Outlook::kAwaited))
+        wish->no_carrier = false;
     reach_[g].wanted(*g.reach.wanted_at(), wish);
 }
 
@@ -355,56 +317,6 @@ void Connectivity::ipfail_says(const ipc::PeerPing& m) {
 void Connectivity::ping_nodes_change(bool some_are_left) {
     pings_answer_a_node_ = false;
     if (!some_are_left) ping_places_.reset();
-}
-
-void Connectivity::health_is(const ipc::GroupsHealth& m) {
-    ill_.clear();
-    for (const ipc::GroupIll& one : m.ill)
-        ill_[one.group] = one.why;
-    unchecked_ = {m.unchecked.begin(), m.unchecked.end()};
-}
-
-void Connectivity::bgp_is(const BgpState& m) {
-    const BgpState before = std::exchange(bgp_, m).value_or(BgpState{});
-    if (!m.trouble.empty() && m.trouble != before.trouble)
-        outbox_.say(Level::kWarn, "bgp-no-daemon", m.trouble);
-    const auto is_up = [](const BgpState& in, const std::string& neighbor) {
-        return std::ranges::any_of(in.sessions, [&](const BgpSession& one) {
-            return one.neighbor == neighbor && (one.ipv4 || one.ipv6);
-        });
-    };
-    for (const BgpSession& one : before.sessions)
-        if (is_up(before, one.neighbor) && !is_up(m, one.neighbor))
-            outbox_.say(Level::kWarn, "bgp-session-down",
-                        fmt::format("the BGP session with {} is down", one.neighbor));
-    for (const BgpSession& one : m.sessions)
-        if (is_up(m, one.neighbor) && !is_up(before, one.neighbor))
-            outbox_.say(Level::kInfo, "bgp-session-up",
-                        fmt::format("the BGP session with {} is established", one.neighbor));
-}
-
-void Connectivity::checks_change(const std::set<GroupName>& before,
-                                 const std::set<GroupName>& now) {
-    std::erase_if(ill_, [&](const auto& one) { return !now.contains(one.first); });
-    std::erase_if(unchecked_, [&](const GroupName& name) { return !now.contains(name); });
-    std::ranges::set_difference(now, before, std::inserter(unchecked_, unchecked_.end()));
-}
-
-void Connectivity::carriers_are(const NoCarrier& m, MonoTime now) {
-    for (const std::string& name : m.interfaces)
-        if (!no_carrier_.contains(name))
-            outbox_.say(
-                Level::kWarn, "service-no-carrier",
-                fmt::format(
-                    "{} has no carrier: clients cannot reach the groups that use this interface",
-                    name),
-                {{"HB_LINK", name}});
-    for (const std::string& name : no_carrier_)
-        if (!m.interfaces.contains(name))
-            outbox_.say(Level::kInfo, "service-carrier",
-                        fmt::format("{} has a carrier again", name), {{"HB_LINK", name}});
-    no_carrier_ = m.interfaces;
-    ports_.no_carrier(m.interfaces, now);
 }
 
 MonoTime Connectivity::next_deadline(MonoTime from) const {

@@ -29,6 +29,7 @@
 
 #include "daemons/hb-resource/ownership/client_routes.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
+#include "daemons/hb-resource/ownership/node_conditions.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/placement.hpp"
@@ -40,20 +41,18 @@ namespace hb::resource {
 class Connectivity {
   public:
     Connectivity(const Situation& known, Outbox& outbox, const Contact& contact,
-                 const ClientRoutes& routes)
+                 const ClientRoutes& routes, const NodeConditions& conditions)
         : known_(known),
           outbox_(outbox),
           contact_(contact),
           routes_(routes),
-          unchecked_(known.s.checked),
+          conditions_(conditions),
           ports_(known.born) {}
 
     // ---- what is heard
     void ipfail_says(const ipc::PeerPing& m);
-    void carriers_are(const NoCarrier& m, MonoTime now);
+    void carriers_are(const NoCarrier& m, MonoTime now) { ports_.no_carrier(m.interfaces, now); }
     void ping_nodes_are(const PingPlaces& m) { ping_places_ = m; }
-    void health_is(const ipc::GroupsHealth& m);
-    void bgp_is(const BgpState& m);
     // H8: this node was paused, cut off or sick until now.
     void was_disturbed(MonoTime now) { disturbed_at_ = now; }
     void has_run(const Group& g) { untried_.erase(g.settings.name); }
@@ -61,15 +60,9 @@ class Connectivity {
         ports_.heard(interface, when);
     }
     void ping_nodes_change(bool some_are_left);  // by a reload
-    // By a reload: the groups with a health check.
-    void checks_change(const std::set<GroupName>& before, const std::set<GroupName>& now);
 
     // ---- of this node, for its report
-    // Sets the fields of the obstacles that this class knows of.
-    void describe(const Group& g, GroupReport& r) const;
-    void describe(Report& r) const { routes_.describe(r); }
     [[nodiscard]] bool is_unsteady(NodeId n, const Group& g, MonoTime now) const;
-    [[nodiscard]] const std::optional<BgpState>& bgp() const { return bgp_; }
     // Only of groups that would come back to this node by failback.
     [[nodiscard]] bool port_is_silent(const Group& g, MonoTime now) const;
     [[nodiscard]] bool port_is_silent(const Group& g, const PlacedAddress& place,
@@ -119,15 +112,12 @@ class Connectivity {
     Outbox& outbox_;
     const Contact& contact_;
     const ClientRoutes& routes_;
+    const NodeConditions& conditions_;
     std::set<GroupName> untried_ = known_.s.untried;  // not run here since this host joined (H8)
     PerGroup<GroupReach> reach_;
     std::optional<PingReport> own_ping_;  // by this node's hb-ipfail
     bool pings_answer_a_node_ = false;    // by what any hb-ipfail says
-    std::set<std::string> no_carrier_;    // interfaces
-    std::map<GroupName, std::string> ill_;
-    std::set<GroupName> unchecked_;
     std::optional<PingPlaces> ping_places_;
-    std::optional<BgpState> bgp_;
     PortWatch ports_;
     std::optional<MonoTime> disturbed_at_;
 };

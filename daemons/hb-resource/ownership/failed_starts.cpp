@@ -58,10 +58,12 @@ std::string FailedStarts::failed(const Group& g, const GroupDone& m, MonoTime no
 void FailedStarts::adopt(const Group& g, const GroupReport& r) {
     if (known_.s.dropped.t10_count) return;
     GroupStarts& starts = starts_[g];
-    starts.failed = r.start_failed;
+    starts.failed = r.conditions.has(ConditionKind::kStartFailed);
     starts.has_recovered = r.has_recovered;
-    starts.failures = std::max(r.failures, r.given_up ? kQuickTries : r.start_failed ? 1U : 0U);
-    starts.last_failure = r.start_failed && r.failures > 0 ? r.reason : r.last_failure;
+    starts.failures = std::max(r.failures, r.given_up ? kQuickTries : starts.failed ? 1U : 0U);
+    starts.last_failure = starts.failed && r.failures > 0
+                              ? r.reason
+                              : r.conditions.detail(ConditionKind::kFailedBefore);
 }
 
 // As long as it runs elsewhere it stays there: to try again would interrupt what works.

@@ -19,8 +19,12 @@ bool has_failed(const ipc::FenceState& state) {
 }  // namespace
 
 Fencing::Fencing(const Situation& known, Outbox& outbox, const Contact& contact,
-                 MaintenanceRules& maintenance)
-    : known_(known), outbox_(outbox), contact_(contact), maintenance_(maintenance) {
+                 const NodeConditions& conditions, MaintenanceRules& maintenance)
+    : known_(known),
+      outbox_(outbox),
+      contact_(contact),
+      conditions_(conditions),
+      maintenance_(maintenance) {
     const auto names = split(known.s.stored.text(StateFile::kLost), '\n');
     for (const auto& [id, p] : known.peers) {
         peers_[id].is_declared_lost = std::ranges::count(names, known.name_of(id)) > 0;
@@ -83,7 +87,7 @@ std::string Fencing::failed_stop_of(NodeId peer) const {
     if (first_that_can != members.end() && first_that_can->node != known_.s.self) return {};
     for (const auto& [name, r] : report->groups) {
         // H5: that node has made sure that another one is fit.
-        if (r.trouble_kind == TroubleKind::kNeedsPowerOff)
+        if (r.conditions.has(ConditionKind::kNeedsPowerOff))
             return fmt::format("the host {} is failing, and cannot let go by itself",
                                known_.name_of(peer));
         const auto ours = known_.groups.find(name);
@@ -91,11 +95,9 @@ std::string Fencing::failed_stop_of(NodeId peer) const {
         const Group& g = ours->second;
         if (g.maintenance.on) continue;  // no node could start it
         const auto can_have_it = [&](const Member& m) {
-            const Obstacles found = m.node == known_.s.self
-                                        ? known_.own_obstacles(g, contact_.is_isolated())
-                                        : known_.obstacles_of(m.node, g.settings.name);
-            return m.node != peer && !found.has(Obstacle::kNotReported) &&
-                   !found.without(Obstacle::kGivesAway).forbid();
+            Conditions found = conditions_.on(m.node, g);
+            found.remove(ConditionKind::kGivesAway);  // that wish ends if no other node is left
+            return m.node != peer && !found.has(ConditionKind::kNotReported) && !found.forbid();
         };
         if (std::ranges::any_of(members, can_have_it))
             return fmt::format("the group {} could not be stopped on {}", name,

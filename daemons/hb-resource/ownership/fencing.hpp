@@ -10,6 +10,7 @@
 
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
+#include "daemons/hb-resource/ownership/node_conditions.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
@@ -18,7 +19,7 @@ namespace hb::resource {
 class Fencing {
   public:
     Fencing(const Situation& known, Outbox& outbox, const Contact& contact,
-            MaintenanceRules& maintenance);
+            const NodeConditions& conditions, MaintenanceRules& maintenance);
 
     // ---- what hb-fence says
     void fence_is_there();
@@ -94,6 +95,7 @@ class Fencing {
     const Situation& known_;
     Outbox& outbox_;
     const Contact& contact_;
+    const NodeConditions& conditions_;
     MaintenanceRules& maintenance_;
     std::map<NodeId, Peer> peers_;
     std::map<NodeId, std::string> gates_want_;  // for which group

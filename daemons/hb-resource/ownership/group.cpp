@@ -65,8 +65,8 @@ void Group::note_cause(GroupState to, StateCause why, const std::string& detail)
         case StateCause::kAnswer:
             if (to == GroupState::kRunning) {
                 if (state_ == GroupState::kUnknown) reason = "found running";
-                if (status_.trouble_kind == TroubleKind::kRestarting)
-                    status_.trouble_kind = TroubleKind::kRestarted;
+                if (status_.trouble_kind == ConditionKind::kRestarting)
+                    status_.trouble_kind = ConditionKind::kRestarted;
             } else if (state_ == GroupState::kUnknown && !starts.failed) {
                 reason = "not started yet";
             } else if (state_ == GroupState::kStopping && gives_away_) {
@@ -78,7 +78,7 @@ void Group::note_cause(GroupState to, StateCause why, const std::string& detail)
             return clear_trouble();
         case StateCause::kPartlyKept:
             reason = "only part of the group was running, and ha-suite left it unchanged";
-            return note_trouble(TroubleKind::kFailed, detail);
+            return note_trouble(ConditionKind::kFailed, detail);
         case StateCause::kMaintenanceEnds:
             clear_trouble();
             [[fallthrough]];
@@ -126,15 +126,16 @@ void Group::enter(GroupState to, StateCause why, const std::string& detail) {
 
 void Group::adopt(const GroupReport& published) {
     if (state_ == GroupState::kUnknown) status_.before = published.state;
-    if (published.start_failed && starts.failed) status_.reason = published.reason;
+    if (published.conditions.has(ConditionKind::kStartFailed) && starts.failed)
+        status_.reason = published.reason;
     // Every other trouble is found again if it lasts.
-    if (published.trouble_kind == TroubleKind::kRestarting ||
-        published.trouble_kind == TroubleKind::kRestarted)
-        note_trouble(TroubleKind::kRestarted, published.trouble);
+    for (const Condition& one : published.conditions)
+        if (one.kind == ConditionKind::kRestarting || one.kind == ConditionKind::kRestarted)
+            note_trouble(ConditionKind::kRestarted, one.detail);
 }
 
-void Group::note_trouble(TroubleKind kind, const std::string& text) {
-    if (kind == TroubleKind::kSlow) {
+void Group::note_trouble(ConditionKind kind, const std::string& text) {
+    if (kind == ConditionKind::kSlow) {
         status_.last_line = text;
         return;
     }

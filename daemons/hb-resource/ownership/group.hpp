@@ -43,10 +43,10 @@ enum class StateCause : std::uint8_t {
 struct GroupStatus {
     std::string reason = "not checked yet";
     std::string trouble;
-    TroubleKind trouble_kind{};
+    ConditionKind trouble_kind{};
     std::string last_line;         // of a script that is slow to start or stop the group
     std::string provider_trouble;  // it lasts beside any other
-    TroubleKind provider_trouble_kind{};
+    ConditionKind provider_trouble_kind{};
     // While the state is unknown, the one before it, or the one that an earlier life of this
     // process published. It decides claims and repairs after a respawn (T1, section 8).
     GroupState before = GroupState::kUnknown;
@@ -68,7 +68,7 @@ class Group : public GroupData {
     // Continues from the last report of an earlier life of this process.
     void adopt(const GroupReport& published);
 
-    void note_trouble(TroubleKind kind, const std::string& text);
+    void note_trouble(ConditionKind kind, const std::string& text);
     void clear_trouble() { status_.trouble.clear(); }
     void note_running_since(MonoTime now) { status_.running_since = now; }
     void note_weak_evidence(bool weak) { status_.weak_evidence = weak; }

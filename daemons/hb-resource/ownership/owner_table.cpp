@@ -96,21 +96,17 @@ PlacementInput OwnerTable::placement_input(const Group& g, const View& members,
     for (const Member& m : members.members) {
         Candidate& c = in.members.emplace_back();
         c.node = m.node;
-        if (m.node == s.self) {
-            c.obstacles = known_.own_obstacles(g, contact_.is_isolated());
+        if (m.node == s.self)
             fill(c, known_.own_report(g));
-        } else {
-            c.obstacles = known_.obstacles_of(m.node, g.settings.name);
-            if (const GroupReport* said = known_.said_by(m.node, g.settings.name)) fill(c, *said);
-        }
-        c.obstacles |= Obstacles(Obstacle::kNoData, g.copies.outdated.contains(m.node));
+        else if (const GroupReport* said = known_.said_by(m.node, g.settings.name))
+            fill(c, *said);
+        c.conditions = conditions_.on(m.node, g);
+        c.conditions.add_if(g.copies.outdated.contains(m.node), ConditionKind::kNoData);
+        // P1: the address could not follow the group.
+        if ((m.node == s.self || (in.row && m.node == in.row->owner)) &&
+            std::ranges::any_of(c.conditions, is_of_provider, &Condition::kind))
+            in.holds_failback = true;
     }
-    // P1: the address could not follow the group.
-    if (const GroupReport* said = g.row() && g.row()->owner != s.self
-                                      ? known_.said_by(g.row()->owner, g.settings.name)
-                                      : nullptr)
-        in.holds_failback = in.holds_failback || is_of_provider(said->trouble_kind);
-    in.holds_failback = in.holds_failback || !g.status().provider_trouble.empty();
     connectivity_.compare(in, g, now);
     return in;
 }
@@ -229,7 +225,7 @@ std::optional<NodeId> OwnerTable::successor(const Group& g, const Loads& counts,
     const NodeId self = known_.s.self;
     PlacementInput in = placement_input(g, *known_.view, now);
     for (Candidate& c : in.members)
-        c.obstacles |= Obstacles(Obstacle::kStandby, c.node == self);
+        c.conditions.add_if(c.node == self, ConditionKind::kStandby);
     if (!in.row) in.row = Row{.version = 1, .owner = self};
     in.row->owner = self;
     set_loads(in, counts, counted_at(g, ruling()));
@@ -243,7 +239,7 @@ bool OwnerTable::stays_at(const Group& g, NodeId owner) const {
     const GroupReport* const said = known_.said_by(owner, g.settings.name);
     if (said == nullptr) return false;
     return said->state == GroupState::kRunning &&
-           !known_.obstacles_of(owner, g.settings.name).forbid();
+           !known_.conditions_of(owner, g.settings.name).forbid();
 }
 
 std::map<GroupName, NodeId> OwnerTable::forecast(const View& rest, MonoTime now) const {

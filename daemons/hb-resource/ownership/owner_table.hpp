@@ -24,8 +24,12 @@ class OwnerTable {
     using Loads = std::map<NodeId, unsigned>;  // groups, by owner
 
     OwnerTable(const Situation& known, Outbox& outbox, const Contact& contact,
-               Connectivity& connectivity)
-        : known_(known), outbox_(outbox), contact_(contact), connectivity_(connectivity) {}
+               const NodeConditions& conditions, Connectivity& connectivity)
+        : known_(known),
+          outbox_(outbox),
+          contact_(contact),
+          conditions_(conditions),
+          connectivity_(connectivity) {}
 
     void allow_failback(bool now) { failback_allowed_ = now; }
     // T6: an earlier life of this process wrote it.
@@ -77,6 +81,7 @@ class OwnerTable {
     const Situation& known_;
     Outbox& outbox_;
     const Contact& contact_;
+    const NodeConditions& conditions_;
     Connectivity& connectivity_;
     PerGroup<GroupRows> rows_;
     std::optional<Table> own_;  // as coordinator, the newest

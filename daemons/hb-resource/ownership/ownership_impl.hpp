@@ -80,11 +80,12 @@ struct OwnershipCore::Impl {
     void on(const DriverDone& m, MonoTime now) { replicas.take(m, now); }
     void on(const GroupPlaces& m, MonoTime) { claims.places_are(m); }
     void on(const NoCarrier& m, MonoTime now) {
+        conditions.carriers_are(m);
         connectivity.carriers_are(m, now);
         routes.carriers_are(m);
     }
     void on(const ipc::GroupsHealth& m, MonoTime) {
-        connectivity.health_is(m);
+        conditions.health_is(m);
         sickness.heard(m);
     }
     void on(const HostTested& m, MonoTime) { sickness.heard(m); }
@@ -92,7 +93,7 @@ struct OwnershipCore::Impl {
     void on(const PortsSeen& m, MonoTime) { ports.heard(m); }
     void on(const PortsTaken& m, MonoTime) { failed_starts.heard(m); }
     void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
-    void on(const BgpState& m, MonoTime) { connectivity.bgp_is(m); }
+    void on(const BgpState& m, MonoTime) { conditions.bgp_is(m); }
     void on(const ipc::FilesStanding& m, MonoTime) { known.files = m; }
     void on(const ipc::Stored& m, MonoTime) { orders.kept(m); }
     void on(const PingPlaces& m, MonoTime) { connectivity.ping_nodes_are(m); }
@@ -133,13 +134,14 @@ struct OwnershipCore::Impl {
     Outbox outbox{known};
     Contact contact{known, outbox};
     ClientRoutes routes{known, outbox};
-    Connectivity connectivity{known, outbox, contact, routes};
-    AdminWishes wishes{known, outbox, contact, connectivity};
+    NodeConditions conditions{known, outbox, contact, routes};
+    Connectivity connectivity{known, outbox, contact, routes, conditions};
+    AdminWishes wishes{known, outbox, contact, conditions};
     StandingOrders orders{known, outbox, wishes};
     PassedRequests passed{known, outbox};
     MaintenanceRules maintenance{known, outbox, wishes};
-    Fencing fencing{known, outbox, contact, maintenance};
-    OwnerTable table{known, outbox, contact, connectivity};
+    Fencing fencing{known, outbox, contact, conditions, maintenance};
+    OwnerTable table{known, outbox, contact, conditions, connectivity};
     AddressClaims claims{known, outbox, contact, connectivity, fencing, table};
     Replicas replicas{known, outbox, contact, fencing, claims.questions()};
     WatchdogRules watchdog{known, contact, maintenance};
@@ -147,15 +149,16 @@ struct OwnershipCore::Impl {
     Stopping stopping{known, groups, outbox, contact, maintenance, table};
     StopTimes stop_times{known, contact};
     Sickness sickness{known, outbox, connectivity, stopping};
-    ServicePorts ports{known, connectivity};
+    ServicePorts ports{known, conditions};
     RouteSerials serials{known, outbox};
     Holders holders{known, outbox, contact, fencing};
     Starting starting{known, groups, outbox, contact, fencing, claims, watchdog, serials};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims,      orders};
     Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas};
-    Publication publication{known, contact, connectivity, maintenance, fencing, replicas,
-                            table, serials, stop_times,   orders,      passed};
+    Publication publication{known,       contact, connectivity, conditions, routes,
+                            maintenance, fencing, replicas,     table,      serials,
+                            stop_times,  orders,  passed};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

@@ -279,7 +279,7 @@ void Impl::on(const NewSettings& m, MonoTime now) {
             orders.learn(*p.report);
         }
     if (const Table* rules = table.ruling()) connectivity.recall(*rules, known.i_coordinate(), now);
-    connectivity.checks_change(old.checked, m.to.checked);
+    conditions.checks_change(old.checked, m.to.checked);
     if (m.other_ping_nodes) {
         contact.ping_nodes_change(m.to, now);
         connectivity.ping_nodes_change(m.to.has_ping_nodes());

@@ -14,8 +14,8 @@ using Impl = OwnershipCore::Impl;
 namespace {
 
 // The agents say when these have ended.
-bool outlasts_cleanup(TroubleKind kind) {
-    using enum TroubleKind;
+bool outlasts_cleanup(ConditionKind kind) {
+    using enum ConditionKind;
     return kind == kNotMonitored || kind == kCopyRuns || kind == kCopyStays ||
            kind == kRestarting || kind == kStalled;
 }

@@ -5,9 +5,8 @@
 namespace hb::resource {
 
 bool better_connected(const Connection& a, const Connection& owner) {
-    if (a.blind) return false;
-    // A host that ails is still better than one that no client reaches.
-    return owner.is_cut() || (!a.ails() && a.opinion && owner.opinion && a.sure > owner.reached);
+    if (a.blind || objection(owner.faults, a.faults, Motive::kOptional) != nullptr) return false;
+    return owner.is_cut() || (a.opinion && owner.opinion && a.sure > owner.reached);
 }
 
 namespace {
@@ -31,20 +30,27 @@ const Candidate* pick(const PlacementInput& in, Predicate qualifies) {
     return nullptr;
 }
 
-// The owner of a group that no node has: of the best connected nodes the preferred one, else the
-// one with the fewest groups, else the lowest rank. A node whose health checks have no result yet
-// comes last, except for the first row of its own group: nodes that boot together get their results
-// in any order.
+// A node that is known to fail comes after one that is in doubt, and that after one without a
+// fault. Nodes that boot together get the results of their health checks in any order, so for the
+// first row a missing result counts neither against the preferred node nor for another.
+bool comes_after(const Candidate& c, const Connection& other, const PlacementInput& in) {
+    using enum Outlook;
+    const auto counts = [&](const Condition& fault) {
+        const Outlook start = fault.effect.start;
+        if (start >= kDefective) return other.is_better_than(in.row ? kDefective : kAwaited);
+        if (start == kAwaited && !in.row && c.node == in.preferred) return false;
+        return start >= kRisky && other.is_better_than(kRisky);
+    };
+    return better_connected(other, c.connection) ||
+           std::ranges::any_of(c.connection.faults, counts);
+}
+
+// The owner of a group that no node has: of the nodes that come after no other the preferred one,
+// else the one with the fewest groups, else the lowest rank.
 const Candidate* pick_free(const PlacementInput& in) {
     const auto may = [&](const Candidate& c) {
-        const bool comes_last =
-            c.connection.obstacles.without(Hindrance::kRepels).first(Hindrance::kRanksLast) !=
-                nullptr &&
-            (in.row || c.node != in.preferred || c.connection.ails());
         return can_get(c) && std::ranges::none_of(in.members, [&](const Candidate& other) {
-                   return can_get(other) &&
-                          (better_connected(other.connection, c.connection) ||
-                           (comes_last && !other.connection.blind && !other.connection.ails()));
+                   return can_get(other) && comes_after(c, other.connection, in);
                });
     };
     if (const Candidate* p = find(in, in.preferred); p != nullptr && may(*p)) return p;
@@ -144,8 +150,9 @@ std::optional<Placement> first_row(const PlacementInput& in, const TestOnlyRules
                      c->node == in.preferred ? CauseKind::kPreferred : CauseKind::kPreferredUnable);
     }
     // A primary that was deposed behind a cut must not make its successor stop.
-    const Candidate* holder = pick(
-        in, [](const Candidate& m) { return m.holds() && !m.obstacles.has(Obstacle::kNoData); });
+    const Candidate* holder = pick(in, [](const Candidate& m) {
+        return m.holds() && !m.conditions.has(ConditionKind::kNoData);
+    });
     if (holder == nullptr) holder = pick(in, [](const Candidate& m) { return m.holds(); });
     if (holder != nullptr) return place(*holder, CauseKind::kNoOtherNode);
     return std::nullopt;
@@ -248,7 +255,7 @@ std::optional<Placement> choose(const PlacementInput& in, const TestOnlyRulesDro
     }
     if (const Wish wish = wished(in, owner->node); wish.to != nullptr)
         return move_to(wish, in, drop);
-    const CauseKind why = owner->obstacles.first(Hindrance::kForbids)->cause;
+    const CauseKind why = condition_row(owner->conditions.first(Outlook::kForbidden)->kind).cause;
     if (const Candidate* c = pick_free(in)) {
         if (owner->gives_away() || anyone_gives_away(in, c->node))
             return pinned_at(*c, in, drop, why);

@@ -9,7 +9,6 @@
 
 #include "common/model/cluster_state.hpp"
 #include "common/model/ids.hpp"
-#include "common/model/obstacle.hpp"
 #include "daemons/hb-resource/groups/rules.hpp"
 
 namespace hb::resource {
@@ -17,16 +16,14 @@ namespace hb::resource {
 // What a node reaches, for one group.
 struct Connection {
     bool opinion = false;     // an hb-ipfail spoke there
-    Obstacles obstacles;      // those that do not forbid the group
-    bool blind = false;       // it has such an obstacle, or there are ping nodes and none answers
+    Conditions faults;        // those that do not forbid the group
+    bool blind = false;       // there are ping nodes, and none answers
     std::size_t reached = 0;  // ping nodes, those that may be about to go included
     std::size_t sure = 0;     // ... without them
     // Clients are not served there.
-    [[nodiscard]] bool is_cut() const { return obstacles.first(Hindrance::kRepels) != nullptr; }
-    [[nodiscard]] bool ails() const {
-        using enum Obstacle;
-        return obstacles.has(kSick) || obstacles.has(kFullDisk) || obstacles.has(kOldFiles) ||
-               would_fail_to_start(obstacles);
+    [[nodiscard]] bool is_cut() const { return faults.first_repelling() != nullptr; }
+    [[nodiscard]] bool is_better_than(Outlook start) const {
+        return !blind && faults.first(start) == nullptr;
     }
     bool operator==(const Connection&) const = default;
 };
@@ -38,7 +35,7 @@ struct Candidate {
     NodeId node{};
     GroupState state = GroupState::kUnknown;
     std::uint64_t bar = 0;
-    Obstacles obstacles;
+    Conditions conditions;
     bool wanted = false;            // asked for there
     std::optional<NodeId> move_to;  // asked at this node, for that one
     bool move_back = false;         // ... which is the preferred one, and pins nothing
@@ -51,8 +48,8 @@ struct Candidate {
     Connection connection;
 
     // An unknown state is no reason to lose a group, only not to get one.
-    [[nodiscard]] bool eligible() const { return !obstacles.forbid(); }
-    [[nodiscard]] bool gives_away() const { return obstacles.has(Obstacle::kGivesAway); }
+    [[nodiscard]] bool eligible() const { return !conditions.forbid(); }
+    [[nodiscard]] bool gives_away() const { return conditions.has(ConditionKind::kGivesAway); }
     [[nodiscard]] bool holds() const {
         return state == GroupState::kRunning || state == GroupState::kStarting;
     }

@@ -1,7 +1,6 @@
 #include "daemons/hb-resource/ownership/publication.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <string>
@@ -14,42 +13,7 @@
 namespace hb::resource {
 
 namespace {
-constexpr std::size_t kReportReasonBytes = 190;
 constexpr std::size_t kManyGroups = 32;  // a report of so many is a long one
-std::string cut(const std::string& text) {
-    return text.substr(0, kReportReasonBytes);
-}
-
-// A report has room for one: the gravest.
-void put_trouble(const Group& g, GroupReport& r) {
-    const auto put = [&](TroubleKind kind, const std::string& text) {
-        r.trouble_kind = kind;
-        r.trouble = cut(text);
-    };
-    const bool is_changing =
-        g.state() == GroupState::kStarting || g.state() == GroupState::kStopping;
-    if (!g.sickness.stall.empty())
-        put(g.sickness.needs_power_off ? TroubleKind::kNeedsPowerOff : TroubleKind::kStalled,
-            g.sickness.stall);
-    else if (!g.addresses.conflict.empty())
-        put(TroubleKind::kConflict, g.addresses.conflict);
-    else if (is_changing && !g.status().last_line.empty())
-        put(TroubleKind::kSlow, g.status().last_line);
-    else if (!g.status().provider_trouble.empty() &&
-             (g.status().trouble.empty() || g.status().trouble_kind == TroubleKind::kRestarted ||
-              g.status().provider_trouble_kind == TroubleKind::kNotRouted))
-        put(g.status().provider_trouble_kind, g.status().provider_trouble);
-    else if (!g.ports.failing.empty() && g.is_active())
-        put(TroubleKind::kPortClosed,
-            fmt::format("nothing accepts connections on TCP port {} any more",
-                        fmt::join(g.ports.failing, ", ")));
-    else if (!g.ports.failing.empty() && g.status().trouble.empty())
-        put(TroubleKind::kPortBlocked,
-            fmt::format("the group's TCP port {} can no longer be reached over the network",
-                        fmt::join(g.ports.failing, ", ")));
-    else if (!g.status().trouble.empty())
-        put(g.status().trouble_kind, g.status().trouble);
-}
 }  // namespace
 
 ipc::ResourceHello Publication::hello() const {
@@ -101,11 +65,11 @@ Report Publication::make(MonoTime now) const {
     r.isolated = contact_.is_isolated();
     r.thaws = pauses_;
     r.quorum_ignored = contact_.quorum_ignored();
-    r.fence_trouble = cut(fencing_.trouble());
+    r.fence_trouble = cut_for_report(fencing_.trouble());
     r.haresources =
         known_.retired.empty() && !maintenance_.keeps_removed_groups() ? known_.s.haresources : 0;
     r.is_removing = !known_.retired.empty();
-    r.leftover = cut(leftover());
+    r.leftover = cut_for_report(leftover());
     r.no_ping_answers = contact_.no_ping_answers(now);
     r.data = replicas_.reports(now);
     r.routing = serials_.report();
@@ -113,8 +77,8 @@ Report Publication::make(MonoTime now) const {
     r.lost = fencing_.lost();
     orders_.describe(r);
     passed_.describe(r);
-    connectivity_.describe(r);
-    if (r.routing.serial != 0) r.routing.bgp = connectivity_.bgp();
+    routes_.describe(r);
+    if (r.routing.serial != 0) r.routing.bgp = conditions_.bgp();
     r.groups.reserve(known_.groups.size());
     const bool with_resources = names_resources();
     for (const auto& [name, g] : known_.groups) {
@@ -135,15 +99,14 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     if (g.status().hide_stopping && g.state() == GroupState::kStopping)
         r.state = GroupState::kRunning;
     const GroupAddresses& addresses = g.addresses;
-    r.reason = cut(addresses.problem.empty() ? g.status().reason : addresses.problem);
-    r.gate_reason = cut(g.gate.reason);
+    r.reason = cut_for_report(addresses.problem.empty() ? g.status().reason : addresses.problem);
+    r.gate_reason = cut_for_report(g.gate.reason);
     if (!r.gate_reason.empty()) r.gate_rule = g.gate.rule;
     r.weak_evidence = g.status().weak_evidence;
     r.given_up = FailedStarts::is_given_up(g);
     r.failures = g.starts.failures;
     r.has_recovered = g.starts.has_recovered;
-    put_trouble(g, r);
-    if (!g.starts.failed) r.last_failure = cut(g.starts.last_failure);
+    r.conditions = conditions_.to_report(g);
     r.no_arp = !addresses.places.empty() &&
                std::ranges::all_of(addresses.places, [&](const PlacedAddress& place) {
                    return addresses.without_neighbours.contains(place.interface);
@@ -152,11 +115,6 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.order = g.order;
     r.is_restarting = g.wishes.restart;
     r.keepers = g.keeping.keepers;
-    connectivity_.describe(g, r);
-    r.no_unit = cut(r.no_unit);
-    r.ill = cut(r.ill);
-    r.sick = cut(r.sick);
-    r.full_disk = cut(r.full_disk);
     r.is_unsteady = connectivity_.is_unsteady(known_.s.self, g, now);
     r.ports = g.ports.learned;
     r.port_silent = connectivity_.port_is_silent(g, now);

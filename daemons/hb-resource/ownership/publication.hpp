@@ -23,6 +23,7 @@ namespace hb::resource {
 class Publication {
   public:
     Publication(const Situation& known, const Contact& contact, const Connectivity& connectivity,
+                const NodeConditions& conditions, const ClientRoutes& routes,
                 const MaintenanceRules& maintenance, const Fencing& fencing,
                 const Replicas& replicas, OwnerTable& table, const RouteSerials& serials,
                 const StopTimes& stop_times, const StandingOrders& orders,
@@ -30,6 +31,8 @@ class Publication {
         : known_(known),
           contact_(contact),
           connectivity_(connectivity),
+          conditions_(conditions),
+          routes_(routes),
           maintenance_(maintenance),
           fencing_(fencing),
           replicas_(replicas),
@@ -65,6 +68,8 @@ class Publication {
     const Situation& known_;
     const Contact& contact_;
     const Connectivity& connectivity_;
+    const NodeConditions& conditions_;
+    const ClientRoutes& routes_;
     const MaintenanceRules& maintenance_;
     const Fencing& fencing_;
     const Replicas& replicas_;

@@ -253,7 +253,7 @@ void Regrouping::part_failed(const Group& part, const std::string& why) {
     const Group* const g = known_.whole_of(part.settings.name);
     if (g == nullptr) return;
     groups_.edit(*g).note_trouble(
-        TroubleKind::kPartStays,
+        ConditionKind::kPartStays,
         fmt::format("a resource that you removed did not stop. The group is not monitored until "
                     "you run 'hactl cleanup'. Reason: {}",
                     why));

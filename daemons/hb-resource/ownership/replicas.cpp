@@ -296,7 +296,7 @@ Proof Replicas::proof_against_self(const DataFacts& facts) const {
         const DataReport* const report = facts.agreeing(third);
         return &third != other && report != nullptr && !report->entry.is_relearned &&
                report->entry.record.yielded.empty() &&
-               !known_.obstacles_of(third.node, facts.spec.group).has(Obstacle::kSick);
+               !known_.conditions_of(third.node, facts.spec.group).has(ConditionKind::kSick);
     };
     if (said->entry.record.yielded.contains(facts.self) ||
         std::ranges::any_of(facts.peers, can_speak_for_us))

@@ -17,8 +17,8 @@ void add_ports(Ports& all, const Ports& more) {
 }
 
 // A service with one of these troubles is known not to answer.
-bool explains_silence(TroubleKind kind) {
-    using enum TroubleKind;
+bool explains_silence(ConditionKind kind) {
+    using enum ConditionKind;
     return kind == kRestarting || kind == kStalled || kind == kNeedsPowerOff || kind == kPortClosed;
 }
 
@@ -64,8 +64,8 @@ bool ServicePorts::forget(const Group& g, bool dry_run) {
     const bool was_failing =
         !watch.failing.empty() || std::ranges::any_of(known_.peers, [&](const auto& peer) {
             const GroupReport* const said = known_.said_by(peer.first, g.settings.name);
-            return said != nullptr && (said->trouble_kind == TroubleKind::kPortClosed ||
-                                       said->trouble_kind == TroubleKind::kPortBlocked);
+            return said != nullptr && (said->conditions.has(ConditionKind::kPortClosed) ||
+                                       said->conditions.has(ConditionKind::kPortBlocked));
         });
     if (dry_run) return was_failing;
     watch.learned = {.resets = watch.learned.resets + 1};
@@ -84,11 +84,11 @@ std::optional<NodeId> ServicePorts::server_of(const Group& g) const {
     if (g.is_active() || g.ports.learned.listened.empty() || !row || row->owner == known_.s.self)
         return std::nullopt;
     const GroupReport* const said = known_.said_by(row->owner, g.settings.name);
-    GroupReport own;
-    connectivity_.describe(g, own);
-    const bool should_answer = said != nullptr && said->state == GroupState::kRunning &&
-                               !said->no_carrier && !own.no_carrier &&
-                               !explains_silence(said->trouble_kind);
+    const bool should_answer =
+        said != nullptr && said->state == GroupState::kRunning &&
+        !said->conditions.is_unreachable() &&
+        !conditions_.faults_on(known_.s.self, g).is_unreachable() &&
+        std::ranges::none_of(said->conditions, explains_silence, &Condition::kind);
     return should_answer ? std::optional(row->owner) : std::nullopt;
 }
 

@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "daemons/hb-resource/ownership/connectivity.hpp"
+#include "daemons/hb-resource/ownership/node_conditions.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
@@ -12,8 +12,8 @@ namespace hb::resource {
 
 class ServicePorts {
   public:
-    ServicePorts(const Situation& known, const Connectivity& connectivity)
-        : known_(known), connectivity_(connectivity) {}
+    ServicePorts(const Situation& known, const NodeConditions& conditions)
+        : known_(known), conditions_(conditions) {}
 
     void heard(const PortsSeen& seen);
     // From a peer, or from an earlier life of this process.
@@ -41,7 +41,7 @@ class ServicePorts {
     void follow_admin(const Group& g, MonoTime now);
 
     const Situation& known_;
-    const Connectivity& connectivity_;
+    const NodeConditions& conditions_;
     PerGroup<Watch> watches_;
     std::uint64_t runs_ = 0;
 };

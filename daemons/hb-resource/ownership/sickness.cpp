@@ -42,8 +42,9 @@ void Sickness::heard(const ipc::GroupsHealth& health) {
 
 void Sickness::adopt(const Group& g, const GroupReport& published, MonoTime now) {
     if (published.is_unsteady && !published.has_recovered) connectivity_.was_disturbed(now);
-    cases_[g].has_stepped_aside = published.has_stepped_aside;
-    if (published.has_stepped_aside || !published.sick.empty()) cases_[g].worst = Ailment::kHangs;
+    cases_[g].has_stepped_aside = published.conditions.has(ConditionKind::kSteppedAside);
+    if (cases_[g].has_stepped_aside || published.conditions.has(ConditionKind::kSick))
+        cases_[g].worst = Ailment::kHangs;
 }
 
 // ---- H1, H4
@@ -99,9 +100,9 @@ std::string Sickness::symptom(const Group& g) const {
     if (!c.is_doubted()) return {};
     if (g.state() == GroupState::kStarting) return "the group does not start";
     if (g.state() != GroupState::kRunning) return "the group does not stop";
-    const TroubleKind kind = g.status().trouble_kind;
+    const ConditionKind kind = g.status().trouble_kind;
     if (!g.status().trouble.empty() &&
-        (kind == TroubleKind::kStalled || kind == TroubleKind::kRestarting))
+        (kind == ConditionKind::kStalled || kind == ConditionKind::kRestarting))
         return "a resource has failed";
     if (failing_checks_.contains(g.settings.name)) return "the health check fails";
     // A health check that passes shows that the stuck process is not one that clients need.
@@ -124,10 +125,11 @@ bool Sickness::another_is_fit(const Group& g) const {
         // An earlier release may be just as sick. As the coordinator, it would not move the group.
         if (report == nullptr || !report->tests_itself) return false;
         // A replica that has lost its hanging primary is eligible again once that is gone.
-        const Obstacles found =
-            known_.obstacles_of(m.node, g.settings.name).without(Obstacle::kNoData);
-        if (found.first(Hindrance::kRepels) == nullptr && !found.has(Obstacle::kSick) &&
-            !found.has(Obstacle::kNotReported) &&
+        Conditions found = known_.conditions_of(m.node, g.settings.name);
+        found.remove(ConditionKind::kNoData);
+        if (objection({}, found, g.is_active() ? Motive::kSickness : Motive::kSickSpare) ==
+                nullptr &&
+            known_.said_by(m.node, g.settings.name) != nullptr &&
             (!g.copies.successors || g.copies.successors->contains(m.node)))
             is_any_fit = true;
     }

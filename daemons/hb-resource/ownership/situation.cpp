@@ -48,24 +48,17 @@ bool Situation::any_unknown(const Group& g) const {
     });
 }
 
-Obstacles Situation::obstacles_of(NodeId peer, const GroupName& name) const {
+Conditions Situation::conditions_of(NodeId peer, const GroupName& name) const {
     const Report* const report = report_of(peer);
-    const GroupReport* const said = said_by(peer, name);
-    return (report != nullptr ? Obstacles(*report) : Obstacles()) |
-           (said != nullptr ? Obstacles(*said) : Obstacles(Obstacle::kNotReported));
-}
-
-Obstacles Situation::own_obstacles(const Group& g, bool is_isolated) const {
-    using enum Obstacle;
-    return Obstacles(kLeaving, departure.is_said()) | Obstacles(kStandby, is_on_standby()) |
-           Obstacles(kIsolated, is_isolated) | Obstacles(own_report(g));
+    return report != nullptr ? conditions_in(*report, name)
+                             : Conditions{{ConditionKind::kNotReported}};
 }
 
 bool Situation::another_is_eligible(const GroupName& name) const {
     return view && std::ranges::any_of(view->members, [&](const Member& m) {
                const GroupReport* const there = m.node == s.self ? nullptr : said_by(m.node, name);
                if (there == nullptr || there->state == GroupState::kUnknown) return false;
-               return !obstacles_of(m.node, name).forbid();
+               return !conditions_of(m.node, name).forbid();
            });
 }
 
@@ -132,12 +125,6 @@ GroupReport Situation::own_report(const Group& g) const {
     GroupReport r;
     r.bar = g.promise.bar();
     r.state = g.state();
-    r.start_failed = g.starts.failed || !g.addresses.problem.empty();
-    r.no_data = g.copies.no_data;
-    r.is_regrouped = is_regrouped(g);
-    // A service that runs has read its files already, and is not stopped for them.
-    if (g.state() == GroupState::kStopped) r.no_files = files_of(g).no_files;
-    r.has_stepped_aside = g.sickness.has_stepped_aside;
     r.move_away = g.wishes.move_away;
     r.wanted = g.wishes.wanted;
     r.move_to = g.wishes.move_to;

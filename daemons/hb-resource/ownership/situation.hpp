@@ -10,7 +10,6 @@
 #include "common/model/cluster_state.hpp"
 #include "common/model/ids.hpp"
 #include "common/model/node_map.hpp"
-#include "common/model/obstacle.hpp"
 #include "daemons/hb-resource/ownership/departure.hpp"
 #include "daemons/hb-resource/ownership/group_list.hpp"
 #include "daemons/hb-resource/ownership/old_deadtimes.hpp"
@@ -73,10 +72,8 @@ struct Situation {
     [[nodiscard]] bool all_reported() const;
     // Does a member still ask its kernel what is there of it?
     [[nodiscard]] bool any_unknown(const Group& g) const;
-    // What keeps a peer from the group, by its report of the present view.
-    [[nodiscard]] Obstacles obstacles_of(NodeId peer, const GroupName& name) const;
-    // The same for this node, without what Connectivity knows.
-    [[nodiscard]] Obstacles own_obstacles(const Group& g, bool is_isolated) const;
+    // What is wrong with the group on a peer, by its report of the present view.
+    [[nodiscard]] Conditions conditions_of(NodeId peer, const GroupName& name) const;
     // May another member be given the group, by its report?
     [[nodiscard]] bool another_is_eligible(const GroupName& name) const;
     // ... or has it, or may have it?
@@ -89,9 +86,9 @@ struct Situation {
     [[nodiscard]] bool has_no_owner_yet(const Group& g) const;
     // L9: a member with another haresources runs a resource of this group in another group.
     [[nodiscard]] bool is_regrouped(const Group& g) const;
-    // Returns a standing without any obstacle for a group that has no files.
+    // Returns a standing without any fault for a group that has no files.
     [[nodiscard]] const ipc::GroupStanding& files_of(const Group& g) const;
-    // Of a group of ours, what its report says for the coordinator.
+    // Of a group of ours, what its report says for the coordinator, apart from its conditions.
     [[nodiscard]] GroupReport own_report(const Group& g) const;
     // L9: what was taken out of the group and is not gone yet; the group that it was taken from.
     [[nodiscard]] const Group* removed_part_of(const Group& g) const;

@@ -92,9 +92,9 @@ std::string Starting::start_forbidden(const Group& g, MonoTime now) const {
     if (!known_.s.dropped.l2_l3 && contact_.is_isolated())
         return fmt::format("{} is isolated (it cannot reach any peer or ping node)", self);
     if (!g.copies.no_data.empty()) return g.copies.no_data;
-    if (known_.is_regrouped(g)) return self + " " + to_string(Obstacle::kRegrouped);
+    if (known_.is_regrouped(g)) return self + " " + to_string(ConditionKind::kRegrouped);
     if (const ipc::GroupStanding& files = known_.files_of(g); !s.dropped.s4_hold) {
-        if (!files.no_files.empty()) return self + " " + to_string(Obstacle::kNoFiles);
+        if (!files.no_files.empty()) return self + " " + to_string(ConditionKind::kNoFiles);
         if (files.is_held) return "waiting until the group's files are complete";
     }
     if (!claims_.can_claim(g))

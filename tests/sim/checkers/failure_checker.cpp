@@ -28,11 +28,11 @@ void FailureChecker::reported(NodeId node, const Report& report) {
             t.failed = 0;
         if (g.state == GroupState::kRunning && t.state != GroupState::kRunning)
             t.running_since = now;
-        if (g.start_failed && !t.start_failed) {
+        if (g.conditions.has(ConditionKind::kStartFailed) && !t.start_failed) {
             t.failed++;
             t.failed_at = now;
         }
-        t.start_failed = g.start_failed;
+        t.start_failed = g.conditions.has(ConditionKind::kStartFailed);
         t.given_up = g.given_up;
         t.state = g.state;
     }

@@ -82,7 +82,8 @@ void LeaveChecker::expect_successor(NodeId node, std::size_t group, WorldTime re
         if (g.gate_rule == "G8" && probe != probes.end() &&
             probe->second.contested_at >= released - c.deadtime)
             return;
-        somebody = somebody || (!g.start_failed && !g.move_away && g.no_data.empty());
+        somebody = somebody || (!g.conditions.has(ConditionKind::kStartFailed) && !g.move_away &&
+                                !g.conditions.has(ConditionKind::kNoData));
     }
     if (!somebody) return;
     cluster_.violated("V6, T12 hand-over",

@@ -13,7 +13,8 @@ constexpr const char* kLostNodeWaits = "Q14 a lost node waits";
 bool lacks_all_data(Node& node) {
     const auto& report = node.resource()->published();
     return report && std::ranges::all_of(report->groups, [](const auto& group) {
-               return group.second.state == GroupState::kStopped && !group.second.no_data.empty();
+               return group.second.state == GroupState::kStopped &&
+                      group.second.conditions.has(ConditionKind::kNoData);
            });
 }
 }  // namespace

@@ -66,7 +66,7 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
         if (g.state == GroupState::kUnknown ||
             ((g.state == GroupState::kStarting || g.state == GroupState::kStopping) && !hopeless))
             return fmt::format("{} of {} is {}", spec.name, n->name(), to_string(g.state));
-        if (g.start_failed && holders.empty() && !hopeless)
+        if (g.conditions.has(ConditionKind::kStartFailed) && holders.empty() && !hopeless)
             return fmt::format("the start of {} on {} will be tried again", spec.name, n->name());
         if (g.state == GroupState::kFailed) blocked = true;
         if (g.state == GroupState::kRunning && !n->kernel().all_up(index))
@@ -74,7 +74,8 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
         if (g.pinned && g.state == GroupState::kRunning) pinned = true;
         // Where no ping node ever answered anybody, nobody can tell that it is isolated.
         const bool isolated = report->isolated && !config.mute_pings;
-        if (!report->standby && !g.start_failed && !isolated && g.no_data.empty())
+        if (!report->standby && !g.conditions.has(ConditionKind::kStartFailed) && !isolated &&
+            !g.conditions.has(ConditionKind::kNoData))
             eligible += n->name();
     }
     if (blocked) return "a stop failed and was never cleaned up";

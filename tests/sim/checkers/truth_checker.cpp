@@ -46,7 +46,7 @@ void TruthChecker::reported(NodeId node, const Report& report) {
                 died_at = std::max(died_at, store->last_death(node).value_or(died_at));
         const bool just_died =
             cluster_.world().now() - died_at <= 2 * cluster_.config().agents.timeout;
-        const bool cannot_know = (g.maintenance.on && !g.trouble.empty()) ||
+        const bool cannot_know = (g.maintenance.on && !g.conditions.remarks().empty()) ||
                                  cluster_.world().now() - n.kernel().last_bad_status(group) <=
                                      cluster_.config().agents.timeout;
         const bool has_primary = std::ranges::any_of(cluster_.stores(), [&](const SimStore* store) {
@@ -98,7 +98,9 @@ bool lacks_data(const GroupName& group, const DataName& name, NodeId node, const
     const DataReport* const copy = find_report(own.data, name);
     const bool has_looked = copy == nullptr || copy->state != CopyState::kUnknown ||
                             (copy->mirror && copy->mirror->disk == DiskState::kDown);
-    if (!said.no_data.empty() && (has_looked || said.state == GroupState::kStopped)) return true;
+    if (said.conditions.has(ConditionKind::kNoData) &&
+        (has_looked || said.state == GroupState::kStopped))
+        return true;
     DataRecord newest;
     for (const Report* const report : all) {
         const DataReport* const other = find_report(report->data, name);
@@ -134,7 +136,8 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
         const auto g = r->groups.find(group);
         if (g == r->groups.end()) continue;  // its haresources does not have it: it has no say
         const bool eligible = !r->standby && !r->leaving && !r->isolated && !g->second.move_away &&
-                              !g->second.has_stepped_aside && !g->second.start_failed;
+                              !g->second.conditions.has(ConditionKind::kSteppedAside) &&
+                              !g->second.conditions.has(ConditionKind::kStartFailed);
         words[m.node] = {r, &g->second, eligible};
         heard.push_back(r);
     }
@@ -222,10 +225,12 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
     const ResourceProcess* giver = cluster_.node(before->owner).resource();
     if (row.pinned && giver == &author && author.seen().standby_asked == cluster_.world().now())
         return {};
-    if (!asked && !owner.group->ill.empty() && loser.group->ill.empty())
+    if (!asked && owner.group->conditions.has(ConditionKind::kIll) &&
+        !loser.group->conditions.has(ConditionKind::kIll))
         return "its health check fails there, and not where it runs";
     if (failback || asked) return {};
-    if (by_health && loser.group->ill.empty()) return "its health check does not fail there";
+    if (by_health && !loser.group->conditions.has(ConditionKind::kIll))
+        return "its health check does not fail there";
     // What is heard of a check may be as old as a peer that is not dead yet, and older where a
     // machine stood still.
     const WorldTime lately = cluster_.world().now() - 3 * config.deadtime;
@@ -233,9 +238,10 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
     if (by_health && !from.was_ill_since(lately) && from.thawed_at() < lately &&
         cluster_.node(self).thawed_at() < lately)
         return "its services have worked there all the time";
-    if (by_carrier && !loser.group->no_carrier) return "its owner has a carrier";
+    if (by_carrier && !loser.group->conditions.is_unreachable()) return "its owner has a carrier";
     if (row.cause.kind == CauseKind::kNoRoute)
-        return loser.group->no_route && !owner.group->no_route
+        return loser.group->conditions.has(ConditionKind::kNoRoute) &&
+                       !owner.group->conditions.has(ConditionKind::kNoRoute)
                    ? ""
                    : "its owner is no worse off for a route";
     if (by_reach) return {};

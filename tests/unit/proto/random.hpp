@@ -203,6 +203,22 @@ class Random {
     }
     void fill(std::vector<std::string>&, Reachable) {}
 
+    void add_conditions(Conditions& to) {
+        for (std::size_t n = 1 + below(12); n > 0; --n) {
+            Condition one{make<ConditionKind>()};
+            if (coin()) fill(one.detail, Shared{});
+            if (one.kind == ConditionKind::kUnknown) fill(one.effect);
+            to.add(std::move(one));
+        }
+    }
+    void fill(Conditions& to, Translated) {
+        if (coin()) add_conditions(to);
+    }
+    void fill(std::map<NodeId, Conditions>& to, Translated) {
+        for (std::size_t n = below(4); n > 0; --n)
+            add_conditions(to[node_id(below(4))]);
+    }
+
     // ---- what the members must be together
 
     static void in_order(auto& list, auto member) {
@@ -289,35 +305,18 @@ class Random {
         s.self = known(s.self);
         for (GroupSummary& g : s.groups) {
             g.preferred = known(g.preferred);
-            std::ranges::transform(g.no_session, g.no_session.begin(), known);
             if (g.slow_stop) g.slow_stop->node = known(g.slow_stop->node);
             if (g.owner) g.owner = known(*g.owner);
             std::erase_if(g.by_node,
                           [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });
-            std::erase_if(g.cannot_run,
+            std::erase_if(g.conditions,
                           [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });
             if (coin()) fill(g.by_node[s.self]);
-            if (coin()) fill(g.cannot_run[s.self]);
-            std::erase_if(g.ill, [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });
-            if (coin()) fill(g.ill[s.self]);
-            std::erase_if(g.cut_off,
-                          [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });
-            if (coin()) fill(g.cut_off[s.self]);
-            std::erase_if(g.failed_before,
-                          [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });
-            if (coin()) fill(g.failed_before[s.self]);
-            std::erase_if(g.no_data,
-                          [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });
-            if (coin()) fill(g.no_data[s.self]);
+            if (coin()) add_conditions(g.conditions[s.self]);
             if (g.cause.node) g.cause.node = known(*g.cause.node);
             if (g.decided_by) g.decided_by = known(*g.decided_by);
-            for (ObstacleOn& obstacle : g.obstacles)
-                obstacle.node = known(obstacle.node);
-            for (GroupTroubleOn& trouble : g.troubles)
-                trouble.node = known(trouble.node);
             for (FailingCheck& check : g.failing_checks)
                 check.node = known(check.node);
-            std::ranges::transform(g.unchecked, g.unchecked.begin(), known);
         }
         for (DataSummary& data : s.data) {
             for (DataMember& member : data.record.set)

@@ -95,7 +95,7 @@ class LostPlanner {
     [[nodiscard]] bool needs_force(const GroupSummary& group) const {
         return std::ranges::none_of(members_, [&](NodeId id) {
             return all_data(group, [&](const DataSummary& data) {
-                return !group.no_data.contains(id) && is_provably_current(data, id);
+                return !group.on(id).has(ConditionKind::kNoData) && is_provably_current(data, id);
             });
         });
     }

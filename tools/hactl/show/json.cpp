@@ -109,9 +109,9 @@ Json group_json(const ClusterStatus& status, const GroupSummary& group,
     Json nodes = Json::object(), cannot_run = Json::object(), ill = Json::object();
     for (const auto& [node, state] : group.by_node)
         nodes[name(node)] = to_string(state);
-    for (const auto& [node, why] : group.cannot_run)
+    for (const auto& [node, why] : group.nodes_with(ConditionKind::kStartFailed))
         cannot_run[name(node)] = why;
-    for (const auto& [node, why] : group.ill)
+    for (const auto& [node, why] : group.nodes_with(ConditionKind::kIll))
         ill[name(node)] = why;
     Json takeover = Json::object();
     for (const auto& [node, spare] : verdict.spares)

@@ -91,7 +91,7 @@ TEST(GroupStory, TheReasonStaysTrueWhenItsCauseHasEnded) {
 TEST(GroupStory, AFailingHealthCheckIsQuotedWithoutMoreBrackets) {
     Scene s;
     s.state(kA, GroupState::kRunning).row(kA, CauseKind::kPreferred);
-    s.group(kA).ill = "'tcp 80' (Connection refused)";
+    s.group(kA).conditions.add({ConditionKind::kIll, "'tcp 80' (Connection refused)"});
     EXPECT_EQ(s.look().remarks, "the health check fails on node1: 'tcp 80' (Connection refused)");
 }
 
@@ -215,7 +215,7 @@ TEST(GroupStory, IsAboutToStart) {
 TEST(GroupStory, TheStartFailedEverywhere) {
     Scene s;
     s.state(kA, GroupState::kStopped, "apache exited with return code 1").row(kA, "x");
-    s.group(kA).start_failed = true;
+    s.group(kA).conditions.add({ConditionKind::kStartFailed});
     expect(s, {kA, GroupState::kStopped,
                "node1 could not start the group (apache exited with return code 1)"});
 }

@@ -64,7 +64,8 @@ class GroupDown : public testing::Test {
 };
 
 TEST_F(GroupDown, ACheckThatFailsEverywhereIsOneProblemThatIsSaidOnce) {
-    group().ill = {{kA, "at length"}, {kB, "at length"}};
+    group().conditions[kA] = {{ConditionKind::kIll, "at length"}};
+    group().conditions[kB] = {{ConditionKind::kIll, "at length"}};
     both_report("health all http http://127.0.0.1/healthz\n", {.fails = true, .said = "404"});
     ASSERT_EQ(judge(status_).problems.size(), 1U);
     EXPECT_EQ(first().id, "health-fails");
@@ -84,8 +85,8 @@ TEST_F(GroupDown, ACheckThatFailsEverywhereIsOneProblemThatIsSaidOnce) {
 TEST_F(GroupDown, ACheckOnTheOwnerIsBlamedOnlyForItsOwnFailure) {
     stop();
     for (const std::string failure : {"the check reported 404", "no such file"}) {
-        group().failed_before = {{kA, failure}};
-        group().cannot_run = {{kB, failure}};
+        group().conditions[kA] = {{ConditionKind::kFailedBefore, failure}};
+        group().conditions[kB] = {{ConditionKind::kStartFailed, failure}};
         both_report("health 10.0.0.5 on=owner http http://127.0.0.1/healthz\n",
                     {.said = "404", .idle = true});
         EXPECT_EQ(first().id, "group-down");
@@ -154,7 +155,7 @@ TEST_F(GroupDown, ARecordThatTheWitnessDoubtsIsNotCalledUpToDate) {
 
 TEST_F(GroupDown, AMissingCopyNeedsABackup) {
     lose_peer("");
-    group().no_data[kA] = "missing";
+    group().conditions[kA].add({ConditionKind::kNoData, "missing"});
     status_.data = {{.group = group().name,
                      .record = {.id = {64, 2}, .set = {{kA, 1}, {kB, 1}}},
                      .copies = {{kA, DataReport{.state = CopyState::kMissing}}, {kB, {}}}}};
@@ -180,7 +181,7 @@ TEST_F(GroupDown, ADeadServiceInMaintenanceIsNotSaidToRun) {
     group().maintenance = true;
     EXPECT_THAT(hactl::show(status_), HasSubstr("running on"));
     EXPECT_THAT(hactl::show_why(status_, group(), {}, 0), HasSubstr("web runs"));
-    group().troubles = {{kA, TroubleKind::kFailed, "nginx has failed"}};
+    group().conditions[kA].add({ConditionKind::kFailed, "nginx has failed"});
     EXPECT_EQ(first().id, "resource-failed");
     EXPECT_THAT(hactl::show(status_), Not(HasSubstr("running on")));
     EXPECT_THAT(hactl::show_why(status_, group(), {}, 0), Not(HasSubstr("web runs")));

@@ -70,7 +70,7 @@ TEST_F(VerdictOverTime, TheStepsOfAMoveAreInProgress) {
 
 TEST_F(VerdictOverTime, AStopThatTakesLongIsAProblemWithTheLastLineOfItsScript) {
     first_group_is(GroupState::kStopping);
-    status_.groups[0].troubles = {{kA, TroubleKind::kSlow, "db says: waiting for clients"}};
+    status_.groups[0].conditions[kA].add({ConditionKind::kSlow, "db says: waiting for clients"});
     EXPECT_THAT(at(1s), HasSubstr("In progress"));
     EXPECT_EQ(passing_.next_deadline(), MonoTime{} + 1s + kLongCall);
     EXPECT_EQ(
@@ -142,59 +142,76 @@ TEST(Verdict, NamesEachProblem) {
         {"group-twice", [](auto& s) { s.groups[0].by_node[kB] = GroupState::kRunning; },
          "10.0.0.5 runs on node1 and node2"},
         {"no-spare",
-         [](auto& s) { s.groups[0].obstacles = {{kB, Obstacle::kUnknown, "its disk"}}; },
+         [](auto& s) { s.groups[0].conditions[kB].add({ConditionKind::kUnknown, "its disk"}); },
          "its disk"},
         {"unit-missing",
          [](auto& s) {
-             s.groups[0].obstacles = {{kB, Obstacle::kNoUnit, "web.service is masked"}};
-             s.groups[0].cannot_run[kB] = "web.service is masked";
+             s.groups[0].conditions[kB].add({ConditionKind::kNoUnit, "web.service is masked"});
+             s.groups[0].conditions[kB].add({ConditionKind::kStartFailed, "web.service is masked"});
          },
          "web.service"},
-        {"no-takeover", [](auto& s) { s.groups[0].cannot_run[kB] = "nginx failed"; },
+        {"no-takeover",
+         [](auto& s) {
+             s.groups[0].conditions[kB].add({ConditionKind::kStartFailed, "nginx failed"});
+         },
          "node2 may fail to take over 10.0.0.5, which failed there earlier: nginx failed"},
-        {"health-fails", [](auto& s) { s.groups[0].ill[kB] = "tcp 127.0.0.1:80: refused"; },
+        {"health-fails",
+         [](auto& s) {
+             s.groups[0].conditions[kB].add({ConditionKind::kIll, "tcp 127.0.0.1:80: refused"});
+         },
          "10.0.0.5 cannot fail over to node2, because its health check fails on node2: tcp "
          "127.0.0.1:80: "
          "refused"},
-        {"health-fails", [](auto& s) { s.groups[0].ill[kA] = "refused"; },
+        {"health-fails",
+         [](auto& s) { s.groups[0].conditions[kA].add({ConditionKind::kIll, "refused"}); },
          "10.0.0.5 is down, because its health check fails on node1: refused"},
         {"health-fails",
          [](auto& s) {
-             s.groups[0].ill[kA] = "refused";
+             s.groups[0].conditions[kA].add({ConditionKind::kIll, "refused"});
              s.groups[0].course = {.destination = kA, .hold = 32s};
          },
          "because it must wait 32s after its previous move"},
         {"health-fails",
          [](auto& s) {
-             s.groups[0].ill[kA] = "refused";
+             s.groups[0].conditions[kA].add({ConditionKind::kIll, "refused"});
              s.groups[0].course = {.destination = kA, .stays_by_request = true};
          },
          "because an admin moved it there"},
-        {"health-unknown", [](auto& s) { s.groups[0].unchecked = {kB}; },
+        {"health-unknown",
+         [](auto& s) { s.groups[0].conditions[kB].add({ConditionKind::kUnchecked}); },
          "waiting for a health check result on node2"},
         {"group-retrying",
          [](auto& s) {
              s.groups[0].state = GroupState::kStarting;
-             s.groups[0].failed_before[kA] = "start failed: out of date";
+             s.groups[0].conditions[kA].add(
+                 {ConditionKind::kFailedBefore, "start failed: out of date"});
          },
          "on node1: start failed: out of date"},
-        {"no-takeover", [](auto& s) { s.groups[0].failed_before[kB] = "start failed"; },
+        {"no-takeover",
+         [](auto& s) {
+             s.groups[0].conditions[kB].add({ConditionKind::kFailedBefore, "start failed"});
+         },
          "may fail to take over 10.0.0.5"},
-        {"no-carrier", [](auto& s) { s.groups[0].cut_off[kB] = "no carrier"; },
+        {"no-carrier",
+         [](auto& s) { s.groups[0].conditions[kB].add({ConditionKind::kNoCarrier, "no carrier"}); },
          "node2 cannot take over 10.0.0.5, because node2 has no carrier"},
         {"not-ready", [](auto& s) { s.groups[0].by_node.erase(kB); },
          "has not reported that it is ready"},
         {"not-monitored",
-         [](auto& s) { s.groups[0].troubles = {{kA, TroubleKind::kNotMonitored, "no status"}}; },
+         [](auto& s) {
+             s.groups[0].conditions[kA].add({ConditionKind::kNotMonitored, "no status"});
+         },
          "10.0.0.5 has a problem on node1: no status"},
         {"copy-runs",
-         [](auto& s) { s.groups[0].troubles = {{kB, TroubleKind::kCopyStays, "it stays"}}; },
+         [](auto& s) { s.groups[0].conditions[kB].add({ConditionKind::kCopyStays, "it stays"}); },
          "on node2: it stays"},
         {"resource-restarting",
-         [](auto& s) { s.groups[0].troubles = {{kA, TroubleKind::kRestarting, "db failed"}}; },
+         [](auto& s) { s.groups[0].conditions[kA].add({ConditionKind::kRestarting, "db failed"}); },
          "db failed"},
         {"address-conflict",
-         [](auto& s) { s.groups[0].troubles = {{kA, TroubleKind::kConflict, "it announces"}}; },
+         [](auto& s) {
+             s.groups[0].conditions[kA].add({ConditionKind::kConflict, "it announces"});
+         },
          "it announces"},
         {"health-stale",
          [](auto& s) { s.nodes[1].checks = {{.check = "web", .stale = "it hangs"}}; },

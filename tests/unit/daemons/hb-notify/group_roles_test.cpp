@@ -51,13 +51,14 @@ TEST_F(GroupRolesTest, AWordForEachChange) {
 
 TEST_F(GroupRolesTest, ANodeIsUnfitForAReason) {
     const NodeId self = status_.self, other = node_id(1);
-    group().ill[other] = group().cut_off[other] = group().cannot_run[other] = "over there";
+    using enum ConditionKind;
+    group().conditions[other] = {{kIll, "over there"}, {kNoCarrier}, {kStartFailed, "over there"}};
     EXPECT_EQ(told(GroupState::kStopped), "standby");
-    for (auto* const unfit : {&group().ill, &group().cut_off, &group().cannot_run}) {
-        (*unfit)[self] = "so it is";
+    for (const ConditionKind kind : {kIll, kNoCarrier, kStartFailed}) {
+        group().conditions[self] = {{kind, "so it is"}};
         EXPECT_EQ(told(GroupState::kStopped), "unfit: so it is");
         EXPECT_EQ(told(GroupState::kRunning), "owner") << "all the same";
-        unfit->erase(self);
+        group().conditions.erase(self);
         EXPECT_EQ(told(GroupState::kStopped), "standby");
     }
     here().standby = true;

@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include "common/base/markup.hpp"
-#include "common/status/obstacle.hpp"
 #include "common/status/verdict.hpp"
 #include "daemons/hb-web/metrics.hpp"
 #include "tests/unit/tools/control/scene.hpp"
@@ -61,11 +60,11 @@ TEST(Page, SaysWhatTheNextFailureWouldDo) {
     status.nodes[1].standby = true;
     EXPECT_THAT(page(status, kNow, {}, kNow),
                 HasSubstr(std::string("If node1 fails, no node can take over: node2 ") +
-                          to_string(Obstacle::kStandby)));
+                          to_string(ConditionKind::kStandby)));
     status.nodes[1].status = NodeStatus::kDead;
     EXPECT_THAT(
         page(status, kNow, {}, kNow),
-        HasSubstr(std::string("no node can take over: node2 ") + to_string(Obstacle::kAway)));
+        HasSubstr(std::string("no node can take over: node2 ") + to_string(ConditionKind::kAway)));
     status = control::two_nodes();
     status.witness.emplace();
     EXPECT_THAT(card_in(status, "node1"), HasSubstr("node2 might not be able to take over"));

@@ -155,7 +155,8 @@ TEST(Wish, IsOverWhenTheOtherNodeCouldNotStartIt) {
     const Wish standby = wish_of(RequestKind::kStandby, Scope::kGroup, "10.0.0.5", now);
     const Wish move = wish_of(RequestKind::kMove, Scope::kGroup, "10.0.0.5", now, kB);
     EXPECT_EQ(standby.failed(now), "");
-    now.groups[0].cannot_run[kB] = "nginx.service failed to start (failed)";
+    now.groups[0].conditions[kB].add(
+        {ConditionKind::kStartFailed, "nginx.service failed to start (failed)"});
     place(now, 0, kA, GroupState::kStarting, kOff);
     EXPECT_EQ(standby.failed(now), "") << "it comes back first";
     place(now, 0, kA, kOn, kOff);
@@ -241,7 +242,7 @@ TEST(Wish, AMoveThatFailsToStartEverywhereShowsTheError) {
     const Wish wish = wish_of(RequestKind::kMove, Scope::kGroup, "10.0.0.5", now, kB);
     now.groups[0].state = GroupState::kStopped;
     now.groups[0].course = {.destination = kA};
-    now.groups[0].failed_before[kB] = "app failed to start";
+    now.groups[0].conditions[kB].add({ConditionKind::kFailedBefore, "app failed to start"});
     EXPECT_EQ(wish.failed(now),
               "the request did not succeed, and 10.0.0.5 is not running on any node. At the last "
               "attempt on node2, app failed to start");
@@ -275,9 +276,9 @@ TEST(Wish, AFailbackWaitsUnlessSomethingKeepsTheGroupAway) {
     const Wish wish = wish_of(RequestKind::kMoveBack, Scope::kAll, {}, now);
     now.groups[1].course = {.destination = kA};
     EXPECT_EQ(wish.failed(now), "");
-    now.groups[1].ill[kB] = "no answer";
+    now.groups[1].conditions[kB].add({ConditionKind::kIll, "no answer"});
     EXPECT_THAT(wish.failed(now),
-                HasSubstr(to_string(Obstacle::kIll) + std::string(" (no answer)")));
+                HasSubstr(to_string(ConditionKind::kIll) + std::string(" (no answer)")));
 }
 
 TEST(Wish, MaintenanceEndsTheWaitButNotWhatIsUnderWay) {

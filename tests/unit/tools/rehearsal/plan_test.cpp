@@ -34,7 +34,7 @@ TEST(RehearsalPlan, SparesTheOnlyLinkAndANodeWithoutData) {
     ClusterStatus status = control::two_nodes();
     status.nodes[1].links.pop_back();
     status.groups.pop_back();
-    status.groups[0].no_data[kB] = "it has no copy";
+    status.groups[0].conditions[kB].add({ConditionKind::kNoData, "it has no copy"});
     EXPECT_THAT(make_plan(status, {}, {}, false).steps, testing::IsEmpty());
 }
 

@@ -109,7 +109,7 @@ TEST_F(CoordinatorStays, NobodyElseIsEligible) {
     standby.standby = true;
     own(standby);
     Report failed = report(view, GroupState::kStopped, 1);
-    failed.groups["g"].start_failed = true;
+    failed.groups["g"].conditions.add({ConditionKind::kStartFailed});
     peer(c, failed);
     peer(b, leaving_report(view, 1));
     EXPECT_TRUE(moved_on());

@@ -83,7 +83,8 @@ TEST(AdminWishes, StandbyWaitsADeadtimeForANodeThatMayCome) {
     a.reports(kB, GroupState::kStopped);
     a.wishes.standby(request());
     EXPECT_TRUE(a.g().wishes.move_away);
-    a.known.peers.at(kB).report->groups["g"].start_failed = true;  // now no other node can have it
+    a.known.peers.at(kB).report->groups["g"].conditions.add(
+        {ConditionKind::kStartFailed});  // now no other node can have it
     a.wishes.drop_what_is_over(kStart);
     EXPECT_TRUE(a.g().wishes.move_away);
     EXPECT_EQ(a.wishes.next_deadline(kStart), kStart + a.known.s.config.deadtime);

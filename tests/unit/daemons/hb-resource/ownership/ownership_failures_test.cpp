@@ -1,7 +1,6 @@
 // T10, and moves that an admin asks for: what one core makes of failures and wishes.
 #include <gtest/gtest.h>
 
-#include "common/model/obstacle.hpp"
 #include "tests/unit/daemons/hb-resource/ownership/ownership_scene.hpp"
 
 namespace hb::resource {
@@ -10,7 +9,7 @@ namespace {
 using namespace test;
 
 void peer_failed(Report& r) {
-    r.groups["g"].start_failed = true;
+    r.groups["g"].conditions.add({ConditionKind::kStartFailed});
 }
 
 // a coordinates, g is its own; it has just begun to start it.
@@ -39,14 +38,15 @@ bool starts_again(Scene& a, void (*peer)(Report&) = peer_failed) {
 TEST(OwnershipFailures, AFailedStartGoesElsewhereAndStaysThereWhileItRuns) {
     Scene a = starting();
     a.kernel_says(GroupAnswer::kStopped, true);
-    EXPECT_TRUE(a.mine().start_failed);
+    EXPECT_TRUE(a.mine().conditions.has(ConditionKind::kStartFailed));
     EXPECT_EQ(owner(a), kB);
     for (int i = 0; i < 20; i++) {
         a.run(10s);
         a.peer_reports(GroupState::kRunning, 1);
         a.acknowledged();
     }
-    EXPECT_TRUE(a.mine().start_failed) << "another try would interrupt what works";
+    EXPECT_TRUE(a.mine().conditions.has(ConditionKind::kStartFailed))
+        << "another try would interrupt what works";
     EXPECT_EQ(owner(a), kB);
 }
 
@@ -82,7 +82,7 @@ TEST(OwnershipFailures, WhatIsWornOutIsTriedSlowlyFromTheBeginning) {
     Scene a = starting();
     a.kernel_says(GroupAnswer::kRunning, true);
     a.tell(GroupTrouble{.group = "g", .text = "nginx failed, restarted 3 of 3 times"});
-    EXPECT_EQ(a.mine().trouble, "nginx failed, restarted 3 of 3 times");
+    EXPECT_EQ(a.mine().conditions.remarks(), "nginx failed, restarted 3 of 3 times");
     a.tell(GroupDone{.group = "g",
                      .answer = GroupAnswer::kStopped,
                      .after_start = true,
@@ -92,7 +92,7 @@ TEST(OwnershipFailures, WhatIsWornOutIsTriedSlowlyFromTheBeginning) {
     EXPECT_EQ(a.mine().reason,
               "the group was running, but then nginx failed after 3 restarts (not running)");
     EXPECT_TRUE(a.mine().given_up);
-    EXPECT_TRUE(a.mine().trouble.empty());
+    EXPECT_TRUE(a.mine().conditions.remarks().empty());
     EXPECT_EQ(owner(a), kB);
     const MonoTime failed = a.now();
     EXPECT_TRUE(starts_again(a));
@@ -119,7 +119,8 @@ TEST(OwnershipFailures, ARespawnDoesNotForgetThatItFailedOften) {
     const View v = a.view_of(1, kA, {kA, kB});
     said.view = v.id;
     said.groups["g"].state = GroupState::kStopped;
-    said.groups["g"].start_failed = said.groups["g"].given_up = true;
+    said.groups["g"].conditions.add({ConditionKind::kStartFailed});
+    said.groups["g"].given_up = true;
     said.groups["g"].failures = 9;
     said.groups["g"].reason = "start failed: no disk";
     a.ready(said);
@@ -167,7 +168,7 @@ TEST(OwnershipMoves, AMoveToANodeThatCannotHaveItIsRefused) {
     a.peer_reports(GroupState::kStopped, 1, peer_failed);
     a.tell(move_to(kB));
     EXPECT_FALSE(a.newest<ipc::AdminAnswer>().ok);
-    EXPECT_TRUE(a.newest<ipc::AdminAnswer>().text.contains(to_string(Obstacle::kStartFailed)));
+    EXPECT_TRUE(a.newest<ipc::AdminAnswer>().text.contains(to_string(ConditionKind::kStartFailed)));
     EXPECT_EQ(owner(a), kA);
 }
 

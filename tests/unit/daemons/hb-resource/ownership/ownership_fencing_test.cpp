@@ -234,7 +234,7 @@ TEST(OwnershipConflicts, AreNamedInStatusForAWhileAndLoggedOncePerDeadtime) {
     const ipc::AddressConflict conflict{.where = kVip,
                                         .by = *MacAddress::parse("52:54:00:00:00:02")};
     a.tell(conflict);
-    EXPECT_EQ(a.mine().trouble,
+    EXPECT_EQ(a.mine().conditions.remarks(),
               "address conflict: the host with the MAC address 52:54:00:00:00:02 announces "
               "10.77.0.100 on eth0");
     a.run(500ms);
@@ -244,7 +244,7 @@ TEST(OwnershipConflicts, AreNamedInStatusForAWhileAndLoggedOncePerDeadtime) {
     a.tell(conflict);
     EXPECT_EQ(logged(), 2);
     a.run(61s);
-    EXPECT_EQ(a.mine().trouble, "");
+    EXPECT_EQ(a.mine().conditions.remarks(), "");
 }
 
 }  // namespace

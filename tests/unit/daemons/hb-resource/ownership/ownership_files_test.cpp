@@ -56,8 +56,9 @@ TEST(OwnershipFiles, AMoveToANodeWhoseTestFailsNeedsForce) {
         Scene a(kA);
         a.runs();
         a.tell(ipc::FilesStanding{1, {{.group = "g", .failed_test = on_owner}}});
-        a.peer_reports(GroupState::kStopped, 1,
-                       [](Report& r) { r.groups["g"].failed_test = "it fails"; });
+        a.peer_reports(GroupState::kStopped, 1, [](Report& r) {
+            r.groups["g"].conditions.add({ConditionKind::kFailedTest, "it fails"});
+        });
         ipc::AdminRequest move{
             .kind = ipc::RequestKind::kMove, .scope = ipc::Scope::kGroup, .target = kB};
         EXPECT_FALSE(a.ask(move).ok);

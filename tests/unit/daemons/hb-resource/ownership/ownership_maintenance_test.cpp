@@ -257,11 +257,11 @@ TEST(Maintenance, APartIsLeftAloneAndRepairedAtTheEnd) {
     a.kernel_says(GroupAnswer::kPartial);
     a.ready();
     EXPECT_EQ(a.mine().state, GroupState::kRunning);
-    EXPECT_EQ(a.mine().trouble, "test");
+    EXPECT_EQ(a.mine().conditions.remarks(), "test");
     EXPECT_FALSE(a.did<StopGroup>() || a.did<StartGroup>());
     a.tell(off());
     EXPECT_TRUE(a.did<StartGroup>());
-    EXPECT_TRUE(a.mine().trouble.empty());
+    EXPECT_TRUE(a.mine().conditions.remarks().empty());
 }
 
 // ---- keepers (M4)

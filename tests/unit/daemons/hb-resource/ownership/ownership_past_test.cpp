@@ -64,7 +64,7 @@ TEST_F(Past, ALostRouteMovesTheGroupOnlyOnceItWorksOnAPeer) {
     run_with_routes(kIpv4Bit, has_routes<kIpv6Bit>);
     a_.tell(DefaultRoutes{0});
     pass(30s);
-    EXPECT_TRUE(a_.mine().no_route);
+    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kNoRoute));
     EXPECT_EQ(owner(), kA);
     a_.peer_reports(GroupState::kStopped, 1, has_routes<kIpv4Bit>);
     pass(1s);
@@ -96,7 +96,7 @@ TEST_F(Past, ARouteThatGoesWithTheGroupIsNotMissed) {
     a_.kernel_says(GroupAnswer::kStopped);
     a_.tell(DefaultRoutes{0});
     pass(20s);
-    EXPECT_FALSE(a_.mine().no_route);
+    EXPECT_FALSE(a_.mine().conditions.has(ConditionKind::kNoRoute));
     EXPECT_EQ(a_.stored(StateFile::kRoutes), "4");
 }
 
@@ -107,7 +107,7 @@ TEST_F(Past, NorIsOneThatTheGroupBroughtLateAndLostEarly) {
     pass(20s);
     move_away();
     a_.kernel_says(GroupAnswer::kStopped);
-    EXPECT_FALSE(a_.mine().no_route);
+    EXPECT_FALSE(a_.mine().conditions.has(ConditionKind::kNoRoute));
 }
 
 TEST_F(Past, ARouteThatGoesWithTheCarrierIsMissed) {
@@ -117,7 +117,7 @@ TEST_F(Past, ARouteThatGoesWithTheCarrierIsMissed) {
     ASSERT_EQ(a_.mine().state, GroupState::kStopping);
     a_.tell(DefaultRoutes{0});
     pass(20s);
-    EXPECT_TRUE(a_.mine().no_route);
+    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kNoRoute));
 }
 
 TEST_F(Past, NoNeedForARouteIsInherited) {
@@ -126,7 +126,7 @@ TEST_F(Past, NoNeedForARouteIsInherited) {
         r.lost_routes = kIpv4Bit;
     });
     pass(20s);
-    EXPECT_FALSE(a_.mine().no_route);
+    EXPECT_FALSE(a_.mine().conditions.has(ConditionKind::kNoRoute));
 }
 
 TEST_F(Past, AnOlderPeerHasTimeToSayThatItLacksTheRouteToo) {
@@ -135,8 +135,10 @@ TEST_F(Past, AnOlderPeerHasTimeToSayThatItLacksTheRouteToo) {
     a_.tell(DefaultRoutes{0});
     pass(10500ms);
     EXPECT_EQ(a_.core().report().lost_routes, kIpv4Bit);
-    a_.peer_reports(GroupState::kStopped, 1,
-                    [](Report& r) { r.tests_itself = r.groups["g"].no_route = true; });
+    a_.peer_reports(GroupState::kStopped, 1, [](Report& r) {
+        r.tests_itself = true;
+        r.groups["g"].conditions.add({ConditionKind::kNoRoute});
+    });
     pass(20s);
     EXPECT_EQ(owner(), kA);
     a_.peer_reports(GroupState::kStopped, 1, silent);
@@ -147,9 +149,9 @@ TEST_F(Past, AnOlderPeerHasTimeToSayThatItLacksTheRouteToo) {
 TEST_F(Past, AClosedPortIsAProblemUntilTheChangeIsApplied) {
     learn_two_ports();
     see_ports({80, 8080}, {8080});
-    EXPECT_EQ(a_.mine().trouble_kind, TroubleKind::kPortClosed);
+    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kPortClosed));
     agree_on(2);
-    EXPECT_EQ(a_.mine().trouble, "");
+    EXPECT_EQ(a_.mine().conditions.remarks(), "");
     EXPECT_EQ(a_.mine().ports, (LearnedPorts{1, {80}, {}}));
 }
 
@@ -158,7 +160,7 @@ TEST_F(Past, AReloadMayCloseSomePortsButNotAll) {
     a_.tell(ipc::FilesStanding{2});
     const std::uint64_t run = a_.newest<TestPlan>().services.at("g").run;
     a_.tell(PortsSeen{"g", run, {80, 8080}, {80, 8080}, true, a_.now()});
-    EXPECT_EQ(a_.mine().trouble_kind, TroubleKind::kPortClosed);
+    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kPortClosed));
     a_.tell(PortsSeen{"g", run, {80, 8080}, {8080}, true, a_.now()});
     EXPECT_EQ(a_.mine().ports, (LearnedPorts{1, {80}, {}}));
 }
@@ -171,17 +173,17 @@ TEST_F(Past, AChangeExcusesNeitherADeafServiceNorAnotherEditNorALateLoss) {
     see_ports({80, 8080}, {8080});
     pass(11min);
     agree_on(2);
-    EXPECT_EQ(a_.mine().trouble_kind, TroubleKind::kPortClosed);
+    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kPortClosed));
     EXPECT_EQ(a_.mine().ports.resets, 0U);
 }
 
 TEST_F(Past, AFailureEndsWhenItsPortIsFreeAndNothingFailsBack) {
     fail_over({22, 80});
     pass(1min);
-    EXPECT_TRUE(a_.mine().start_failed);
+    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kStartFailed));
     a_.tell(PortsTaken{"g", {22}});
-    EXPECT_FALSE(a_.mine().start_failed);
-    EXPECT_EQ(a_.mine().last_failure, "");
+    EXPECT_FALSE(a_.mine().conditions.has(ConditionKind::kStartFailed));
+    EXPECT_EQ(a_.mine().conditions.detail(ConditionKind::kFailedBefore), "");
     pass(3min);
     EXPECT_EQ(owner(), kB);
 
@@ -199,9 +201,9 @@ TEST_F(Past, AFailureEndsWhenTheFilesPassTheirTestAgain) {
     fail_over({});
     a_.tell(ipc::FilesStanding{1, {{.group = "g", .failed_test = "a typo"}}});
     pass(1min);
-    EXPECT_TRUE(a_.mine().start_failed);
+    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kStartFailed));
     agree_on(1);
-    EXPECT_FALSE(a_.mine().start_failed);
+    EXPECT_FALSE(a_.mine().conditions.has(ConditionKind::kStartFailed));
 }
 
 TEST_F(Past, AFailureOfUnknownCauseStays) {
@@ -211,7 +213,7 @@ TEST_F(Past, AFailureOfUnknownCauseStays) {
     a_.tell(ipc::FilesStanding{1, {{.group = "g", .failed_test = "a later typo"}}});
     a_.tell(PortsTaken{"g", {}});
     agree_on(1);
-    EXPECT_TRUE(a_.mine().start_failed);
+    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kStartFailed));
 }
 
 TEST_F(Past, AFailedStopStays) {

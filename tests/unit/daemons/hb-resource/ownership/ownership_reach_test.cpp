@@ -92,9 +92,9 @@ TEST(OwnershipReach, LossOfCarrierMovesWhatLivesThereAfterAMoment) {
     a.tell(NoCarrier{{"eth1"}});
     a.run(100ms);
     EXPECT_EQ(owner(a), kA) << "another interface";
-    EXPECT_FALSE(a.mine().no_carrier);
+    EXPECT_FALSE(a.mine().conditions.is_unreachable());
     a.tell(NoCarrier{{"eth0"}});
-    EXPECT_TRUE(a.mine().no_carrier);
+    EXPECT_TRUE(a.mine().conditions.is_unreachable());
     a.run(9ms);
     EXPECT_EQ(owner(a), kA);
     a.run(1ms);
@@ -116,16 +116,17 @@ TEST(OwnershipReach, AGroupWithoutAPlaceHasNoCarrierWhereItLivedLast) {
     Scene a = running();
     a.tell(GroupPlaces{.group = "g", .problem = "eth0 is down"});
     a.tell(NoCarrier{{"eth0"}});
-    EXPECT_TRUE(a.mine().no_carrier);
+    EXPECT_TRUE(a.mine().conditions.is_unreachable());
     a.tell(GroupPlaces{.group = "g", .places = {{kVip.address, "eth1"}}});
-    EXPECT_FALSE(a.mine().no_carrier);
+    EXPECT_FALSE(a.mine().conditions.is_unreachable());
 }
 
 TEST(OwnershipReach, WithoutCarrierOnBothNothingMoves) {
     Scene a = running();
     a.tell(NoCarrier{{"eth0"}});
     a.run(5ms);
-    a.peer_reports(GroupState::kStopped, 100, [](Report& r) { r.groups["g"].no_carrier = true; });
+    a.peer_reports(GroupState::kStopped, 100,
+                   [](Report& r) { r.groups["g"].conditions.add({ConditionKind::kNoCarrier}); });
     a.run(200ms);
     EXPECT_EQ(owner(a), kA);
 }
@@ -363,7 +364,7 @@ TEST(OwnershipReach, WhoLetsGoOfAWantedGroupWithoutCarrierLosesIt) {
                                r.view = a.view().id;
                                r.groups["g"].state = GroupState::kStopped;
                                r.groups["g"].bar = version;
-                               r.groups["g"].no_carrier = true;
+                               r.groups["g"].conditions.add({ConditionKind::kNoCarrier});
                                return r;
                            }()});
     EXPECT_EQ(owner(a), kB) << "a moment for the others";

@@ -154,7 +154,8 @@ TEST_F(OwnershipRegroup, APartThatDoesNotStopBlocksTheGroupWhereItIs) {
     change(true, true);
     done(kPart, GroupAnswer::kFailed);
     EXPECT_EQ(scene.mine().state, GroupState::kRunning);
-    EXPECT_THAT(scene.mine().trouble, HasSubstr("a resource that you removed did not stop"));
+    EXPECT_THAT(scene.mine().conditions.remarks(),
+                HasSubstr("a resource that you removed did not stop"));
     EXPECT_EQ(scene.core().report().haresources, 0U);
     scene.forget();
     scene.tell(StopRequested{});
@@ -170,10 +171,10 @@ TEST_F(OwnershipRegroup, AGroupThatGivesItselfUpIsNotStoppedBeforeItsPartIs) {
     scene.tell(GroupDone{
         .group = "g", .answer = GroupAnswer::kStopped, .after_start = true, .detail = "test"});
     EXPECT_EQ(scene.mine().state, GroupState::kStopping);
-    EXPECT_TRUE(scene.mine().start_failed);
+    EXPECT_TRUE(scene.mine().conditions.has(ConditionKind::kStartFailed));
     done(kPart, GroupAnswer::kStopped);
     EXPECT_EQ(scene.mine().state, GroupState::kStopped);
-    EXPECT_TRUE(scene.mine().start_failed);
+    EXPECT_TRUE(scene.mine().conditions.has(ConditionKind::kStartFailed));
 }
 
 TEST_F(OwnershipRegroup, AGroupThatGivesItselfUpBesideAPartThatDoesNotStopIsBlocked) {
@@ -218,11 +219,12 @@ TEST_F(OwnershipRegroup, AGroupThatIsTakenOutAndDoesNotStopCanBeCleanedUp) {
 TEST_F(OwnershipRegroup, WhatIsDownIsAskedForWhatIsNew) {
     scene.tell(GroupDone{
         .group = "g", .answer = GroupAnswer::kStopped, .after_start = true, .detail = "test"});
-    ASSERT_TRUE(scene.mine().start_failed);
+    ASSERT_TRUE(scene.mine().conditions.has(ConditionKind::kStartFailed));
     scene.forget();
     change(true, true);
     EXPECT_EQ(scene.mine().state, GroupState::kUnknown);
-    EXPECT_FALSE(scene.mine().start_failed);  // that may be what was mended
+    EXPECT_FALSE(
+        scene.mine().conditions.has(ConditionKind::kStartFailed));  // that may be what was mended
     EXPECT_THAT(of<AskGroup>(), ElementsAre("g"));
     EXPECT_THAT(of<GroupReleased>(), ElementsAre(kPart));
 }

@@ -99,12 +99,12 @@ TEST_F(OwnershipReload, AGroupIsUncheckedWithItsFirstCheckAndWellWithoutTheLast)
     const auto reported = [&] { return scene.core().report().groups.at("g"); };
     to.checked = {"g"};
     scene.tell(NewSettings{to});
-    EXPECT_TRUE(reported().unchecked);
+    EXPECT_TRUE(reported().conditions.has(ConditionKind::kUnchecked));
     scene.tell(ipc::GroupsHealth{.ill = {{"g", "refused"}}});
-    EXPECT_EQ(reported().ill, "refused");
+    EXPECT_EQ(reported().conditions.detail(ConditionKind::kIll), "refused");
     to.checked.clear();
     scene.tell(NewSettings{to});
-    EXPECT_EQ(reported().ill, "");
+    EXPECT_EQ(reported().conditions.detail(ConditionKind::kIll), "");
 }
 
 TEST_F(OwnershipReload, InTouchItLetsGoAsEverWhenItLosesThat) {

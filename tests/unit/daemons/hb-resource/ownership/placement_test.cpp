@@ -20,8 +20,8 @@ Candidate with(Candidate c, bool Candidate::* flag, bool value = true) {
     return c;
 }
 
-Candidate with(Candidate c, Obstacle obstacle) {
-    c.obstacles |= Obstacles(obstacle);
+Candidate with(Candidate c, ConditionKind kind) {
+    c.conditions.add({kind});
     return c;
 }
 
@@ -34,7 +34,7 @@ Candidate sees(Candidate c, Connection connection) {
     c.connection = connection;
     return c;
 }
-const Connection kCut{.opinion = true, .obstacles = Obstacles(Obstacle::kNoCarrier), .blind = true},
+const Connection kCut{.opinion = true, .faults = {{ConditionKind::kNoCarrier}}},
     kOnePing{.opinion = true, .reached = 1, .sure = 1},
     kTwoPings{.opinion = true, .reached = 2, .sure = 2},
     kUnsurePings{.opinion = true, .reached = 2, .sure = 0};
@@ -45,11 +45,11 @@ Candidate better(Candidate c) {
 }
 
 TEST(Placement, ANodeWithoutHealthResultsComesLastExceptAtTheFirstStart) {
-    const Connection unchecked{.obstacles = Obstacles(Obstacle::kUnchecked), .blind = true};
+    const Connection unchecked{.faults = {{ConditionKind::kUnchecked}}};
     PlacementInput in{.preferred = kA, .members = {sees(node(kA), unchecked), node(kB), node(kC)}};
     EXPECT_EQ(choose(in, {})->owner, kA);
     in.row = Row{.owner = kC};
-    in.members[2].obstacles = Obstacles(Obstacle::kStandby);
+    in.members[2].conditions = {{ConditionKind::kStandby}};
     EXPECT_EQ(choose(in, {})->owner, kB);
     in.members[1].connection = unchecked;
     EXPECT_EQ(choose(in, {})->owner, kA);
@@ -70,8 +70,8 @@ std::vector<Case> cases() {
                unk = GroupState::kUnknown, failed = GroupState::kFailed;
     const Row a{.version = 1, .owner = kA}, b{.version = 1, .owner = kB};
     const Row b_pinned{.version = 1, .owner = kB, .pinned = true, .pinned_generation = 5};
-    const auto standby = Obstacle::kStandby, away = Obstacle::kGivesAway,
-               sfail = Obstacle::kStartFailed;
+    const auto standby = ConditionKind::kStandby, away = ConditionKind::kGivesAway,
+               sfail = ConditionKind::kStartFailed;
     const auto wanted = &Candidate::wanted;
     return {
         {"first: cold, preferred", {node(kA), node(kB)}, {}, true, 0},
@@ -229,16 +229,16 @@ TEST(Placement, InMaintenance) {
         {"nobody has it", {node(kA), node(kB)}, {}, kStays},
         {"the group already runs there", {node(kA), node(kB, run)}, {}, 1},
         {"it runs there, eligible or not",
-         {node(kA), with(node(kB, run), Obstacle::kStandby)},
+         {node(kA), with(node(kB, run), ConditionKind::kStandby)},
          {},
          1},
         {"of two the eligible one",
-         {with(node(kA, run), Obstacle::kStandby), node(kB, run)},
+         {with(node(kA, run), ConditionKind::kStandby), node(kB, run)},
          {},
          1},
-        {"owner on standby", {with(node(kA, run), Obstacle::kStandby), node(kB)}, a, kStays},
+        {"owner on standby", {with(node(kA, run), ConditionKind::kStandby), node(kB)}, a, kStays},
         {"owner let go", {node(kA, GroupState::kStopped, 1), node(kB)}, a, kStays},
-        {"start failed", {with(node(kA), Obstacle::kStartFailed), node(kB)}, a, kStays},
+        {"start failed", {with(node(kA), ConditionKind::kStartFailed), node(kB)}, a, kStays},
         {"wanted elsewhere", {node(kA, run), with(node(kB), &Candidate::wanted)}, a, kStays},
         {"better reach", {node(kA, run), better(node(kB))}, a, kStays},
         {"stop failed elsewhere", {node(kA, run), node(kB, GroupState::kFailed)}, a, 1},

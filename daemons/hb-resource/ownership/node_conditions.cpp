@@ -1,0 +1,151 @@
+#include "daemons/hb-resource/ownership/node_conditions.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace hb::resource {
+
+Conditions NodeConditions::own_faults(const Group& g) const {
+    using enum ConditionKind;
+    Conditions all;
+    const auto add = [&](ConditionKind kind, const std::string& text) {
+        if (!text.empty()) all.add({kind, cut_for_report(text)});
+    };
+    const auto can_announce = [this](const IpAddress& one) { return bgp_->can_announce(one); };
+    const auto is_dark = [this](const std::string& name) { return no_carrier_.contains(name); };
+    if (bgp_ && !known_.s.dropped.r4_session &&
+        !std::ranges::all_of(g.settings.routed, can_announce))
+        all.add({kNoSession});
+    else
+        all.add_if(std::ranges::any_of(g.addresses.interfaces, is_dark), kNoCarrier);
+    all.add_if(routes_.lacks_route(g), kNoRoute);
+    all.add_if(unchecked_.contains(g.settings.name) || (!bgp_ && !g.settings.routed.empty()),
+               kUnchecked);
+    if (const auto ill = ill_.find(g.settings.name); ill != ill_.end()) add(kIll, ill->second);
+    if (!g.starts.failed) add(kFailedBefore, g.starts.last_failure);
+    if (g.sickness.is_sick()) add(kSick, g.sickness.finding.text);
+    add(kFullDisk, g.sickness.full_disk);
+    add(kNoUnit, g.addresses.no_unit);
+    all.add_if_said(kUnready, g.copies.unready);
+    const ipc::GroupStanding& files = known_.files_of(g);
+    all.add_if_said(kFailedTest, files.failed_test);
+    all.add_if_said(kOldFiles, files.old_files);
+    add(kConflict, g.addresses.conflict);
+    add(g.status().provider_trouble_kind, g.status().provider_trouble);
+
+    // What follows would only name the symptoms of a stall.
+    add(g.sickness.needs_power_off ? kNeedsPowerOff : kStalled, g.sickness.stall);
+    if (!g.sickness.stall.empty()) return all;
+    add(g.status().trouble_kind, g.status().trouble);
+    if (g.state() == GroupState::kStarting || g.state() == GroupState::kStopping)
+        add(kSlow, g.status().last_line);
+    if (!g.ports.failing.empty() && g.is_active())
+        add(kPortClosed, fmt::format("nothing accepts connections on TCP port {} any more",
+                                     fmt::join(g.ports.failing, ", ")));
+    else if (!g.ports.failing.empty())
+        add(kPortBlocked,
+            fmt::format("the group's TCP port {} can no longer be reached over the network",
+                        fmt::join(g.ports.failing, ", ")));
+    return all;
+}
+
+Conditions NodeConditions::to_report(const Group& g) const {
+    using enum ConditionKind;
+    Conditions all = own_faults(g);
+    all.add_if(g.starts.failed || !g.addresses.problem.empty(), kStartFailed);
+    all.add_if(g.sickness.has_stepped_aside, kSteppedAside);
+    all.add_if(known_.is_regrouped(g), kRegrouped);
+    all.add_if_said(kNoData, g.copies.no_data);
+    // A service that runs has read its files already, and is not stopped for them.
+    if (g.state() == GroupState::kStopped) all.add_if_said(kNoFiles, known_.files_of(g).no_files);
+    return all;
+}
+
+Conditions NodeConditions::on(NodeId node, const Group& g) const {
+    using enum ConditionKind;
+    if (node != known_.s.self) return known_.conditions_of(node, g.settings.name);
+    Conditions all = to_report(g);
+    all.add_if(known_.departure.is_said(), kLeaving);
+    all.add_if(known_.is_on_standby(), kStandby);
+    all.add_if(contact_.is_isolated(), kIsolated);
+    all.add_if(g.wishes.move_away, kGivesAway);
+    return all;
+}
+
+// A peer's report of an earlier view counts too, because a new view repairs nothing.
+Conditions NodeConditions::faults_on(NodeId node, const Group& g) const {
+    using enum ConditionKind;
+    Conditions all;
+    if (node == known_.s.self) {
+        all = own_faults(g);
+    } else if (const auto& report = known_.peers.at(node).report) {
+        if (const auto said = report->groups.find(g.settings.name); said != report->groups.end())
+            for (const Condition& one : said->second.conditions)
+                if (one.effect.start != Outlook::kForbidden) all.add(one);
+    }
+    // H6: a route that no member has speaks against none of them.
+    const auto has_route = [&](const Member& m) { return routes_.is_better(m.node, node, g); };
+    if (all.has(kNoRoute) && known_.view && std::ranges::none_of(known_.view->members, has_route))
+        all.remove(kNoRoute);
+    if (known_.s.dropped.t4_health)
+        for (const ConditionKind kind : {kIll, kUnchecked})
+            all.remove(kind);
+    return all;
+}
+
+// ---- what the observers say
+
+void NodeConditions::health_is(const ipc::GroupsHealth& m) {
+    ill_.clear();
+    for (const ipc::GroupIll& one : m.ill)
+        ill_[one.group] = one.why;
+    unchecked_ = {m.unchecked.begin(), m.unchecked.end()};
+}
+
+void NodeConditions::bgp_is(const BgpState& m) {
+    const BgpState before = std::exchange(bgp_, m).value_or(BgpState{});
+    if (!m.trouble.empty() && m.trouble != before.trouble)
+        outbox_.say(Level::kWarn, "bgp-no-daemon", m.trouble);
+    const auto is_up = [](const BgpState& in, const std::string& neighbor) {
+        return std::ranges::any_of(in.sessions, [&](const BgpSession& one) {
+            return one.neighbor == neighbor && (one.ipv4 || one.ipv6);
+        });
+    };
+    for (const BgpSession& one : before.sessions)
+        if (is_up(before, one.neighbor) && !is_up(m, one.neighbor))
+            outbox_.say(Level::kWarn, "bgp-session-down",
+                        fmt::format("the BGP session with {} is down", one.neighbor));
+    for (const BgpSession& one : m.sessions)
+        if (is_up(m, one.neighbor) && !is_up(before, one.neighbor))
+            outbox_.say(Level::kInfo, "bgp-session-up",
+                        fmt::format("the BGP session with {} is established", one.neighbor));
+}
+
+void NodeConditions::checks_change(const std::set<GroupName>& before,
+                                   const std::set<GroupName>& now) {
+    std::erase_if(ill_, [&](const auto& one) { return !now.contains(one.first); });
+    std::erase_if(unchecked_, [&](const GroupName& name) { return !now.contains(name); });
+    std::ranges::set_difference(now, before, std::inserter(unchecked_, unchecked_.end()));
+}
+
+void NodeConditions::carriers_are(const NoCarrier& m) {
+    for (const std::string& name : m.interfaces)
+        if (!no_carrier_.contains(name))
+            outbox_.say(
+                Level::kWarn, "service-no-carrier",
+                fmt::format(
+                    "{} has no carrier: clients cannot reach the groups that use this interface",
+                    name),
+                {{"HB_LINK", name}});
+    for (const std::string& name : no_carrier_)
+        if (!m.interfaces.contains(name))
+            outbox_.say(Level::kInfo, "service-carrier",
+                        fmt::format("{} has a carrier again", name), {{"HB_LINK", name}});
+    no_carrier_ = m.interfaces;
+}
+
+}  // namespace hb::resource

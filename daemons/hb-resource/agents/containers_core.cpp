@@ -59,7 +59,8 @@ class CarePlanner {
     void decide(NotedContainer& noted, CarePlan& plan) const {
         if (noted.is_done) return;
         const EngineContainer* const container = find(noted);
-        if (container != nullptr && may_be_failed_job(noted, *container)) {
+        noted.is_left_failed = container != nullptr && may_be_failed_job(noted, *container);
+        if (noted.is_left_failed) {
             plan.ailing = fmt::format("{}. If it is meant to, add jobs={}",
                                       what_is_wrong(noted, container), noted.service);
             return;
@@ -236,7 +237,7 @@ void note_containers(ContainerNote& note, const Containers& all) {
     }
     std::erase_if(note.containers, [&](const NotedContainer& noted) {
         const bool is_gone = std::ranges::count(all, noted.id, &EngineContainer::id) == 0;
-        const bool is_missed = noted.is_wanted && !noted.is_done;
+        const bool is_missed = noted.is_wanted && !noted.is_done && !noted.is_left_failed;
         // The admin may have taken its service out of the stack.
         if (is_missed && (is_gone || noted.ending == RunEnding::kStopped))
             note.knows_services = false;
@@ -285,7 +286,7 @@ bool has_failed_unseen(ContainerNote& note, const std::set<std::string>& alive,
                        const CareRules& rules, MonoTime now) {
     bool has_failed = false;
     for (NotedContainer& noted : note.containers) {
-        if (!noted.is_wanted || noted.is_done) continue;
+        if (!noted.is_wanted || noted.is_done || noted.is_left_failed) continue;
         if (alive.contains(noted.id)) {
             noted.down_since = kForever;
             continue;

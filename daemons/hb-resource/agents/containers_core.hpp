@@ -72,6 +72,7 @@ struct NotedContainer {
     MonoTime down_since = kForever;
     RunEnding ending{};
     bool is_done = false;
+    bool is_left_failed = false;  // it may be a job, so it is only reported
     bool is_overdue =
         false;  // it was down in maintenance, whose end is the end of the admin's work
     // These outlast a run.

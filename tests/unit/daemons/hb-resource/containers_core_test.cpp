@@ -135,6 +135,14 @@ TEST_F(ContainerCare, AHelperThatFailsAtOnceIsOnlyReportedUnlessItIsNeeded) {
     EXPECT_EQ(ends(1, 2s), "");
 }
 
+TEST_F(ContainerCare, AHelperThatHasFailedIsNeverMissed) {
+    begin("");
+    EXPECT_EQ(ends(1, 2s), " ailing");
+    EXPECT_FALSE(has_failed_unseen(note_, {"web"}, rules_, now_ + 1h));
+    all_.pop_back();
+    EXPECT_EQ(after(1h), "");
+}
+
 TEST_F(ContainerCare, ADeploymentMayTakeLongButNotForEver) {
     begin("always");
     rules_.is_deploying = true;

@@ -162,6 +162,7 @@ daemon_sources += files(
   'hb-master/group_files/host_trees.cpp', 'hb-master/group_files/tree_access.cpp',
   'hb-master/group_files/tree_commands.cpp', 'hb-master/group_files/tree_scan.cpp',
   'hb-master/group_files/tree_switch.cpp', 'hb-master/group_files/tree_work.cpp',
+  'hb-resource/agents/docker_store.cpp',
 )
 
 common_deps = [

@@ -21,5 +21,6 @@ install_data('ha-suite.sysusers', rename: 'ha-suite.conf',
 install_data('ha-suite.tmpfiles', rename: 'ha-suite.conf',
   install_dir: get_option('prefix') / 'lib/tmpfiles.d')
 install_data('postgresql.conf', rename: 'ha-suite.conf', install_dir: unit_dir / 'postgresql.service.d')
+install_data('docker.conf', rename: 'ha-suite-policies.conf', install_dir: unit_dir / 'docker.service.d')
 install_data('load-watchdog', 'reload-databases', 'restart-after-upgrade',
   install_dir: libexec_dir, install_mode: 'rwxr-xr-x')

@@ -34,6 +34,7 @@ EXTRAS = '''services:
   tool: {image: localhost/web, volumes: [/srv/runs:/runs], command: sh -c 'echo tool >>/runs/starts; false'}
   spare: {image: localhost/web, command: busybox sleep 1000, stop_signal: SIGKILL, restart: always, scale: REPLICAS}
 '''
+AGENT = '/usr/libexec/ha-suite/hb-agent'
 COMPOSE = 'env -C /srv/app docker compose'
 
 
@@ -132,12 +133,17 @@ def dockerd_does_not_answer_for_a_while(site):
 
 @Stack.ending
 def the_stack_does_not_run_twice_after_a_power_failure(site):
+    """The power fails before the suite has seen the new worker. A container that is not the cluster's comes back."""
+    shell(site.owner, 'docker run -d --name other --restart always localhost/web busybox sleep 1000')
+    shell(site.owner, f'ln -sf /bin/true {AGENT}; sleep 10')  # a call may still be running
     site.expect_start('worker', f'{COMPOSE} up -d --no-deps --force-recreate --timeout 0 worker')
-    time.sleep(AFTERMATH)
     site.owner.run('systemctl', 'disable', c.UNIT)  # only the engine can start anything at the next boot
     before = starts(site.owner)
+    policy = shell(site.owner, f'kill -STOP $(pidof hb-master hb-resource); ln -sf hb-suite {AGENT}; '
+                               'docker inspect --format={{.HostConfig.RestartPolicy}} app-worker-1')
+    check('always' in policy, 'the suite has seen the new container')
     site.owner.power_off()
     site.client.wait_served(site.standby)
     site.hosts.switch_on(site.owner)
-    check(not site.owner.run('docker', 'ps', '--quiet') and starts(site.owner) == before,
-          'the engine has revived a container')
+    running = site.owner.run('docker', 'ps', '--format={{.Names}}').split()
+    check(running == ['other'] and starts(site.owner) == before, f'the engine has revived {running}')

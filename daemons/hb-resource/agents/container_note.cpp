@@ -25,8 +25,9 @@ namespace hb::agent {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NotedContainer, id, service, project, is_wanted,
                                                 is_needed, policy, started_at, alive_since,
-                                                down_since, ending, is_done, is_overdue,
-                                                crashing_since, tried_at, retries, short_runs)
+                                                down_since, ending, is_done, is_left_failed,
+                                                is_overdue, crashing_since, tried_at, retries,
+                                                short_runs)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ContainerNote, containers, deploying_since,
                                                 knows_services, is_starting)
 
@@ -38,6 +39,11 @@ std::string kept_text(const std::string& path) {
 
 std::string policies_directory() {
     return fmt::format("{}/restart-policies", kStateDir);
+}
+
+void keep_text(const std::string& path, const std::string& text) {
+    ::mkdir(policies_directory().c_str(), 0700);
+    if (const auto kept = runtime::replace_durably(path, text); !kept) say(kept.error().text);
 }
 
 // There is one file for each service, so deployments leave nothing behind.
@@ -78,11 +84,8 @@ void write_container_note(const Call& call, const ContainerNote& note) {
 
 void keep_restart_policy(const EngineContainer& container) {
     if (container.is_one_off || kept_restart_policy(container) == container.restart_policy) return;
-    ::mkdir(policies_directory().c_str(), 0700);
-    const auto kept = runtime::replace_durably(
-        policy_path(container),
-        fmt::format("{} {}\n", container.definition, container.restart_policy));
-    if (!kept) say(kept.error().text);
+    keep_text(policy_path(container),
+              fmt::format("{} {}\n", container.definition, container.restart_policy));
 }
 
 std::string kept_restart_policy(const EngineContainer& container) {
@@ -90,6 +93,18 @@ std::string kept_restart_policy(const EngineContainer& container) {
     std::string_view rest = text;
     if (take_until(rest, ' ') != container.definition) return {};
     return std::string(take_until(rest, '\n'));
+}
+
+bool has_kept_policy(const EngineContainer& container) {
+    return !kept_text(policy_path(container)).empty();
+}
+
+void keep_docker_root(const std::string& directory) {
+    if (directory != kept_docker_root()) keep_text(policies_directory() + "/root", directory);
+}
+
+std::string kept_docker_root() {
+    return kept_text(policies_directory() + "/root");
 }
 
 }  // namespace hb::agent

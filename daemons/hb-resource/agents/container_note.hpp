@@ -16,5 +16,11 @@ void write_container_note(const Call& call, const ContainerNote& note);
 // A restart policy that is turned off is kept on disk, because its container outlives a boot.
 void keep_restart_policy(const EngineContainer& container);
 [[nodiscard]] std::string kept_restart_policy(const EngineContainer& container);
+// Whether that has been done for any version of the container's service.
+[[nodiscard]] bool has_kept_policy(const EngineContainer& container);
+
+// The directory of Docker's files. It is empty unless Docker has had to be asked.
+void keep_docker_root(const std::string& directory);
+[[nodiscard]] std::string kept_docker_root();
 
 }  // namespace hb::agent

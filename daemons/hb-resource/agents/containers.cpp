@@ -16,6 +16,7 @@
 #include "common/config/script_facts.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-resource/agents/container_note.hpp"
+#include "daemons/hb-resource/agents/docker_store.hpp"
 #include "daemons/hb-resource/agents/engine.hpp"
 #include "daemons/hb-resource/agents/json_text.hpp"
 
@@ -239,6 +240,7 @@ Answer monitor_containers(const Call& call) {
     ContainerNote note = read_container_note(call);
     const auto all = take_containers(engine, note);
     if (!all) return judge_by_processes(note, call, all.error().text);
+    note_docker_root(engine, *all);
     const bool is_any_active = std::ranges::any_of(*all, &EngineContainer::is_active);
     // A probe asks whether anything is here, or else whether it could be.
     if (call.is_probe && is_any_active) return {};

@@ -38,6 +38,8 @@ Duration length_of_run(const nlohmann::json& container) {
     return std::chrono::seconds(seconds("/State/FinishedAt") - seconds("/State/StartedAt"));
 }
 
+}  // namespace
+
 EngineContainer inspected_container(const nlohmann::json& said) {
     const nlohmann::json::json_pointer ports("/HostConfig/PortBindings");
     EngineContainer container{
@@ -67,8 +69,6 @@ EngineContainer inspected_container(const nlohmann::json& said) {
         container.restart_policy += ":" + most;
     return container;
 }
-
-}  // namespace
 
 Engine::Engine(const Call& call) : call_(call), program_(call["engine"]) {
     if (program_.empty())
@@ -113,19 +113,23 @@ Result<Containers> Engine::candidates() const {
     return all;
 }
 
+bool Engine::is_made_here(const EngineContainer& container) const {
+    std::error_code none;
+    return stack_ && !container.project.empty() &&
+           std::filesystem::weakly_canonical(container.directory, none) == stack_->place().home;
+}
+
 // What has belonged to the stack still does, whatever has become of its files. Compose is asked
 // only about other containers that may be the stack's.
 std::set<std::string> Engine::own_projects(const Containers& all, const ContainerNote& note) {
     if (!call_["project"].empty()) return {call_["project"]};
     std::set<std::string> projects;
     std::set<std::string> made_here;
-    std::error_code none;
     for (const EngineContainer& container : all) {
         if (std::ranges::count(note.containers, container.id, &NotedContainer::id) > 0 ||
             std::ranges::count(note.containers, container.project, &NotedContainer::project) > 0)
             projects.insert(container.project);
-        if (std::filesystem::weakly_canonical(container.directory, none) == stack()->place().home)
-            made_here.insert(container.project);
+        if (is_made_here(container)) made_here.insert(container.project);
     }
     if (all.empty() || (!projects.empty() && std::ranges::includes(projects, made_here)))
         return projects;
@@ -148,8 +152,14 @@ std::set<std::string> Engine::own_projects(const Containers& all, const Containe
 Result<Containers> Engine::containers(const ContainerNote& note) {
     auto all = candidates();
     if (!all) return all;
-    const auto projects = stack_ ? own_projects(*all, note) : std::set<std::string>();
-    std::erase_if(*all, [&](const EngineContainer& container) {
+    return own_among(std::move(*all), note);
+}
+
+Containers Engine::own_among(Containers all, const ContainerNote& note) {
+    if (stack_)
+        std::erase_if(all, [](const EngineContainer& each) { return each.project.empty(); });
+    const auto projects = stack_ ? own_projects(all, note) : std::set<std::string>();
+    std::erase_if(all, [&](const EngineContainer& container) {
         return container.name != call_["name"] && !projects.contains(container.project);
     });
     return all;

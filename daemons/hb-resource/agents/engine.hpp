@@ -1,6 +1,7 @@
 // Engine: the commands of Docker or Podman, for the containers of one resource. It decides nothing.
 #pragma once
 
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
 #include <string>
@@ -13,6 +14,8 @@
 
 namespace hb::agent {
 
+[[nodiscard]] EngineContainer inspected_container(const nlohmann::json& said);
+
 class Engine {
   public:
     explicit Engine(const Call& call);
@@ -21,6 +24,9 @@ class Engine {
     [[nodiscard]] Result<Containers> containers(const ContainerNote& note = {});
     // This is quicker, but includes the containers of other stacks.
     [[nodiscard]] Result<Containers> candidates() const;
+    [[nodiscard]] Containers own_among(Containers all, const ContainerNote& note);
+    // Whether compose has made it from the stack's directory.
+    [[nodiscard]] bool is_made_here(const EngineContainer& container) const;
     [[nodiscard]] RunEnding ending_of(const EngineContainer& container) const;
     // Returns what a start would lack on this host, or the empty text.
     [[nodiscard]] std::string what_is_missing(const Containers& all);

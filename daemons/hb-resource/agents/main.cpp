@@ -1,5 +1,5 @@
 // hb-agent: the agents whose system calls may hang, as OCF agents. `hb-agent TYPE ACTION`, or by a
-// link that is named like the type: `TYPE ACTION`.
+// link that is named like the type: `TYPE ACTION`. docker.service runs `hb-agent --before-docker`.
 #include <cstdio>
 #include <cstdlib>
 #include <string>
@@ -8,6 +8,7 @@
 
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-resource/agents/docker_store.hpp"
 #include "daemons/hb-resource/agents/run.hpp"
 #include "daemons/programs.hpp"
 
@@ -53,11 +54,12 @@ int hb::agent_main(int argc, char** argv) {
         return static_cast<int>(Code::kSuccess);
     }
     if (is_named) words.insert(words.begin(), program);
-    if (words.size() != 2) {
+    const bool is_for_docker = words.size() == 1 && words[0] == "--before-docker";
+    if (words.size() != 2 && !is_for_docker) {
         std::fputs(help(program, is_named).c_str(), stderr);
         return static_cast<int>(Code::kWrongArguments);
     }
-    const Answer answer = answer_to(words[0], words[1]);
+    const Answer answer = is_for_docker ? before_docker_starts() : answer_to(words[0], words[1]);
     if (!answer.reason.empty()) say("ocf-exit-reason:" + answer.reason);
     return static_cast<int>(answer.code);
 }

@@ -169,6 +169,7 @@ daemon_sources += files(
   'hb-agent/compose.cpp',
   'hb-agent/container_note.cpp',
   'hb-agent/containers_core.cpp',
+  'hb-agent/docker_store.cpp',
   'hb-agent/engine.cpp',
   'hb-agent/filesystem_core.cpp',
   'hb-agent/filesystem_stop.cpp',

@@ -16,6 +16,7 @@
 #include "common/config/host/script_facts.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-agent/container_note.hpp"
+#include "daemons/hb-agent/docker_store.hpp"
 #include "daemons/hb-agent/engine.hpp"
 #include "daemons/hb-agent/json_text.hpp"
 
@@ -236,6 +237,7 @@ Answer monitor_containers(const Call& call) {
     ContainerNote note = read_container_note(call);
     const auto all = take_containers(engine, note);
     if (!all) return judge_by_processes(note, call, all.error().text);
+    note_docker_root(engine, *all);
     const bool is_any_active = std::ranges::any_of(*all, &EngineContainer::is_active);
     // A probe asks whether anything is here, or else whether it could be.
     if (call.is_probe && is_any_active) return {};

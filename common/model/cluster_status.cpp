@@ -744,36 +744,4 @@ bool differ(const ClusterStatus& a, const ClusterStatus& b) {
     return without_ages(a) != without_ages(b);
 }
 
-// An owner that was out of sight, and still runs the group under the same transition, never
-// stopped it.
-void StatusAges::continue_run(const GroupSummary& group, Seen& entry) {
-    for (const auto& [node, state] : group.by_node)
-        if (state != GroupState::kRunning && state != GroupState::kUnknown) entry.runs.erase(node);
-    if (group.state != GroupState::kRunning || !group.owner || !group.transition) return;
-    Run& run = entry.runs[*group.owner];
-    if (run.transition == group.transition) entry.since = run.since;
-    run = {group.transition, entry.since};
-}
-
-void StatusAges::fill(ClusterStatus& status, MonoTime now) {
-    std::map<GroupName, Seen> seen;
-    for (GroupSummary& group : status.groups) {
-        Seen entry{group.owner, group.state, now};
-        const auto before = seen_.find(group.name);
-        if (before != seen_.end() && before->second.owner == group.owner &&
-            before->second.state == group.state)
-            entry.since = before->second.since;
-        if (before != seen_.end()) entry.runs = std::move(before->second.runs);
-        continue_run(group, entry);
-        group.age = std::max(now - entry.since, Duration(0));
-        if (is_down(status, group)) {
-            entry.down_since =
-                before == seen_.end() ? now : before->second.down_since.value_or(now);
-            group.down_for = std::max(now - *entry.down_since, Duration(0));
-        }
-        seen.emplace(group.name, std::move(entry));
-    }
-    seen_ = std::move(seen);
-}
-
 }  // namespace hb

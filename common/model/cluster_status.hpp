@@ -141,7 +141,7 @@ struct GroupSummary {
     std::vector<IpAddress> routed = {};     // its addresses that BGP announces
     // For people: "10.0.0.5, 10.0.0.6". A long list is cut. Older daemons leave it empty.
     std::string addresses = {};
-    // For how long is_down() has held, through all attempts to start the group.
+    // For how long clients have been without it, through all attempts to start the group.
     std::optional<Duration> down_for = {};
     // Older daemons have these two only within `reason`.
     std::string waits_for = {};                     // `blocked_by` in words
@@ -151,6 +151,7 @@ struct GroupSummary {
     std::map<NodeId, Conditions> conditions = {};  // as the nodes that are heard report them
     bool is_stopped = false;   // by an admin (O1)
     bool order_known = false;  // all nodes that are heard, and take orders, agree on that
+    bool is_outage = false;    // it is down, and not just for a planned move or its first start
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     [[nodiscard]] const Conditions& on(NodeId node) const;
     // Returns the detail for each node that has this condition.
@@ -166,7 +167,7 @@ struct GroupSummary {
               HB_F(failing_checks, Most{limits::kNodes}),
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(addresses), HB_F(down_for),
               HB_F(slow_stop), HB_F(maintenance_by_admin), HB_F(conditions, Translated{}),
-              HB_F(is_stopped), HB_F(order_known))
+              HB_F(is_stopped), HB_F(order_known), HB_F(is_outage))
 };
 
 // Appends to `reason` and `remarks`.
@@ -248,7 +249,7 @@ struct ClusterStatus {
     std::optional<WitnessSummary> witness;  // none: ha.cf names none
     bool is_removing = false;  // what a reload took out of haresources is not gone from this node
     // Keys of the problems that are still young enough to be steps of a change
-    // (common/status/passing.hpp). The daemons of 0.1.0 do not know of those.
+    // (common/status/verdict.hpp). The daemons of 0.1.0 do not know of those.
     std::vector<std::uint64_t> passing = {};
     bool knows_passing = false;
     std::vector<DataSummary> data = {};        // in the order of haresources
@@ -289,7 +290,7 @@ struct ConfiguredGroup {
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
-// `groups` in the order of haresources. `age` of the groups stays empty (StatusAges).
+// `groups` in the order of haresources. `age` of the groups stays empty.
 [[nodiscard]] ClusterStatus compose_status(const StatusView& view,
                                            const std::vector<ConfiguredGroup>& groups,
                                            MonoTime now);
@@ -303,27 +304,5 @@ void note_older_daemons(ClusterStatus& status);
 
 // Do they differ in anything but ages? (Is there something to tell those who watch?)
 [[nodiscard]] bool differ(const ClusterStatus& a, const ClusterStatus& b);
-
-// Remembers since when each group is where it is. To be shown every status composed after a change.
-class StatusAges {
-  public:
-    void fill(ClusterStatus& status, MonoTime now);
-
-  private:
-    struct Run {
-        TransitionId transition;
-        MonoTime since{};
-    };
-    struct Seen {
-        std::optional<NodeId> owner;
-        GroupState state{};
-        MonoTime since{};
-        std::optional<MonoTime> down_since = {};
-        std::map<NodeId, Run> runs = {};  // that no node has reported as ended
-    };
-    static void continue_run(const GroupSummary& group, Seen& entry);
-
-    std::map<GroupName, Seen> seen_;
-};
 
 }  // namespace hb

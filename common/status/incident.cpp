@@ -111,6 +111,23 @@ const char* to_string(Level level) {
                            {kCrit, "critical"}});
 }
 
+Event reason_event(const ClusterStatus& status, const GroupSummary& group) {
+    const bool runs = group.state == GroupState::kRunning || group.state == GroupState::kStarting;
+    const std::string state = group.state == GroupState::kFailed ? "has failed"
+                              : group.state == GroupState::kUnknown
+                                  ? "is in an unknown state"
+                                  : fmt::format("is {}", to_string(group.state));
+    Event event{"group-reason",
+                runs ? Level::kInfo : Level::kWarn,
+                fmt::format("group {} {}. Reason: {}", group.shown(), state, group.reason),
+                {{"HB_GROUP", group.name}, {"HB_STATE", to_string(group.state)}}};
+    if (!group.label.empty()) event.fields.emplace_back("HB_LABEL", group.label);
+    if (group.owner) event.fields.emplace_back("HB_NODE", status.nodes.at(rank(*group.owner)).name);
+    if (group.transition) event.fields.emplace_back("HB_TRANSITION", to_string(group.transition));
+    event.fields.emplace_back("HB_REASON", group.reason);
+    return event;
+}
+
 std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& after) {
     std::vector<Event> news;
     for (const GroupSummary& group : before.groups)
@@ -131,23 +148,7 @@ std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& aft
         }
         if (group.reason.empty() || (old != before.groups.end() && old->reason == group.reason))
             continue;
-        const bool runs =
-            group.state == GroupState::kRunning || group.state == GroupState::kStarting;
-        const std::string state = group.state == GroupState::kFailed ? "has failed"
-                                  : group.state == GroupState::kUnknown
-                                      ? "is in an unknown state"
-                                      : fmt::format("is {}", to_string(group.state));
-        Event event{"group-reason",
-                    runs ? Level::kInfo : Level::kWarn,
-                    fmt::format("group {} {}. Reason: {}", group.shown(), state, group.reason),
-                    {{"HB_GROUP", group.name}, {"HB_STATE", to_string(group.state)}}};
-        if (!group.label.empty()) event.fields.emplace_back("HB_LABEL", group.label);
-        if (group.owner)
-            event.fields.emplace_back("HB_NODE", after.nodes.at(rank(*group.owner)).name);
-        if (group.transition)
-            event.fields.emplace_back("HB_TRANSITION", to_string(group.transition));
-        event.fields.emplace_back("HB_REASON", group.reason);
-        news.push_back(std::move(event));
+        news.push_back(reason_event(after, group));
     }
     return news;
 }

@@ -26,6 +26,8 @@ struct Incident {
 // The same, and what was decided.
 [[nodiscard]] bool is_told(const Event& event);
 
+// Says why the group is where it is.
+[[nodiscard]] Event reason_event(const ClusterStatus& status, const GroupSummary& group);
 // What one status says of groups that the one before did not, and that no event tells: why they are
 // where they are.
 [[nodiscard]] std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& after);

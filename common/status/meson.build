@@ -8,7 +8,6 @@ common_sources += files(
   'group_problems.cpp',
   'host_problems.cpp',
   'node_problems.cpp',
-  'passing.cpp',
   'problem.cpp',
   'remedies.cpp',
   'route_problems.cpp',

@@ -79,13 +79,6 @@ std::vector<ConfiguredGroup> configured_groups(const config::Settings& settings)
     return groups;
 }
 
-std::vector<GroupName> group_names(const config::Settings& settings) {
-    std::vector<GroupName> names;
-    for (const config::Group& g : settings.groups)
-        names.push_back(g.name);
-    return names;
-}
-
 bool has_no_arp(const StatusView& view, const GroupName& group) {
     return std::ranges::any_of(view.nodes, [&](const NodeView& node) {
         if (!node.report) return false;
@@ -110,21 +103,19 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
       groups_(configured_groups(setup.settings)),
       names_(setup.settings),
       edge_(setup.settings.nodes),
-      history_(group_names(setup.settings), wall_ns()),
-      outages_(setup.self, setup.settings.nodes),
-      recorder_(setup.stored.load(StateFile::kOutages, proto::decode<OutageRecord>,
-                                  [&host](const Event& lost) { host.log(lost); }),
-                setup.respawned(), host.now(), wall_ms()),
+      history_(setup.self, setup.settings,
+               setup.stored.load(StateFile::kOutages, proto::decode<OutageRecord>,
+                                 [&host](const Event& lost) { host.log(lost); }),
+               setup.respawned(), instant(host.now())),
       pings_here_(setup.settings.pings),
       ipfail_news_(setup.self),
       release_(host.clock(), [this]() noexcept { release(); }),
-      passing_ends_(host.clock(), [this]() noexcept { control_.changed(); }),
+      next_look_(host.clock(), [this]() noexcept { control_.changed(); }),
       control_(
-          host, std::move(clients), us, names_, [this](MonoTime now) { return compose(now); },
+          host, std::move(clients), us, names_, [this](MonoTime now) { return describe(now); },
+          [this](MonoTime now) { return look(now); },
           [this](const std::string& name) { return parameter(setup_.settings, name); },
-          [this](const GroupName& group) {
-              return history_.tell(names_.real(group), core_.status());
-          },
+          [this](const GroupName& group) { return history_.why(group, core_.status()); },
           [this](const ipc::AdminRequest& request) { to_resource(request); },
           [this](const FilesRequest& request) { handle(request); }),
       change_(
@@ -136,16 +127,16 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
 }
 
 void MembershipDaemon::save_outages() {
-    if (recorder_.take_change())
-        host_.tell_master(ipc::Store{StateFile::kOutages, proto::encode(recorder_.record())});
+    if (history_.take_change())
+        host_.tell_master(ipc::Store{StateFile::kOutages, proto::encode(history_.record())});
 }
 
-std::int64_t MembershipDaemon::wall_ns() const {
-    const runtime::WallTime now = host_.clock().wall_time();
-    return now.seconds * 1'000'000'000 + now.nanoseconds;
+Instant MembershipDaemon::instant(MonoTime now) const {
+    const runtime::WallTime wall = host_.clock().wall_time();
+    return {now, wall.seconds * 1'000'000'000 + wall.nanoseconds};
 }
 
-ClusterStatus MembershipDaemon::compose(MonoTime now) {
+ClusterStatus MembershipDaemon::compose(MonoTime now) const {
     const StatusView view = core_.status();
     ClusterStatus status = compose_status(view, groups_, now);
     if (setup_.settings.has_quorum()) status.quorum = quorum_in(view);
@@ -171,19 +162,23 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
     status.data = summarize_data(view, setup_.settings);
     status.pings = pings_here_.summaries(now);
     status.readiness = readiness_;
-    outages_.explain(status);
     note_slow_stops(status, view, setup_.settings);
     note_failing_checks(status, setup_.settings);
-    ages_.fill(status, now);
-    names_.hide_in(status);  // the keys of passing problems are made of the names that tools see
-    passing_.fill(status, now);
-    const auto is_lost = [this](const GroupName& group) {
-        return outages_.is_gone_with_its_node(names_.real(group));
-    };
-    recorder_.look(status, is_lost, now, wall_ms());
+    names_.hide_in(status);
+    return status;
+}
+
+ClusterStatus MembershipDaemon::describe(MonoTime now) const {
+    ClusterStatus status = compose(now);
+    history_.describe(status, instant(now));
+    return status;
+}
+
+ClusterStatus MembershipDaemon::look(MonoTime now) {
+    ClusterStatus status = compose(now);
+    history_.look(status, instant(now));
     save_outages();
-    status.outages = recorder_.record();
-    passing_ends_.arm(std::min(passing_.next_deadline(), recorder_.next_deadline()));
+    next_look_.arm(history_.next_deadline());
     return status;
 }
 
@@ -226,7 +221,7 @@ void MembershipDaemon::on_neighbour_gone(Program neighbour) noexcept {
     if (neighbour == Program::kComm && comm_behind_) release();
     if (neighbour != Program::kResource) return;
     pending_.clear();
-    history_.lost_track(setup_.self, wall_ns());
+    history_.see_resource_gone(instant(host_.now()));
     control_.resource_gone();
     handle(ResourceGone{});
     if (leaving_) host_.exit(*leaving_);
@@ -306,8 +301,9 @@ void MembershipDaemon::look_at_topics(const PeerFrame& frame) {
             look_at_report(peer, *report);
         } else if (const auto* checks = std::get_if<ChecksTopic>(&value)) {
             look_at_checks(*checks);
-            control_.figures_changed();
         }
+        // The core is silent about some topics, but History must see the problems in them begin.
+        if (!std::holds_alternative<PingReport>(value)) control_.changed();
     }
 }
 
@@ -317,25 +313,11 @@ void MembershipDaemon::look_at_checks(const ChecksTopic& checks) {
 }
 
 void MembershipDaemon::look_at_report(NodeId node, const Report& report) {
-    history_.see(node, report, wall_ns());
-    const auto shown = [this](const GroupName& name) {
-        const auto group = std::ranges::find(groups_, name, &ConfiguredGroup::name);
-        return group == groups_.end() ? name : group->shown();
-    };
-    for (const Event& e : outages_.see(node, report, host_.now(), shown)) {
-        node == setup_.self || Outages::is_logged_here(e) ? say(e) : control_.tell(e);
-        for (const auto& [field, value] : e.fields)
-            if (e.id == "split-brain" && field == "HB_GROUP")
-                recorder_.see_split_brain(names_.shown(value), setup_.settings.node_name(node),
-                                          wall_ms());
-    }
-    recorder_.see(node, report);
-    for (Outages::Gap& gap : outages_.take_gaps()) {
-        gap.group = names_.shown(gap.group);
-        recorder_.see(gap);
-    }
-    for (const Event& e : group_news_.see(node, setup_.settings.node_name(node), report, shown))
-        control_.tell(e);
+    const History::Events events = history_.see(node, report, instant(host_.now()));
+    for (const Event& event : events.logged)
+        say(event);
+    for (const Event& event : events.told)
+        control_.tell(event);
 }
 
 void MembershipDaemon::from_resource(const ipc::ResourceToMembership& message) {
@@ -437,9 +419,10 @@ void MembershipDaemon::carried_out(const std::vector<MembershipAction>& actions)
 }
 
 void MembershipDaemon::look_at_silence(NodeId node) {
-    history_.see_silence(node, wall_ns());
-    if (outages_.is_lost(node)) return;
-    outages_.lost(node, core_.status().nodes.at(rank(node)).last_heard.value_or(host_.now()));
+    if (history_.is_silent(node)) return;
+    const MonoTime now = host_.now();
+    history_.see_silence(node, core_.status().nodes.at(rank(node)).last_heard.value_or(now),
+                         instant(now));
 }
 
 // ---- control socket, the end
@@ -471,8 +454,8 @@ void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {
     const config::Settings& s = setup_.settings;
     groups_ = configured_groups(s);
     names_ = config::ShownNames(s);
-    history_.keep(group_names(s));
-    recorder_.see_reload(host_.now());
+    history_.see_reload(s, host_.now());
+    control_.changed();
     if (s.health.empty() && !before.settings.health.empty()) handle(ChecksTopic{});
     const auto as_hosts = [](const config::PingNode& p) {
         return std::tuple(p.name, p.members, p.is_group, p.v6);
@@ -481,7 +464,6 @@ void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {
         pings_here_.configure(s.pings);
         ipfail_news_.forget_ping_nodes();
         pings_renumbered_ = true;
-        control_.changed();
     }
     handle(NewTimings{.keepalive = s.keepalive,
                       .warntime = s.warntime,
@@ -506,8 +488,8 @@ void MembershipDaemon::on_master(const ipc::MasterToDaemon& message) noexcept {
 }
 
 void MembershipDaemon::on_stop(skeleton::Host&) noexcept {
-    std::ignore = compose(host_.now());  // so that the record has the last handover
-    recorder_.stop(host_.now());
+    look(host_.now());  // so that the record has the last handover
+    history_.stop(host_.now());
     save_outages();
     leave(0);
 }

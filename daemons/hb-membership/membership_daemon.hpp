@@ -14,13 +14,9 @@
 #include <vector>
 
 #include "common/model/cluster_status.hpp"
-#include "common/status/passing.hpp"
 #include "daemons/hb-membership/control/control_server.hpp"
 #include "daemons/hb-membership/history/change_course.hpp"
-#include "daemons/hb-membership/history/group_history.hpp"
-#include "daemons/hb-membership/history/group_news.hpp"
-#include "daemons/hb-membership/history/outage_recorder.hpp"
-#include "daemons/hb-membership/history/outages.hpp"
+#include "daemons/hb-membership/history/history.hpp"
 #include "daemons/hb-membership/views/edge.hpp"
 #include "daemons/hb-membership/views/ipfail_news.hpp"
 #include "daemons/hb-membership/views/membership_core.hpp"
@@ -69,23 +65,20 @@ class MembershipDaemon final
     void to_resource(ipc::MembershipToResource message);
     void release();
     void leave(int code);
-    [[nodiscard]] ClusterStatus compose(MonoTime now);
-    [[nodiscard]] std::int64_t wall_ns() const;
-    [[nodiscard]] std::int64_t wall_ms() const { return wall_ns() / 1'000'000; }
+    // Returns the present state, without anything that History adds.
+    [[nodiscard]] ClusterStatus compose(MonoTime now) const;
+    [[nodiscard]] ClusterStatus describe(MonoTime now) const;
+    ClusterStatus look(MonoTime now);
+    [[nodiscard]] Instant instant(MonoTime now) const;
     void save_outages();
 
     const ipc::Setup& setup_;
     std::vector<ConfiguredGroup> groups_;
     config::ShownNames names_;
     Edge edge_;
-    GroupNews group_news_;
-    GroupHistory history_;
-    StatusAges ages_;
-    PassingProblems passing_;
+    History history_;
     WitnessSilence witness_silence_{};
     HostReadiness readiness_{.awaited = {"hb-membership"}};  // until hb-master has reported
-    Outages outages_;
-    OutageRecorder recorder_;
     PingNodes pings_here_;
     IpfailNews ipfail_news_;
     std::set<ipc::Program> gone_;    // and not back yet
@@ -94,7 +87,7 @@ class MembershipDaemon final
     std::vector<ipc::MembershipToResource> pending_;  // ... and these, behind it
     std::optional<int> leaving_;                      // the exit code, once hb-resource has gone
     runtime::Timer release_;
-    runtime::Timer passing_ends_;
+    runtime::Timer next_look_;
     runtime::Timer health_gone_{host_.clock(), [this]() noexcept { handle(HealthGone{}); }};
     ControlServer control_;
     ChangeCourse change_;

@@ -98,6 +98,7 @@ class Sender {
     // hb-notify puts the printed line into the journal, and the report into the status.
     void tried(const std::string& why_not) {
         outbox_.tried(why_not.empty(), loop_.now());
+        core_.see_delivery(why_not.empty(), loop_.now());
         if (why_not.empty()) return supervisor_.report(std::nullopt);
         fmt::print(stderr, "the {} message '{}' was not delivered: {}\n", words_[0], subject_,
                    why_not);

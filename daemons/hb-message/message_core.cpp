@@ -5,12 +5,10 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
-#include <ranges>
-#include <span>
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/status/group_down.hpp"
+#include "common/status/problem.hpp"
 
 namespace hb::message {
 
@@ -20,22 +18,19 @@ using Json = nlohmann::json;
 
 constexpr std::size_t kMostStories = 30;
 constexpr std::size_t kMostProblems = 10;
-constexpr const char* kState = "state";     // the key of what a monitor shows
-constexpr const char* kOutage = "outage ";  // begins the keys of `outages_`
-constexpr std::size_t kLineBytes = 900;     // mail servers take 998
+constexpr const char* kState = "state";            // the key of what a monitor shows
+constexpr std::string_view kOutageOf = "outage ";  // begins the keys of those alerts
+constexpr std::size_t kLineBytes = 900;            // mail servers take 998
 constexpr std::size_t kSubjectBytes = 200;
-constexpr std::string_view kWithout = "without ";  // begins the keys of groups that run nowhere
 
-std::string key_of_away(const std::string& group) {
-    return std::string(kWithout) + group;
+std::string outage_key(const std::string& about) {
+    return std::string(kOutageOf) + about;
 }
 
-// No event tells of these problems, although they keep clients from a service or endanger it.
-bool has_own_alert(std::string_view problem) {
-    return problem == "host-sick" || problem == "no-route" || problem == "port-closed" ||
-           problem == "port-blocked" || problem == "unit-missing" || problem == "data-not-ready" ||
-           problem == "data-restart-due" || problem == "provider-fails" ||
-           problem == "not-routed" || problem.starts_with("group-files-");
+void each_in(const Json& told, const char* name, const auto& look) {
+    if (const auto all = told.find(name); all != told.end() && all->is_array())
+        for (const Json& one : *all)
+            if (one.is_object()) look(one);
 }
 
 std::string text_of(const Json& told, const char* name) {
@@ -101,174 +96,142 @@ void MessageCore::take_node(const Told& told) {
 }
 
 void MessageCore::take_group(const Told& told) {
-    const std::string& group = told.group;
-    const std::string state = text_of(told.json, "state");
+    const std::string key = outage_key(told.group);
+    const auto outage = alerts_.find(key);
+    const bool is_open = outage != alerts_.end();
     Story story = told.story;
+    if (told.event == "group-reason") labels_[told.group] = text_of(told.json, "label");
+    bool is_news = told.event == "group-stopped";
     if (told.event == "group-runs") {
-        const auto away = without_node_.find(group);
-        // Another node may have told the outage a moment ago.
-        const bool was_away =
-            away != without_node_.end() && told.now - away->second.since >= kLasting / 2;
-        is_up(group);
         story.weight = 4;
-        if (text_of(told.json, "after") == "loss") story.trouble = "failover " + group;
-        if (was_away || told.json.contains("interval_ms") || !dead_.empty())
-            add("group " + group, story);
-    } else if (told.event == "group-stopped") {
-        is_up(group);  // it is no longer missed
-        add("group " + group, story);
-    } else if (told.event == "group-removed" || state == "running") {
-        // Where it runs now, its node tells people.
-        const bool is_news = told.event == "group-removed" || reader_ == Reader::kMonitor;
-        if (is_up(group) && is_news) add("group " + group, story);
-    } else if (told.event == "group-reason") {
-        // An ordinary start is no outage; one that may end an outage is its newest part.
-        if (state != "starting" || without_node_.contains(group)) is_away(told);
+        if (text_of(told.json, "after") == "loss") story.trouble = "failover " + told.group;
+        // Another node may have told the outage a moment ago.
+        is_news = told.json.contains("interval_ms") || !dead_.empty() ||
+                  (is_open &&
+                   (outage->second.owes_end || told.now - outage->second.since >= kLasting / 2));
+    } else if (told.event == "group-removed") {
+        is_news = is_open && outage->second.owes_end;
     }
-}
-
-void MessageCore::is_away(const Told& told) {
-    const std::string label = text_of(told.json, "label");
-    const std::string& shown = label.empty() ? told.group : label;
-    Away& away = without_node_.try_emplace(told.group, Away{shown, told.now, {}}).first->second;
-    outages_.erase(told.group);
-    drop(kOutage + told.group);
-    const std::string state = text_of(told.json, "state");
-    Story story = told.story;
-    story.text = plain_text(fmt::format("{} {}: {}", shown,
-                                        state == "stopped"   ? "is down"
-                                        : state == "failed"  ? "has failed"
-                                        : state == "unknown" ? "may be down"
-                                                             : "is down and " + state,
-                                        text_of(told.json, "reason")),
-                            kLineBytes);
-    // Each attempt to start it has the same end.
-    if (!away.told.empty() && (state == "starting" || story.text == away.told)) {
-        drop(key_of_away(told.group));
-        return;
-    }
-    story.weight = 5;
-    story.from = told.now + delay_of("group-down");
-    if (away.told.empty()) story.trouble = key_of_away(told.group);
-    add(key_of_away(told.group), story);
+    if (is_news) add("group " + told.group, story);
+    // Where it was started, its node tells people. A group that is found running has no transition.
+    const bool is_told_there = reader_ == Reader::kPerson && told.event == "group" &&
+                               text_of(told.json, "state") == "running" &&
+                               told.json.contains("transition");
+    if (is_open && (is_news || is_told_there)) ends_told_.insert(key);
 }
 
 void MessageCore::take_view(const Told& told) {
     const auto view = told.json.find("view");
     const std::string coordinator =
         view != told.json.end() && view->is_object() ? text_of(*view, "coordinator") : "";
-    is_coordinator_ = coordinator.empty() || coordinator == host_;
-    if (told.event == "snapshot") take_snapshot(told.json);
-    if (!is_coordinator_) return;
-    for (auto& [key, story] : stories_)
-        story.from = std::min(story.from, told.now + kLasting);
-}
-
-// The beginning of this program, or what it has missed: nothing of it is told as news.
-void MessageCore::take_snapshot(const Json& json) {
-    const auto each = [&json](const char* name, const auto& look) {
-        if (const auto all = json.find(name); all != json.end() && all->is_array())
-            for (const Json& one : *all)
-                if (one.is_object()) look(one, text_of(one, "name"));
-    };
+    has_view_ = !coordinator.empty();
+    const bool is_ours = !has_view_ || coordinator == host_;
+    coordinator_since_ = is_ours ? std::min(coordinator_since_, told.now) : kForever;
+    if (told.event != "snapshot") return;
+    // The beginning of this program, or what it has missed: nothing of it is told as news.
     dead_.clear();
-    each("nodes", [&](const Json& node, const std::string& name) {
-        if (text_of(node, "status") == "dead") dead_.insert(name);
+    each_in(told.json, "nodes", [&](const Json& node) {
+        if (text_of(node, "status") == "dead") dead_.insert(text_of(node, "name"));
     });
-    std::map<std::string, Away> away;
-    each("groups", [&](const Json& group, const std::string& name) {
-        const std::string label = text_of(group, "label");
-        if (text_of(group, "state") != "running" && group.value("stopped", Json()) != true)
-            away.try_emplace(name, Away{label.empty() ? name : label, kForever, {}});
-    });
-    for (const auto& [group, known] : std::map(without_node_))
-        if (!away.contains(group)) is_up(group);
-    without_node_.merge(away);
+    labels_.clear();
+    each_in(told.json, "groups",
+            [&](const Json& group) { labels_[text_of(group, "name")] = text_of(group, "label"); });
 }
 
 void MessageCore::take_problems(const Told& told) {
     problems_.clear();
-    Story story = told.story;
-    story.text = "all is well";
-    if (const auto all = told.json.find("problems"); all != told.json.end() && all->is_array())
-        for (const Json& one : *all) {
-            if (!one.is_object() || problems_.size() == kMostProblems) continue;
-            const std::string text = plain_text(text_of(one, "text"), kLineBytes);
-            if (problems_.empty()) story.text = text;
-            problems_.push_back(
-                {text, plain_text(text_of(one, "remedy"), kLineBytes),
-                 says_why_down(text_of(one, "id")) ? key_of_away(text_of(one, "about")) : ""});
-        }
-    take_outages(told);
-    take_risks(told);
+    std::map<std::string, Alert> fresh;
+    each_in(told.json, "problems", [&](const Json& one) {
+        const Alert alert{.id = text_of(one, "id"),
+                          .text = plain_text(text_of(one, "text"), kLineBytes),
+                          .is_outage = one.value("outage", Json()) == true};
+        std::string key = alert.is_outage
+                              ? outage_key(text_of(one, "about"))
+                              : fmt::format("problem {} {}", alert.id, text_of(one, "about"));
+        while (!alert.is_outage && fresh.contains(key))
+            key += '+';  // such as a second dead link to the same node
+        if (alert.is_outage || problem_row(alert.id).alerts()) fresh.emplace(key, alert);
+        if (problems_.size() < kMostProblems)
+            problems_.push_back({key, alert.text, plain_text(text_of(one, "remedy"), kLineBytes)});
+    });
+    // An outage goes on while its group is starting, although that is no problem.
+    each_in(told.json, "down", [&](const Json& one) {
+        const std::string group = text_of(one, "group");
+        const std::string key = outage_key(group);
+        labels_.try_emplace(group);
+        const std::string said = alerts_.contains(key) ? alerts_.at(key).told : "";
+        if (one.value("outage", Json()) == true || !said.empty())
+            fresh.emplace(key, Alert{.id = {},
+                                     .text = said.empty() ? shown(group) + " is down" : said,
+                                     .is_outage = true});
+        else if (fresh.contains(key))
+            fresh.at(key).is_planned = true;
+    });
+    // A hb-membership that has just been restarted cannot know yet whether a problem has ended.
+    for (const auto& known : alerts_)
+        if (!has_view_ && !known.second.told.empty()) fresh.insert(known);
+    replace_alerts(std::move(fresh), told);
     if (reader_ != Reader::kMonitor) return;
     drop(kState);
     if (health() == sent_health_) return;
-    story.weight = 0;
-    story.from = told.now + kLasting;
-    add(kState, story);
+    add(kState, {told.story.time, problems_.empty() ? "all is well" : problems_.front().text, 0,
+                 told.now + kLasting});
 }
 
-void MessageCore::take_outages(const Told& told) {
-    const std::set<std::string> before = std::exchange(outages_, {});
-    if (const auto all = told.json.find("problems"); all != told.json.end() && all->is_array())
-        for (const Json& one : *all) {
-            if (!one.is_object() || one.value("outage", Json()) != true) continue;
-            // These two keep all groups from running, and each group has its own story.
-            const std::string id = text_of(one, "id");
-            const std::string about = text_of(one, "about");
-            if (id == "starting" || id == "no-quorum" || without_node_.contains(about)) continue;
-            if (!outages_.insert(about).second || before.contains(about)) continue;
-            add(kOutage + about, {told.story.time, plain_text(text_of(one, "text"), kLineBytes), 5,
-                                  told.now + delay_of(id), key_of_away(about)});
-        }
-    for (const std::string& about : before)
-        if (!outages_.contains(about)) drop(kOutage + about);
-    if (!outages_.empty()) return;
-    if (!without_node_.empty() || !std::exchange(has_told_outage_, false)) return;
-    Story story = told.story;
-    story.text = "all groups are available again";
-    add("served", story);
-}
-
-void MessageCore::take_risks(const Told& told) {
-    std::map<std::string, Risk> before = std::exchange(risks_, {});
-    if (const auto all = told.json.find("problems"); all != told.json.end() && all->is_array())
-        for (const Json& one : *all) {
-            if (!one.is_object()) continue;
-            const std::string id = text_of(one, "id");
-            const std::string key = fmt::format("problem {} {}", id, text_of(one, "about"));
-            risks_.insert(before.extract(key));
-            if (one.value("outage", Json()) == true) continue;
-            if (!risks_.try_emplace(key, Risk{told.now, {}}).second || !has_own_alert(id)) continue;
-            drop("end of " + key);
-            add(key, {told.story.time, plain_text(text_of(one, "text"), kLineBytes), 3,
-                      told.now + delay_of(id), key});
-        }
-    for (const auto& [key, risk] : before) {
-        drop(key);
-        if (risk.told.empty()) continue;
+void MessageCore::replace_alerts(std::map<std::string, Alert> fresh, const Told& told) {
+    std::map<std::string, Alert> before = std::exchange(alerts_, std::move(fresh));
+    for (auto& [key, alert] : alerts_) {
+        alert.time = told.story.time;
+        alert.since = told.now;
+        const auto known = before.extract(key);
+        alert.owes_end = known.empty() ? drop("end of " + key) : known.mapped().owes_end;
+        if (known.empty()) continue;
+        const Alert& was = known.mapped();
+        alert.told = was.told;
+        // Another reason for an outage has to last too.
+        if (alert.is_outage && was.text == was.told && alert.text != was.told) continue;
+        alert.time = was.time;
+        alert.since = was.since;
+    }
+    const bool is_all_served = health() != Health::kOutage;
+    for (const auto& [key, was] : before) {
+        const bool has_lasted = !was.told.empty() && told.now >= was.since + kLasting;
+        if ((!was.owes_end && !has_lasted) || ends_told_.contains(key)) continue;
         Story story = told.story;
-        story.text = "resolved: " + risk.told;
+        story.text = "resolved: " + (was.told.empty() ? was.text : was.told);
+        if (was.is_outage && is_all_served) story.text = "all groups are available again";
+        if (was.is_outage) story.weight = 2;
         add("end of " + key, story);
     }
+    ends_told_.clear();
 }
 
-// A sick host may be the coordinator and be unable to send, so the others do not wait for it.
-Duration MessageCore::delay_of(std::string_view problem) const {
-    const bool is_ours = is_coordinator_ || reader_ == Reader::kMonitor || problem == "host-sick" ||
-                         problem == "group-stalled";
-    return is_ours ? kLasting : kStill;
+std::string MessageCore::shown(const std::string& group) const {
+    const auto label = labels_.find(group);
+    return label == labels_.end() || label->second.empty() ? group : label->second;
 }
 
-void MessageCore::drop(const std::string& key) {
-    std::erase_if(stories_, [&](const auto& story) { return story.first == key; });
+MessageCore::Story MessageCore::story_of(const std::string& key, const Alert& alert) const {
+    Story story{alert.time, alert.text, alert.is_outage ? 5U : 3U, kForever,
+                alert.told.empty() ? key : ""};
+    // Only the text of an outage is news, because others may have figures that change all the time.
+    if (!alert.told.empty() && (!alert.is_outage || alert.told == alert.text)) return story;
+    const ProblemRow& row = problem_row(alert.id);
+    const MonoTime since = alert.is_outage ? alert.since : std::max(alert.since, delivers_since_);
+    if (since == kForever || !row.alerts()) return story;
+    const bool is_ours = reader_ == Reader::kMonitor || row.is_told_by_all;
+    story.from =
+        (is_ours ? since : std::clamp(coordinator_since_, since, since + kStill - kLasting)) +
+        kLasting;
+    return story;
 }
 
-bool MessageCore::is_up(const std::string& group) {
-    drop(key_of_away(group));
-    const auto away = without_node_.extract(group);
-    return !away.empty() && !away.mapped().told.empty();
+void MessageCore::see_delivery(bool has_arrived, MonoTime now) {
+    delivers_since_ = has_arrived ? std::min(delivers_since_, now) : kForever;
+}
+
+bool MessageCore::drop(const std::string& key) {
+    return std::erase_if(stories_, [&](const auto& story) { return story.first == key; }) > 0;
 }
 
 // News replace news, and do not put off when they are told.
@@ -279,9 +242,9 @@ void MessageCore::add(std::string key, Story story) {
         stories_.erase(before);
     }
     if (stories_.size() == kMostStories) {
-        const auto harmless =
-            std::ranges::find_if(stories_, [this](const auto& s) { return !is_worse(s.second); });
-        stories_.erase(harmless == stories_.end() ? stories_.begin() : harmless);
+        stories_.erase(std::ranges::min_element(stories_, {}, [this](const auto& each) {
+            return std::pair(is_worse(each.second), each.second.weight);
+        }));
         ++left_out_;
     }
     stories_.emplace_back(std::move(key), std::move(story));
@@ -291,7 +254,7 @@ void MessageCore::add(std::string key, Story story) {
 // there. Its first returns are told anyway, because another node may have reported its end.
 bool MessageCore::is_worse(const Story& story) const {
     if (story.trouble.empty()) return false;
-    if (story.trouble.starts_with(kWithout) && sent_health_ != Health::kOutage) return true;
+    if (story.trouble.starts_with(kOutageOf) && sent_health_ != Health::kOutage) return true;
     const auto repeats = repeats_.find(story.trouble);
     return !told_.contains(story.trouble) || repeats == repeats_.end() ||
            repeats->second.alerts < kAtOnce;
@@ -302,29 +265,42 @@ MonoTime MessageCore::pause_ends() const {
 }
 
 MonoTime MessageCore::next_deadline() const {
-    // A move that leaves a new problem behind is bad news too.
-    MonoTime free_at = pause_ends();
-    for (const auto& [key, risk] : risks_)
-        if (!told_.contains(key)) free_at = std::min(free_at, risk.since + kLasting);
     MonoTime first = kForever;
+    const auto consider = [&](const Story& story) {
+        first = std::min(first, is_worse(story) ? story.from : std::max(story.from, pause_ends()));
+    };
     for (const auto& [key, story] : stories_)
-        first = std::min(first, is_worse(story) ? story.from : std::max(story.from, free_at));
+        consider(story);
+    for (const auto& [key, alert] : alerts_)
+        consider(story_of(key, alert));
     return first;
 }
 
-// Only a summary forgets troubles. Otherwise two that take turns would each be news every time.
-void MessageCore::note_troubles_as_told(MonoTime now) {
-    if (now >= pause_ends()) told_.clear();
-    for (const auto& [key, risk] : risks_)
-        told_.insert(key);
-    for (const auto& [key, story] : stories_) {
-        if (story.trouble.empty() || story.from > now + kLasting) continue;
-        told_.insert(story.trouble);
-        Repeats& repeats = repeats_[story.trouble];
-        repeats = {repeats.alerts + 1, now};
-        if (const auto risk = risks_.find(key); risk != risks_.end())
-            risk->second.told = story.text;
+// A message that goes out anyway takes along the outages that would soon be due. The problems that
+// it lists at its end need no message of their own.
+void MessageCore::add_due_alerts(MonoTime now) {
+    for (auto& [key, alert] : alerts_) {
+        Story story = story_of(key, alert);
+        const bool is_failure = alert.is_outage && !alert.is_planned;
+        const bool is_due = story.from <= (is_failure ? now + kLasting : now);
+        const bool is_listed =
+            !alert.is_outage && std::ranges::count(problems_, key, &Listed::key) > 0;
+        if (is_due || is_listed) alert.told = alert.text;
+        alert.owes_end = alert.owes_end || is_due || is_failure;
+        if (!is_due) continue;
+        alert.is_planned = false;
+        note_as_told(story.trouble, now);
+        // The verdict lists its gravest problem first.
+        if (!problems_.empty() && problems_.front().key == key) ++story.weight;
+        add(key, std::move(story));
     }
+}
+
+void MessageCore::note_as_told(const std::string& trouble, MonoTime now) {
+    if (trouble.empty()) return;
+    told_.insert(trouble);
+    Repeats& repeats = repeats_[trouble];
+    repeats = {repeats.alerts + 1, now};
 }
 
 std::optional<Message> MessageCore::due(MonoTime now) {
@@ -334,62 +310,62 @@ std::optional<Message> MessageCore::due(MonoTime now) {
     return write(now);
 }
 
+// A node that stops in an orderly way leaves the problems that its stop causes to the others.
 std::optional<Message> MessageCore::last(MonoTime now) {
-    const auto is_due = [&](const auto& story) { return story.second.from <= now + kLasting; };
-    if (std::ranges::none_of(stories_, is_due)) return std::nullopt;
+    const auto is_missed = [&](const auto& group) {
+        const auto outage = alerts_.find(outage_key(group.first));
+        return outage != alerts_.end() && !outage->second.is_planned &&
+               story_of(outage->first, outage->second).from <= now + kLasting;
+    };
+    if (stories_.empty() && std::ranges::none_of(labels_, is_missed)) return std::nullopt;
     return write(now);
 }
 
 Health MessageCore::health() const {
-    if (!without_node_.empty() || !outages_.empty()) return Health::kOutage;
+    for (const auto& [key, alert] : alerts_)
+        if (alert.is_outage && !alert.is_planned) return Health::kOutage;
     return dead_.empty() && problems_.empty() ? Health::kGood : Health::kAtRisk;
-}
-
-const std::string& MessageCore::sentence_of(const std::string& key, const Story& story) const {
-    const auto problem = std::ranges::find(problems_, key, &Listed::story);
-    return problem == problems_.end() || key.empty() ? story.text : problem->text;
 }
 
 // A problem that the message has `said` already gets only its remedy.
 std::string MessageCore::state(const std::set<std::string>& said) const {
-    std::string text =
-        outages_.empty() ? "There is no outage now.\n" : "There is currently an outage.\n";
-    if (!without_node_.empty())
-        text = fmt::format("Clients currently cannot reach {}.\n",
-                           fmt::join(without_node_ | std::views::values | std::views::take(10) |
-                                         std::views::transform(&Away::shown),
-                                     ", "));
+    std::vector<std::string> missed;
+    for (const auto& [group, label] : labels_)
+        if (const auto outage = alerts_.find(outage_key(group));
+            outage != alerts_.end() && !outage->second.is_planned && missed.size() < kMostProblems)
+            missed.push_back(shown(group));
+    std::string text = health() == Health::kOutage ? "There is currently an outage.\n"
+                                                   : "There is no outage now.\n";
+    if (!missed.empty())
+        text = fmt::format("Clients currently cannot reach {}.\n", fmt::join(missed, ", "));
     std::string others;
-    for (const Listed& problem : problems_)
+    for (const Listed& problem : problems_) {
+        if (alerts_.contains(problem.key) && alerts_.at(problem.key).is_planned) continue;
         if (!said.contains(problem.text))
             others += fmt::format("* {}\n  {}\n", problem.text, problem.remedy);
         else if (!text.contains(problem.remedy))
             text += fmt::format("What to do: {}\n", problem.remedy);
+    }
     return others.empty() ? text : text + "What is wrong, and what to do:\n" + others;
 }
 
 Message MessageCore::write(MonoTime now) {
-    note_troubles_as_told(now);
+    // Only a summary forgets troubles. Otherwise two that take turns would each be news every time.
+    if (now >= pause_ends()) told_.clear();
+    for (const auto& [key, story] : stories_)
+        note_as_told(story.trouble, now);
+    add_due_alerts(now);
     sent_.push_back(now);
-    const auto rest = std::ranges::stable_partition(
-        stories_, [&](const auto& story) { return story.second.from <= now + kLasting; });
-    const std::span told(stories_.begin(), rest.begin());
-    const auto heaviest =
-        std::ranges::max_element(told, {}, [](const auto& story) { return story.second.weight; });
-    Message message{
-        .host = host_,
-        .subject = plain_text(sentence_of(heaviest->first, heaviest->second), kSubjectBytes),
-        .body = {},
-        .health = {}};
+    const auto heaviest = std::ranges::max_element(
+        stories_, {}, [](const auto& story) { return story.second.weight; });
+    Message message{.host = host_,
+                    .subject = plain_text(heaviest->second.text, kSubjectBytes),
+                    .body = {},
+                    .health = {}};
     std::set<std::string> said;
-    for (const auto& [key, story] : told) {
-        const std::string& sentence = sentence_of(key, story);
-        said.insert(sentence);
-        message.body += fmt::format("{}  {}\n", story.time, sentence);
-        has_told_outage_ = has_told_outage_ || key.starts_with(kOutage);
-        if (key.starts_with(kWithout))
-            without_node_.at(key.substr(kWithout.size())).told = story.text;
-    }
+    for (const auto& [key, story] : stories_)
+        if (said.insert(story.text).second)
+            message.body += fmt::format("{}  {}\n", story.time, story.text);
     if (left_out_ > 0)
         message.body += fmt::format("Earlier events that are not shown: {}\n", left_out_);
     message.health = health();
@@ -399,7 +375,7 @@ Message MessageCore::write(MonoTime now) {
         "{}\n"
         "For details, run 'hactl status --details' and 'hactl timeline' on {}\n",
         state(said), host_);
-    stories_.erase(stories_.begin(), rest.begin());
+    stories_.clear();
     left_out_ = 0;
     return message;
 }

@@ -2,8 +2,11 @@
 // (docs/reference/notify-events.md). The first ones go out at once; what flaps is told in
 // summaries. A change for the worse never waits for a summary.
 //
-// One such program runs on each node. A group that runs nowhere is told by the coordinator's; the
-// others tell it, too, when it lasts: the first message may have been lost. Pure.
+// It judges nothing. The `problems` event says what is wrong and which groups are down, and the row
+// of a problem says whether it alerts.
+//
+// One such program runs on each node. A problem is told by the coordinator's; the others tell it,
+// too, when it lasts: the first message may have been lost. Pure.
 #pragma once
 
 #include <cstddef>
@@ -39,7 +42,7 @@ class MessageCore {
   public:
     static constexpr Duration kGather = 1s;     // a takeover is several lines
     static constexpr Duration kLasting = 10s;   // what may pass by itself is told when it lasts
-    static constexpr Duration kStill = 5min;    // a group that runs nowhere, by the other nodes
+    static constexpr Duration kStill = 5min;    // a problem, by the other nodes
     static constexpr Duration kPause = 10min;   // between summaries
     static constexpr Duration kForget = 60min;  // without news: the next ones go out at once again
     static constexpr std::size_t kAtOnce = 3;
@@ -51,6 +54,8 @@ class MessageCore {
     [[nodiscard]] std::optional<Message> due(MonoTime now);
     // What there is, at the end of the input.
     [[nodiscard]] std::optional<Message> last(MonoTime now);
+    // A failed delivery is a problem itself, whose alert would displace the message that waits.
+    void see_delivery(bool has_arrived, MonoTime now);
 
   private:
     struct Story {
@@ -60,57 +65,54 @@ class MessageCore {
         MonoTime from;             // tells itself then
         std::string trouble = {};  // names what has become worse; empty: nothing has
     };
+    // A problem that is present. All the outages of one group are one alert.
+    struct Alert {
+        std::string id;
+        std::string text;
+        std::string time = {};
+        MonoTime since{};
+        bool is_outage = false;
+        bool is_planned = false;  // a step of a handover, which is no outage unless it lasts
+        std::string told = {};    // the text that a message had of it
+        bool owes_end = false;    // the reader has heard that it lasts
+    };
+    struct Listed {
+        std::string key;  // of its alert
+        std::string text;
+        std::string remedy;
+    };
     struct Told;  // a line
     void take_node(const Told& told);
     void take_group(const Told& told);
     void take_view(const Told& told);
-    void take_snapshot(const nlohmann::json& json);
     void take_problems(const Told& told);
-    void take_outages(const Told& told);
-    void take_risks(const Told& told);
-    [[nodiscard]] Duration delay_of(std::string_view problem) const;
+    void replace_alerts(std::map<std::string, Alert> fresh, const Told& told);
+    [[nodiscard]] std::string shown(const std::string& group) const;
+    // Its `from` is kForever if there is nothing to tell.
+    [[nodiscard]] Story story_of(const std::string& key, const Alert& alert) const;
     [[nodiscard]] bool is_worse(const Story& story) const;
     [[nodiscard]] MonoTime pause_ends() const;
-    void note_troubles_as_told(MonoTime now);
-    void drop(const std::string& key);
-    void is_away(const Told& told);
-    // Says whether that is the end of an outage of which people were told here.
-    bool is_up(const std::string& group);
+    void add_due_alerts(MonoTime now);
+    void note_as_told(const std::string& trouble, MonoTime now);
+    bool drop(const std::string& key);
     void add(std::string key, Story story);
     [[nodiscard]] Health health() const;
     [[nodiscard]] std::string state(const std::set<std::string>& said) const;
-    [[nodiscard]] const std::string& sentence_of(const std::string& key, const Story& story) const;
-    // With what is due then; the rest stays.
     [[nodiscard]] Message write(MonoTime now);
 
     const Reader reader_;
     std::string host_;
-    bool is_coordinator_ = true;  // or knows of none
+    bool has_view_ = true;
+    MonoTime coordinator_since_{};  // kForever: another node is the coordinator
+    MonoTime delivers_since_{};     // kForever: the newest try has failed
     // By what they are about, so that news replace news; in the order in which they came.
     std::vector<std::pair<std::string, Story>> stories_;
     std::size_t left_out_ = 0;
-    std::set<std::string> dead_;  // nodes
-    struct Away {
-        std::string shown;  // what people call the group
-        MonoTime since;     // kForever: since before this program began
-        std::string told;   // the newest message had that of it; empty: none
-    };
-    std::map<std::string, Away> without_node_;  // groups that run nowhere
-    struct Listed {
-        std::string text;
-        std::string remedy;
-        std::string story;  // the key of the story that has the same news at length, if any
-    };
-    std::vector<Listed> problems_;
-    // The verdict may find an outage although the group has an owner: clients do not reach it, its
-    // health check fails, or it runs twice. These are the groups.
-    std::set<std::string> outages_;
-    bool has_told_outage_ = false;
-    struct Risk {
-        MonoTime since;
-        std::string told;  // the text of its own alert, once that has been sent
-    };
-    std::map<std::string, Risk> risks_;  // the problems that are no outages
+    std::set<std::string> dead_;                 // nodes
+    std::map<std::string, std::string> labels_;  // of all groups
+    std::map<std::string, Alert> alerts_;
+    std::set<std::string> ends_told_;  // outages whose end the group's own event tells
+    std::vector<Listed> problems_;     // the first ones, with which each message ends
     // The troubles that the newest summary, or an alert since then, has reported as present.
     std::set<std::string> told_;
     struct Repeats {

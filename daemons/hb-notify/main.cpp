@@ -20,7 +20,6 @@
 #include "common/runtime/events.hpp"
 #include "common/runtime/private_words.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "common/status/group_down.hpp"
 #include "common/status/incident.hpp"
 #include "daemons/hb-notify/group_roles.hpp"
 #include "daemons/hb-notify/hook_runner.hpp"
@@ -107,20 +106,8 @@ class Notifier {
         status_ = status;
         is_connected_ = true;
         supervisor_.set_listening(true);
-        if (feeder_) look_for_problems(fresh);
+        if (feeder_ && (problems_.see(status) || fresh)) feeder_->push(problems_.line(stamp()));
         if (is_test_) send_test();
-    }
-    // Their texts may have figures that change all the time. Alerts need the present cause of a
-    // group that is down, though.
-    void look_for_problems(bool fresh) {
-        std::vector<Problem> problems = judge(*status_).problems;
-        const auto is_same = [](const Problem& a, const Problem& b) {
-            return a.id == b.id && a.about == b.about &&
-                   (!says_why_down(a.id) || (a.text == b.text && a.remedy == b.remedy));
-        };
-        const bool is_news = !std::ranges::equal(problems, problems_, is_same);
-        problems_ = std::move(problems);
-        if (fresh || is_news) feeder_->push(problems_line(problems_, stamp()));
     }
     // The status before it is the true one, so that a monitor is not told that all is well.
     void send_test() {
@@ -179,7 +166,7 @@ class Notifier {
     std::uint64_t lines_ = 0;
     RcHooks rc_;
     std::optional<ClusterStatus> status_;
-    std::vector<Problem> problems_;
+    ToldProblems problems_;
     GroupRoles roles_;
     runtime::EventLoop loop_;
     runtime::SignalEvent terminate_;

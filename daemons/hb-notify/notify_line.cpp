@@ -7,9 +7,12 @@
 #include <ctime>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string_view>
+#include <utility>
 
 #include "common/status/incident.hpp"
+#include "common/status/problem.hpp"
 
 namespace hb::notify {
 
@@ -135,7 +138,34 @@ std::string view_line(const ClusterStatus& status, const Stamp& stamp) {
     return text_of(json);
 }
 
-std::string problems_line(const std::vector<Problem>& problems, const Stamp& stamp) {
+bool ToldProblems::see(const ClusterStatus& status) {
+    Problems problems = judge(status).problems;
+    std::set<std::string> named;
+    for (const Problem& problem : problems)
+        if (problem.is_outage) named.insert(problem.about);
+    // A planned move that goes well causes no event.
+    DownGroups down;
+    for (const GroupSummary& group : status.groups)
+        if (group.down_for &&
+            (group.is_outage || named.contains(group.name) || down_.contains(group.name)))
+            down[group.name] = group.is_outage;
+    // Texts may have figures that change all the time. Alerts need the present cause of a group
+    // that is down, though.
+    const auto is_same = [](const Problem& a, const Problem& b) {
+        return a.id == b.id && a.about == b.about && a.harm == b.harm &&
+               (!problem_row(a.id).says_why_down || (a.text == b.text && a.remedy == b.remedy));
+    };
+    const bool is_news = down != down_ || !std::ranges::equal(problems, problems_, is_same);
+    problems_ = std::move(problems);
+    down_ = std::move(down);
+    return is_news;
+}
+
+std::string ToldProblems::line(const Stamp& stamp) const {
+    return problems_line(problems_, stamp, down_);
+}
+
+std::string problems_line(const Problems& problems, const Stamp& stamp, const DownGroups& down) {
     Json json = head("problems", stamp);
     json["problems"] = Json::array();
     for (const Problem& problem : problems)
@@ -144,7 +174,11 @@ std::string problems_line(const std::vector<Problem>& problems, const Stamp& sta
                                     {"outage", problem.is_outage},
                                     {"text", problem.text},
                                     {"remedy", problem.remedy},
-                                    {"details", problem.details}});
+                                    {"details", problem.details},
+                                    {"severity", to_string(problem.harm)}});
+    json["down"] = Json::array();
+    for (const auto& [group, is_outage] : down)
+        json["down"].push_back({{"group", group}, {"outage", is_outage}});
     return text_of(json);
 }
 

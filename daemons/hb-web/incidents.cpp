@@ -11,7 +11,6 @@ namespace hb::web {
 
 namespace {
 
-constexpr std::int64_t kPassingMs = 2000;  // a step on the way from one node to another
 constexpr std::size_t kMostBytes = std::size_t{1024} * 1024;  // of what is kept on disk
 
 std::uint64_t number_of(const std::string& text) {
@@ -62,39 +61,26 @@ std::vector<Incident> Incidents::until(std::int64_t now_ms) const {
     return all;
 }
 
-bool Incidents::look(const ClusterStatus& before, const ClusterStatus& after, std::int64_t now_ms) {
-    count_moves(after);
-    std::map<GroupName, Away> away;
-    for (const GroupSummary& group : after.groups) {
-        if (!lacks_service(after, group)) continue;
-        const auto known = away_.find(group.name);
-        away[group.name] = known == away_.end() ? Away{now_ms, {}} : known->second;
-    }
+bool Incidents::look(const ClusterStatus& status, std::int64_t now_ms) {
+    count_moves(status);
+    const bool has_outage = status.outages && status.outages->ongoing;
+    const bool is_cut_off = status.view && !sees_cluster(status);
+    std::map<GroupName, std::string> before = std::exchange(reasons_, {});
     bool is_news = false;
-    for (const auto& [name, was] : away_)
-        if (!away.contains(name) && now_ms - was.since_ms < kPassingMs)
-            is_news = forget_reasons(name, was.since_ms) || is_news;
-    away_ = std::move(away);
-    for (Event& event : news_of(before, after)) {
-        const auto group = away_.find(field_of(event, "HB_GROUP"));
-        if (event.level < Level::kWarn || group == away_.end()) continue;
-        if (std::exchange(group->second.why, event.text) == event.text) continue;
+    for (const GroupSummary& group : status.groups) {
+        if (!group.down_for && (!is_cut_off || group.is_stopped || group.maintenance)) continue;
+        reasons_.insert(before.extract(group.name));
+        // A step on the way from one node to another is no incident.
+        if (group.age.value_or(Duration(0)) < kStepTime && !(group.is_outage && has_outage))
+            continue;
+        Event event = reason_event(status, group);
+        if (event.level < Level::kWarn ||
+            std::exchange(reasons_[group.name], event.text) == event.text)
+            continue;
         add({now_ms, std::move(event)});
         is_news = true;
     }
     return is_news;
-}
-
-bool Incidents::forget_reasons(const GroupName& group, std::int64_t since_ms) {
-    return std::erase_if(all_, [&](const Incident& i) {
-               return i.event.id == "group-reason" && i.at_ms >= since_ms &&
-                      field_of(i.event, "HB_GROUP") == group;
-           }) > 0;
-}
-
-std::optional<std::int64_t> Incidents::away_since(const GroupName& group) const {
-    const auto found = away_.find(group);
-    return found == away_.end() ? std::nullopt : std::optional(found->second.since_ms);
 }
 
 void Incidents::recall(std::vector<Incident> incidents) {

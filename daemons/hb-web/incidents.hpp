@@ -25,8 +25,8 @@ class Incidents {
 
     // True: it is one to remember.
     bool see(const Event& event, std::int64_t now_ms);
-    // Notes which groups clients are without. True: there is something to remember.
-    bool look(const ClusterStatus& before, const ClusterStatus& after, std::int64_t now_ms);
+    // Lists why clients are without a group. True: there is something to remember.
+    bool look(const ClusterStatus& status, std::int64_t now_ms);
     // To be called every second while this node sees the cluster. Returns true if that ends a gap.
     bool watch(std::int64_t now_ms);
     // The control socket ended, and is there again.
@@ -40,8 +40,6 @@ class Incidents {
     [[nodiscard]] std::vector<Incident> until(std::int64_t now_ms) const;
 
     [[nodiscard]] const std::deque<Incident>& all() const { return all_; }  // the oldest first
-    // Since when clients have been without the group, as far as this process knows.
-    [[nodiscard]] std::optional<std::int64_t> away_since(const GroupName& group) const;
     // How often groups were started here, and how long clients had been without them.
     struct Starts {
         std::uint64_t count = 0;
@@ -60,16 +58,10 @@ class Incidents {
   private:
     void add(Incident incident);
     void count_moves(const ClusterStatus& status);
-    // Why the group did not run for a moment. False: there was nothing.
-    bool forget_reasons(const GroupName& group, std::int64_t since_ms);
-
-    struct Away {
-        std::int64_t since_ms = 0;
-        std::string why;  // the newest reason; each attempt to start it may end with the same
-    };
 
     std::optional<std::int64_t> watched_ms_;
-    std::map<GroupName, Away> away_;
+    // The newest that is listed, because each attempt to start a group may end with the same.
+    std::map<GroupName, std::string> reasons_;
     std::deque<Incident> all_;
     std::map<std::string, Starts> starts_;
     Counts late_, bad_frames_, started_again_;

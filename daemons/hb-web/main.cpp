@@ -72,9 +72,7 @@ class Site {
                  {.on_status =
                       [this](const ClusterStatus& status, bool is_fresh) noexcept {
                           if (is_fresh && said_ms_ != 0) incidents_.membership_is_back();
-                          if (is_fresh) status_.reset();
-                          if (incidents_.look(status_.value_or(status), status, now()))
-                              file_->changed();
+                          if (incidents_.look(status, now())) file_->changed();
                           status_ = status;
                           healthz_.see(status, loop_.now());
                           said_ms_ = now();

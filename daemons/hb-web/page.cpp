@@ -135,7 +135,7 @@ struct Banner {
     std::string text;
 };
 
-Banner banner_of(const ClusterStatus& status, const Verdict& verdict, const Incidents& incidents,
+Banner banner_of(const ClusterStatus& status, const Verdict& verdict, std::int64_t said_ms,
                  std::int64_t now_ms) {
     if (verdict.problems.empty()) {
         if (!verdict.in_progress.empty()) return {"move", headline(status, verdict), ""};
@@ -155,7 +155,7 @@ Banner banner_of(const ClusterStatus& status, const Verdict& verdict, const Inci
     for (const GroupSummary& group : status.groups) {
         if (!verdict.of(group).lacks_service()) continue;
         away.push_back(group.shown());
-        since_ms = std::min(since_ms, incidents.away_since(group.name).value_or(now_ms));
+        since_ms = std::min(since_ms, said_ms - to_ms(group.down_for.value_or(Duration(0))));
     }
     if (!away.empty())
         return {"bad",
@@ -230,7 +230,7 @@ std::string page(const ClusterStatus& status, std::int64_t said_ms, const Incide
                  std::int64_t now_ms) {
     const Verdict verdict = verdict_after(status, (now_ms - said_ms) * 1ms);
     const Problems& problems = verdict.problems;
-    const Banner banner = banner_of(status, verdict, incidents, now_ms);
+    const Banner banner = banner_of(status, verdict, said_ms, now_ms);
     const std::string cluster = cluster_title(status);
     std::string text = html::head(banner.title + " - " + cluster, page_style());
     text += fmt::format(

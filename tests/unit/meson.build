@@ -112,6 +112,7 @@ pure_tests = files(
   'daemons/hb-membership/control/control_desk_test.cpp',
   'daemons/hb-membership/control/parameter_test.cpp',
   'daemons/hb-membership/history/group_history_test.cpp',
+  'daemons/hb-membership/history/history_test.cpp',
   'daemons/hb-membership/history/outage_recorder_test.cpp',
   'daemons/hb-membership/history/outages_test.cpp',
   'daemons/hb-membership/views/deaf_test.cpp',

@@ -50,9 +50,10 @@ std::string describe(const Caller& caller) {
                            : fmt::format("uid {} (pid {})", caller.uid, caller.pid);
 }
 
-ControlDesk::ControlDesk(Identity us, Compose compose, Parameter parameter, Why why)
+ControlDesk::ControlDesk(Identity us, Compose compose, Compose look, Parameter parameter, Why why)
     : us_(std::move(us)),
       compose_(std::move(compose)),
+      look_(std::move(look)),
       parameter_(std::move(parameter)),
       why_(std::move(why)) {}
 
@@ -276,7 +277,7 @@ void ControlDesk::on_deadline(MonoTime now, std::vector<DeskAction>& out) {
     if (now >= look_due()) {
         changed_at_.reset();
         last_told_ = now;
-        const ClusterStatus status = compose_(now);
+        const ClusterStatus status = look_(now);
         for (const auto& [id, client] : clients_)
             if (client.status) out.emplace_back(ToClient{id, ipc::Status{0, status}});
     }

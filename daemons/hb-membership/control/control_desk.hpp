@@ -70,7 +70,8 @@ class ControlDesk {
 
     using Why = std::function<std::optional<GroupStory>(const GroupName&)>;
 
-    ControlDesk(Identity us, Compose compose, Parameter parameter, Why why);
+    // `compose` answers a question. `look` is called after changes, and only it has effects.
+    ControlDesk(Identity us, Compose compose, Compose look, Parameter parameter, Why why);
 
     // An error: it is not let in, and why.
     [[nodiscard]] Result<void> open(ClientId client, Caller caller, MonoTime now);
@@ -125,6 +126,7 @@ class ControlDesk {
 
     Identity us_;
     Compose compose_;
+    Compose look_;
     Parameter parameter_;
     Why why_;
     std::map<ClientId, Client> clients_;

@@ -9,7 +9,8 @@ namespace hb::membership {
 
 ControlServer::ControlServer(skeleton::Host& host, std::unique_ptr<Clients> clients, Identity us,
                              const config::ShownNames& names, ControlDesk::Compose compose,
-                             ControlDesk::Parameter parameter, ControlDesk::Why why,
+                             ControlDesk::Compose look, ControlDesk::Parameter parameter,
+                             ControlDesk::Why why,
                              std::function<void(const ipc::AdminRequest&)> to_resource,
                              std::function<void(const FilesRequest&)> to_core)
     : host_(host),
@@ -17,7 +18,8 @@ ControlServer::ControlServer(skeleton::Host& host, std::unique_ptr<Clients> clie
       clients_(std::move(clients)),
       to_resource_(std::move(to_resource)),
       to_core_(std::move(to_core)),
-      desk_(std::move(us), std::move(compose), std::move(parameter), std::move(why)),
+      desk_(std::move(us), std::move(compose), std::move(look), std::move(parameter),
+            std::move(why)),
       timer_(host.clock(), [this]() noexcept {
           desk_.on_deadline(host_.now(), actions_);
           carry_out();

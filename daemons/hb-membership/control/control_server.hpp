@@ -15,11 +15,11 @@ namespace hb::membership {
 
 class ControlServer {
   public:
-    // `to_resource` and `to_core` send requests on. `compose` hides secrets itself, and `names`
+    // `to_resource` and `to_core` send requests on. A status has its secrets hidden, and `names`
     // does so in all other answers.
     ControlServer(skeleton::Host& host, std::unique_ptr<Clients> clients, Identity us,
                   const config::ShownNames& names, ControlDesk::Compose compose,
-                  ControlDesk::Parameter parameter, ControlDesk::Why why,
+                  ControlDesk::Compose look, ControlDesk::Parameter parameter, ControlDesk::Why why,
                   std::function<void(const ipc::AdminRequest&)> to_resource,
                   std::function<void(const FilesRequest&)> to_core);
 

@@ -1,11 +1,8 @@
 #include "daemons/hb-membership/history/outage_recorder.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 #include <vector>
-
-#include "common/status/problem.hpp"
 
 namespace hb::membership {
 
@@ -13,18 +10,6 @@ namespace {
 
 constexpr Duration kRebootTakes = 5min;      // at most
 constexpr std::int64_t kClockStepMs = 1000;  // a smaller difference between the clocks is noise
-
-// A cause that is not listed here counts as a failure, so a new one cannot hide an outage.
-bool is_harmless_cause(CauseKind cause) {
-    using enum CauseKind;
-    constexpr std::array kPlans{kMovedThere,    kGivenAway,     kTakeover, kMove,
-                                kSentBack,      kUnpinned,      kFailback, kOwnerLeaves,
-                                kOwnerStandsBy, kOwnerGivesAway};
-    constexpr std::array kNeutral{kUnknown,     kPreferred, kPreferredUnable, kRunsThere,
-                                  kNoOtherNode, kKept,      kLetGo,           kStopping,
-                                  kWaits,       kAsking,    kUndecided,       kMaintenance};
-    return std::ranges::count(kPlans, cause) + std::ranges::count(kNeutral, cause) > 0;
-}
 
 std::int64_t storable_ms(std::int64_t ms) {
     return std::clamp<std::int64_t>(ms, 1, kLatestMs);
@@ -43,15 +28,9 @@ void widen_interruption(Interruption& whole, const Interruption& part) {
 
 }  // namespace
 
-// Without a gap, a moment of being down may only mean that a report has not arrived yet.
-MonoTime OutageRecorder::Spell::outage_from() const {
-    if (is_failure) return has_gap ? since : since + kStepTime;
-    return std::min(fails_from, since + kLongCall);
-}
-
 OutageRecorder::OutageRecorder(const std::optional<OutageRecord>& kept, bool is_respawn,
                                MonoTime now, std::int64_t now_ms)
-    : record_(kept.value_or(OutageRecord{.began_ms = storable_ms(now_ms)})), began_(now) {
+    : record_(kept.value_or(OutageRecord{.began_ms = storable_ms(now_ms)})) {
     set_clock(now, now_ms);
     if (std::optional<Interruption> last = std::exchange(record_.ongoing, std::nullopt)) {
         if (is_respawn) last->to_ms = std::max(last->to_ms, wall_ms(now));
@@ -88,23 +67,6 @@ void OutageRecorder::see(NodeId node, const Report& report) {
     if (is_complete) reported_.insert(node);
 }
 
-void OutageRecorder::see(const Outages::Gap& gap) {
-    const auto managed = managed_since_.find(gap.group);
-    const MonoTime earliest = managed == managed_since_.end() ? began_ : managed->second;
-    if (earliest == kForever) return;
-    if (const auto last = spells_.find(gap.group);
-        last != spells_.end() && last->second.started != kForever)
-        end_spell(gap.group, gap.until);
-    const MonoTime since = std::max(gap.since, earliest);
-    Spell& spell = spells_.try_emplace(gap.group, Spell{.since = since}).first->second;
-    spell.since = std::min(spell.since, since);
-    spell.started = gap.until;
-    spell.has_gap = true;
-    spell.has_moved = gap.has_moved;
-    const bool follows_admin = gap.since < earliest || reloaded_ >= gap.since - kStepTime;
-    spell.is_failure = spell.is_failure || gap.is_loss || (!gap.has_moved && !follows_admin);
-}
-
 void OutageRecorder::see_split_brain(const GroupName& group, const std::string& peer,
                                      std::int64_t now_ms) {
     std::vector<HealedSplit>& splits = record_.splits;
@@ -114,100 +76,49 @@ void OutageRecorder::see_split_brain(const GroupName& group, const std::string& 
     has_changed_ = true;
 }
 
-void OutageRecorder::look(const ClusterStatus& status, const IsLost& is_lost, MonoTime now,
-                          std::int64_t now_ms) {
-    if (!record_.is_watching) return;
-    set_clock(now, now_ms);
-    std::map<GroupName, MonoTime> managed;
-    for (const GroupSummary& group : status.groups) {
-        if (group.maintenance || group.is_stopped) continue;
-        if (auto known = managed_since_.extract(group.name))
-            managed.insert(std::move(known));
-        else
-            managed.emplace(group.name, std::min(began_, now));
-        look_at_group(status, group, is_lost, now);
-    }
-    managed_since_ = std::move(managed);
-    began_ = kForever;
-    for (auto spell = spells_.begin(); spell != spells_.end();)
-        if (const GroupName name = (spell++)->first; !managed_since_.contains(name))
-            end_spell(name, now);
-    look_at_blackout(status, now);
-    note_ongoing(now);
+void OutageRecorder::see_served(const GroupName& group) {
+    if (inherited_ && inherited_->group == group) inherited_.reset();
 }
 
-void OutageRecorder::look_at_group(const ClusterStatus& status, const GroupSummary& group,
-                                   const IsLost& is_lost, MonoTime now) {
-    if (const auto known = spells_.find(group.name); known != spells_.end()) {
-        Spell& spell = known->second;
-        spell.is_failure = spell.is_failure || now >= spell.fails_from ||
-                           (spell.has_moved && !is_harmless_cause(group.cause.kind));
-    }
-    if (group.cause.kind == CauseKind::kAsking) return;  // that neither begins nor ends anything
-    if (!is_down(status, group)) {
-        end_spell(group.name, now);
-        if (inherited_ && inherited_->group == group.name && !lacks_service(status, group))
-            inherited_.reset();
-        return;
-    }
-    Spell& spell = spells_.try_emplace(group.name, Spell{.since = now}).first->second;
-    spell.started = kForever;
-    const Duration patience = is_served(group) ? kSlowWrites : kStepTime;
-    spell.fails_from =
-        group.state == GroupState::kRunning ? std::min(spell.fails_from, now + patience) : kForever;
-    spell.is_failure = spell.is_failure || group.state == GroupState::kFailed ||
-                       group.cause.kind == CauseKind::kStartFailed || is_lost(group.name);
-}
-
-// The first group that is served ends it. The spells of the others continue the same outage.
-void OutageRecorder::look_at_blackout(const ClusterStatus& status, MonoTime now) {
+bool OutageRecorder::ends_blackout(const ClusterStatus& status, const Verdict& judged,
+                                   MonoTime now) {
+    const auto serves = [&](const GroupSummary& group) { return judged.of(group).is_served(); };
     if (std::ranges::all_of(status.groups, &GroupSummary::is_stopped)) blackout_since_.reset();
-    if (!blackout_since_ || std::ranges::none_of(status.groups, is_served)) return;
-    const MonoTime since = *blackout_since_;
-    blackout_since_.reset();
-    add({.from_ms = wall_ms(since),
+    if (!blackout_since_ || std::ranges::none_of(status.groups, serves)) return false;
+    add({.from_ms = wall_ms(*blackout_since_),
          .to_ms = wall_ms(now),
          .group = status.groups.front().name,
          .has_other_groups = status.groups.size() > 1,
          .began_unseen = true});
-    for (auto& [name, spell] : spells_)
-        spell.is_failure = true;
+    blackout_since_.reset();
+    return true;
 }
 
-void OutageRecorder::note_ongoing(MonoTime now) {
+void OutageRecorder::see_ongoing(const std::map<GroupName, Pause>& outages) {
+    if (!record_.is_watching) return;
     std::optional<Interruption> ongoing;
-    next_ = kForever;
-    for (const auto& [name, spell] : spells_) {
-        const MonoTime from = spell.outage_from();
-        if (now < from)
-            next_ = std::min(next_, from);
-        else if (ongoing)
-            widen_interruption(*ongoing, interruption_of(name, spell, from));
+    for (const auto& [group, pause] : outages) {
+        if (ongoing)
+            widen_interruption(*ongoing, interruption_of(group, pause));
         else
-            ongoing = interruption_of(name, spell, from);
+            ongoing = interruption_of(group, pause);
     }
     has_changed_ = has_changed_ || ongoing != record_.ongoing;
     record_.ongoing = std::move(ongoing);
 }
 
-Interruption OutageRecorder::interruption_of(const GroupName& group, const Spell& spell,
-                                             MonoTime until) const {
-    Interruption result{.from_ms = wall_ms(spell.since),
-                        .to_ms = wall_ms(until),
+void OutageRecorder::see_end(const GroupName& group, const std::optional<Pause>& pause) {
+    if (pause && record_.is_watching) add(interruption_of(group, *pause));
+}
+
+Interruption OutageRecorder::interruption_of(const GroupName& group, const Pause& pause) const {
+    Interruption result{.from_ms = wall_ms(pause.since),
+                        .to_ms = wall_ms(pause.until),
                         .group = group,
-                        .is_planned = until < spell.outage_from()};
+                        .is_planned = pause.is_planned};
     if (inherited_ && inherited_->group == group && !result.is_planned)
         widen_interruption(result, *inherited_);
     return result;
-}
-
-void OutageRecorder::end_spell(const GroupName& group, MonoTime now) {
-    const auto ended = spells_.extract(group);
-    if (ended.empty()) return;
-    const Spell& spell = ended.mapped();
-    Interruption result = interruption_of(group, spell, std::min(spell.started, now));
-    // The first start of a group interrupts nothing.
-    if (spell.has_gap || !result.is_planned) add(std::move(result));
 }
 
 // A host that fails with a thousand groups makes one entry.
@@ -231,7 +142,7 @@ void OutageRecorder::stop(MonoTime now) {
     if (record_.ongoing) record_.ongoing->to_ms = wall_ms(now);
     record_.is_watching = false;
     has_changed_ = true;
-    next_ = kForever;
+    blackout_since_.reset();
 }
 
 bool OutageRecorder::take_change() {

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "common/base/text.hpp"
-#include "common/status/passing.hpp"
 #include "common/status/route_problems.hpp"
+#include "common/status/verdict.hpp"
 
 namespace hb::hactl {
 

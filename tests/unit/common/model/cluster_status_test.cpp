@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/daemons/hb-membership/history/history_views.hpp"
+
 namespace hb {
 namespace {
 
@@ -328,12 +330,12 @@ TEST(ClusterStatus, DiffersByMoreThanAges) {
     EXPECT_TRUE(differ(before, compose_status(s.view, {{kWeb, kA}}, kNow)));
 }
 
-TEST(StatusAges, CountSinceTheChange) {
+TEST(AgesOfGroups, CountSinceTheChange) {
     Scene s;
-    StatusAges ages;
+    auto history = hb::test::history_of({kWeb});
     const auto age_at = [&](MonoTime now) {
         ClusterStatus status = compose_status(s.view, {{kWeb, kA}}, now);
-        ages.fill(status, now);
+        history.look(status, {now});
         return status.groups.at(0).age;
     };
     EXPECT_EQ(age_at(kNow), Duration(0s));
@@ -344,13 +346,13 @@ TEST(StatusAges, CountSinceTheChange) {
     EXPECT_EQ(age_at(kNow + 9s), Duration(2s));
 }
 
-TEST(StatusAges, ARunGoesOnWhileItsNodeIsOutOfSight) {
+TEST(AgesOfGroups, ARunGoesOnWhileItsNodeIsOutOfSight) {
     Scene s;
-    StatusAges ages;
+    auto history = hb::test::history_of({kWeb});
     const auto age_at = [&](NodeStatus owner, Duration time) {
         s.node(kA).status = owner;
         ClusterStatus status = compose_status(s.view, {{kWeb, kA}}, kNow + time);
-        ages.fill(status, kNow + time);
+        history.look(status, {kNow + time});
         return status.groups.at(0).age;
     };
     s.state(kA, GroupState::kRunning).group(kA).transition = {1, 1, 1};
@@ -447,13 +449,13 @@ TEST(GroupStory, ARemovedGroupCountsUntilItHasStoppedHere) {
     EXPECT_TRUE(compose_status(s.view, {}, kNow).is_removing);
 }
 
-TEST(StatusAges, AnOutageGoesOnThroughAttemptsToStart) {
+TEST(AgesOfGroups, AnOutageGoesOnThroughAttemptsToStart) {
     Scene s;
-    StatusAges ages;
+    auto history = hb::test::history_of({kWeb});
     const auto down_at = [&](GroupState state, Duration time) {
         s.state(kA, state);
         ClusterStatus status = compose_status(s.view, {{kWeb, kA}}, kNow + time);
-        ages.fill(status, kNow + time);
+        history.look(status, {kNow + time});
         return status.groups.at(0).down_for;
     };
     EXPECT_FALSE(down_at(GroupState::kRunning, 0s));

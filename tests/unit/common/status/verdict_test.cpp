@@ -6,7 +6,7 @@
 #include <functional>
 #include <set>
 
-#include "common/status/passing.hpp"
+#include "tests/unit/daemons/hb-membership/history/history_views.hpp"
 #include "tests/unit/tools/control/scene.hpp"
 
 namespace hb {
@@ -46,7 +46,7 @@ class VerdictOverTime : public testing::Test {
   protected:
     VerdictOverTime() { at(0s); }
     std::string at(Duration time) {
-        passing_.fill(status_, MonoTime{} + time);
+        history_.look(status_, {MonoTime{} + time});
         const Problems problems = judge(status_).problems;
         return problems.empty() ? headline(status_, judge(status_)) : problems.front().text;
     }
@@ -55,7 +55,7 @@ class VerdictOverTime : public testing::Test {
     }
 
     ClusterStatus status_ = healthy();
-    PassingProblems passing_;
+    membership::History history_ = hb::test::history_of({});
 };
 
 TEST_F(VerdictOverTime, TheStepsOfAMoveAreInProgress) {
@@ -65,14 +65,14 @@ TEST_F(VerdictOverTime, TheStepsOfAMoveAreInProgress) {
     EXPECT_EQ(at(20s), "In progress: 10.0.0.5 is about to start.");
     first_group_is(GroupState::kRunning);
     EXPECT_EQ(at(21s), "All well: 2 nodes, 2 groups.");
-    EXPECT_EQ(passing_.next_deadline(), kForever);
+    EXPECT_EQ(history_.next_deadline(), kForever);
 }
 
 TEST_F(VerdictOverTime, AStopThatTakesLongIsAProblemWithTheLastLineOfItsScript) {
     first_group_is(GroupState::kStopping);
     status_.groups[0].conditions[kA].add({ConditionKind::kSlow, "db says: waiting for clients"});
     EXPECT_THAT(at(1s), HasSubstr("In progress"));
-    EXPECT_EQ(passing_.next_deadline(), MonoTime{} + 1s + kLongCall);
+    EXPECT_EQ(history_.next_deadline(), MonoTime{} + 1s + kLongCall);
     EXPECT_EQ(
         at(1s + kLongCall),
         "10.0.0.5 has been stopping on node1 for more than 30s: db says: waiting for clients");

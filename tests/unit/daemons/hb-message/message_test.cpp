@@ -1,6 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
+
 #include "daemons/hb-message/delivery.hpp"
 #include "daemons/hb-message/message_core.hpp"
 #include "daemons/hb-message/outbox.hpp"
@@ -23,8 +25,24 @@ const std::string kDead = told(R"("event":"node","node":"node1","status":"dead")
 const std::string kBack = told(R"("event":"node","node":"node1","status":"active")");
 const std::string kRuns = told(R"("event":"group-runs","group":"g","interval_ms":1030,)"
                                R"("text":"web runs on node2, 1.03 s after node1 was lost")");
-const std::string kBlocked = told(R"("event":"group-reason","group":"g","label":"web",)"
-                                  R"("state":"stopped","reason":"address held")");
+
+// The `problems` event while each of these groups is down.
+std::string down(const std::vector<std::string>& groups, const std::string& why = "address held") {
+    nlohmann::json line = nlohmann::json::parse(told(R"("event":"problems")"));
+    for (const std::string& group : groups) {
+        line["down"].push_back({{"group", group}, {"outage", true}});
+        if (why.empty()) continue;  // it is starting
+        line["problems"].push_back({{"id", "group-down"},
+                                    {"about", group},
+                                    {"outage", true},
+                                    {"text", "web is down: " + why}});
+    }
+    return line.dump();
+}
+const std::string kBlocked = down({"g"});
+const std::string kReason = told(R"("event":"group-reason","group":"g","label":"web",)"
+                                 R"("state":"stopped","reason":"address held")");
+const std::string kNoProblem = told(R"("event":"problems","problems":[])");
 
 TEST(MessageCore, ATakeoverIsOneMessage) {
     MessageCore core;
@@ -50,6 +68,7 @@ TEST(MessageCore, AnAdminsStopIsToldButIsNoOutage) {
     MessageCore core;
     core.take(kBlocked, kBegin);
     core.take(told(R"("event":"group-stopped","group":"g","text":"stopped")"), kBegin + 1s);
+    core.take(kNoProblem, kBegin + 1s);
     EXPECT_EQ(core.due(kBegin + 60s).value().health, Health::kGood);
     EXPECT_EQ(core.next_deadline(), kForever);
 }
@@ -57,7 +76,7 @@ TEST(MessageCore, AnAdminsStopIsToldButIsNoOutage) {
 TEST(MessageCore, WhatPassesByItselfIsNotTold) {
     MessageCore core;
     core.take(kBlocked, kBegin);
-    core.take(told(R"("event":"group-reason","group":"g","state":"running")"), kBegin + 2s);
+    core.take(kNoProblem, kBegin + 2s);
     EXPECT_EQ(core.next_deadline(), kForever);
     core.take(kBlocked, kBegin);
     core.take(kBlocked, kBegin + 9s);
@@ -70,7 +89,7 @@ TEST(MessageCore, WhatPassesByItselfIsNotTold) {
 const std::string kFollower = told(R"("event":"view","view":{"coordinator":"node1"})");
 const std::string kLeader = told(R"("event":"view","view":{"coordinator":"node2"})");
 const std::string kGroupRuns = told(R"("event":"group","group":"g","node":"node1",)"
-                                    R"("state":"running","text":"group g: running on node1")");
+                                    R"("state":"running","transition":"1.1.1")");
 
 TEST(MessageCore, AGroupThatRunsNowhereIsToldByTheCoordinator) {
     MessageCore core;
@@ -78,7 +97,7 @@ TEST(MessageCore, AGroupThatRunsNowhereIsToldByTheCoordinator) {
     core.take(kBlocked, kBegin);
     EXPECT_FALSE(core.due(kBegin + 4min));
     core.take(told(R"("event":"partition-healed","text":"healed")"), kBegin + 4min);
-    EXPECT_THAT(core.due(kBegin + 4min + 1s)->body, Not(HasSubstr("address held")));
+    EXPECT_THAT(core.due(kBegin + 4min + 1s)->body, Not(HasSubstr("UTC  web is down")));
     EXPECT_TRUE(core.due(kBegin + 5min)) << "the first message may have been lost";
 }
 
@@ -96,9 +115,11 @@ TEST(MessageCore, TheEndOfAnOutageIsToldByTheNewOwner) {
     core.take(kFollower, kBegin);
     core.take(kBlocked, kBegin);
     core.take(told(R"("event":"group-runs","group":"g","text":"web runs on node2")"), kBegin + 20s);
+    core.take(kNoProblem, kBegin + 20s);
     EXPECT_EQ(core.due(kBegin + 21s)->subject, "web runs on node2") << "also after a first start";
     core.take(kBlocked, kBegin);
     core.take(kGroupRuns, kBegin + 20s);
+    core.take(kNoProblem, kBegin + 20s);
     EXPECT_EQ(core.next_deadline(), kForever) << "node1 tells it";
 }
 
@@ -108,25 +129,71 @@ TEST(MessageCore, AMonitorHearsOfEachOutageAndItsEndFromEachNode) {
     core.take(kBlocked, kBegin);
     EXPECT_EQ(core.due(kBegin + 10s)->health, Health::kOutage);
     core.take(kGroupRuns, kBegin + 20s);
+    core.take(kNoProblem, kBegin + 20s);
     const auto message = core.due(kBegin + 21s);
     ASSERT_TRUE(message);
     EXPECT_EQ(message->health, Health::kGood);
-    EXPECT_EQ(message->subject, "group g: running on node1");
+    EXPECT_EQ(message->subject, "all groups are available again");
 }
 
 const std::string kProblem =
     told(R"("event":"problems","problems":[{"text":"node1 could not start web",)"
          R"("remedy":"mend the cause"}])");
-const std::string kNoProblem = told(R"("event":"problems","problems":[])");
 
 TEST(MessageCore, AMessageEndsWithWhatIsWrongNow) {
     MessageCore core;
     core.take(kProblem, kBegin);
-    EXPECT_EQ(core.next_deadline(), kForever) << "no message by itself";
     core.take(kRuns, kBegin);
     const auto message = core.due(kBegin + 1s);
     EXPECT_THAT(message->body, HasSubstr("* node1 could not start web\n  mend the cause\n"));
     EXPECT_EQ(message->health, Health::kAtRisk);
+    EXPECT_EQ(core.next_deadline(), kForever) << "it needs no message of its own";
+    core.take(kNoProblem, kBegin + 1min);
+    EXPECT_EQ(core.due(kBegin + 61s).value().health, Health::kGood);
+}
+
+TEST(MessageCore, AProblemThatItDoesNotKnowIsToldWithItsEnd) {
+    MessageCore core;
+    core.take(kProblem, kBegin);
+    EXPECT_FALSE(core.last(kBegin + 9s));
+    EXPECT_EQ(core.due(kBegin + 10s).value().subject, "node1 could not start web");
+    core.take(kNoProblem, kBegin + 20s);
+    core.take(kProblem, kBegin + 20s);
+    core.take(kNoProblem, kBegin + 20s);
+    EXPECT_EQ(core.due(kBegin + 21s).value().subject, "resolved: node1 could not start web");
+}
+
+TEST(MessageCore, ARiskDoesNotDisplaceAMessageThatCannotBeDelivered) {
+    MessageCore core;
+    core.see_delivery(false, kBegin);
+    core.take(kProblem, kBegin);
+    EXPECT_EQ(core.next_deadline(), kForever);
+    core.see_delivery(true, kBegin + 5min);
+    EXPECT_EQ(core.next_deadline(), kBegin + 5min + 10s);
+    core.see_delivery(false, kBegin + 5min);
+    core.take(kBlocked, kBegin + 5min);
+    EXPECT_TRUE(core.due(kBegin + 6min));
+}
+
+TEST(MessageCore, ARestartOfTheDaemonEndsNoOutage) {
+    MessageCore core;
+    core.take(kBlocked, kBegin);
+    EXPECT_TRUE(core.due(kBegin + 10s));
+    for (const std::string& line :
+         {told(R"("event":"snapshot","view":null)"), kNoProblem, kLeader, kBlocked}) {
+        core.take(line, kBegin + 20s);
+        EXPECT_EQ(core.next_deadline(), kForever) << line;
+    }
+}
+
+TEST(MessageCore, AThousandGroupsThatAreDownAreOneMessage) {
+    std::vector<std::string> groups;
+    for (int i = 0; i < 1000; ++i)
+        groups.push_back(std::to_string(i));
+    MessageCore core;
+    core.take(down(groups), kBegin);
+    EXPECT_TRUE(core.due(kBegin + 10s));
+    EXPECT_EQ(core.next_deadline(), kForever);
 }
 
 const std::string kUnreachable =
@@ -154,8 +221,8 @@ TEST(MessageCore, AGroupThatRunsAndIsNotServedIsAnOutage) {
 TEST(MessageCore, AnOutageIsToldOnceAlthoughTheVerdictNamesItToo) {
     for (const bool verdict_first : {false, true}) {
         MessageCore core;
-        core.take(verdict_first ? kUnreachable : kBlocked, kBegin);
-        core.take(verdict_first ? kBlocked : kUnreachable, kBegin);
+        core.take(verdict_first ? kBlocked : kReason, kBegin);
+        core.take(verdict_first ? kReason : kBlocked, kBegin);
         EXPECT_THAT(core.due(kBegin + 10s)->body,
                     StartsWith("2026-12-24 10:54:37 UTC  web is down: address held\n\n"));
     }
@@ -163,7 +230,7 @@ TEST(MessageCore, AnOutageIsToldOnceAlthoughTheVerdictNamesItToo) {
 
 TEST(MessageCore, AnOutageHasTheSentenceOfTheVerdictOnceAndItsRemedy) {
     MessageCore core;
-    core.take(kBlocked, kBegin);
+    core.take(kReason, kBegin);
     core.take(told(R"("event":"problems","problems":[{"id":"group-down","about":"g",)"
                    R"("outage":true,"text":"SHORT","remedy":"REMEDY"}])"),
               kBegin);
@@ -196,6 +263,7 @@ TEST(MessageCore, AGroupThatIsRemovedIsNoOutage) {
         MessageCore core;
         core.take(kBlocked, kBegin);
         core.take(news, kBegin + 5s);
+        core.take(kNoProblem, kBegin + 5s);
         EXPECT_EQ(core.next_deadline(), kForever);
         core.take(kDead, kBegin + 20s);
         EXPECT_EQ(core.due(kBegin + 21s)->health, Health::kAtRisk);
@@ -204,19 +272,20 @@ TEST(MessageCore, AGroupThatIsRemovedIsNoOutage) {
     core.take(kBlocked, kBegin);
     EXPECT_TRUE(core.due(kBegin + 10s));
     core.take(removed, kBegin + 20s);
+    core.take(kNoProblem, kBegin + 20s);
     EXPECT_EQ(core.due(kBegin + 21s)->health, Health::kGood) << "what was told is over";
 }
 
 TEST(MessageCore, AnOutageIsToldOnceWhateverIsTried) {
     MessageCore core;
+    core.take(kReason, kBegin);
     core.take(kBlocked, kBegin);
     EXPECT_THAT(core.due(kBegin + 10s)->body, HasSubstr("Clients currently cannot reach web."));
-    core.take(told(R"("event":"group-reason","group":"g","state":"starting","reason":"again")"),
-              kBegin + 20s);
+    core.take(down({"g"}, ""), kBegin + 20s);
+    EXPECT_EQ(core.next_deadline(), kForever) << "a start is not yet its end";
     core.take(kBlocked, kBegin + 21s);
     EXPECT_EQ(core.next_deadline(), kForever);
-    core.take(told(R"("event":"group-reason","group":"g","state":"failed","reason":"disk")"),
-              kBegin + 30s);
+    core.take(down({"g"}, "disk"), kBegin + 30s);
     EXPECT_TRUE(core.due(kBegin + 40s)) << "another reason is news";
 }
 
@@ -244,7 +313,7 @@ MessageCore after_three_moves() {
     return core;
 }
 
-const std::string kOtherBlocked = told(R"("event":"group-reason","group":"h","state":"stopped")");
+const std::string kOtherBlocked = down({"h"});
 
 TEST(MessageCore, BadNewsDoesNotWaitForTheSummary) {
     for (const std::string& news : {kBlocked, kUnreachable, kDead, kProblem,
@@ -254,7 +323,7 @@ TEST(MessageCore, BadNewsDoesNotWaitForTheSummary) {
         EXPECT_FALSE(core.due(kBegin + 20s));
         core.take(news, kBegin + 20s);
         EXPECT_TRUE(core.due(kBegin + 30s)) << news;
-        core.take(kOtherBlocked, kBegin + 40s);
+        core.take(down({"g", "h"}), kBegin + 40s);
         EXPECT_TRUE(core.due(kBegin + 50s)) << "a second group, after " << news;
     }
 }
@@ -280,8 +349,9 @@ TEST(MessageCore, AFlappingServiceNeitherFloodsNorIsBelievedToRun) {
                 happens(outage);
                 ASSERT_FALSE(sent.empty());
                 EXPECT_EQ(sent.back(), Health::kOutage);
-                happens(kRuns);
-                happens(told(R"("event":"group-runs","group":"h")"));
+                core.take(kRuns, now);
+                happens(kNoProblem);
+                happens(kNoProblem);
             }
         EXPECT_LE(sent.size(), 7U + 3 * 6U);
     }

@@ -4,8 +4,10 @@
 #include <gtest/gtest.h>
 
 #include "common/base/markup.hpp"
+#include "common/status/incident_html.hpp"
 #include "common/status/verdict.hpp"
 #include "daemons/hb-web/metrics.hpp"
+#include "tests/unit/daemons/hb-membership/history/history_views.hpp"
 #include "tests/unit/tools/control/scene.hpp"
 #include "tools/hactl/diagnose/timeline.hpp"
 
@@ -216,15 +218,16 @@ TEST(Page, CallsAMovePlannedOnlyIfTheRecordSaysSo) {
         ClusterStatus moving = moved;
         moving.groups[0].state = GroupState::kStopping;
         moving.groups[0].reason = "a slow stop";
+        moving.groups[0].age = moving.groups[0].down_for = kStepTime;
         Event runs = kTakeover;
         runs.fields = {{"HB_GROUP", "10.0.0.5"},
                        {"HB_NODE", "node1"},
                        {"HB_AFTER", "move"},
                        {"HB_INTERVAL_MS", "9000"}};
         Incidents incidents;
-        incidents.look(moved, moving, kNow - 9000);
+        incidents.look(moving, kNow - 9000);
         incidents.see(runs, kNow);
-        incidents.look(moving, moved, kNow);
+        incidents.look(moved, kNow);
         EXPECT_THAT(page(moved, kNow, incidents, kNow), HasSubstr(badge));
     }
 }
@@ -236,19 +239,21 @@ TEST(Incidents, KnowSinceWhenClientsAreWithoutAGroupAndWhy) {
     fails.groups[0].reason = "node1: start failed";
     starts.groups[0].state = GroupState::kStarting;
     starts.groups[0].reason = "again";
-    Incidents incidents;
-    EXPECT_FALSE(incidents.look(runs, runs, kNow));
-    EXPECT_TRUE(incidents.look(runs, fails, kNow + 1));
-    EXPECT_FALSE(incidents.look(fails, starts, kNow + 2));
-    EXPECT_FALSE(incidents.look(starts, fails, kNow + 3)) << "each attempt has the same end";
-    EXPECT_EQ(incidents.away_since("10.0.0.5"), kNow + 1);
-    EXPECT_THAT(incidents.all().back().event.text,
+    for (ClusterStatus* status : {&runs, &fails, &starts})
+        status->groups.pop_back();
+    hb::test::HistoryViews views(runs);
+    const std::int64_t since_ms = views.wall_ms();
+    for (const ClusterStatus& step : {fails, starts, fails})
+        views.lasts(step, 1min);
+    ASSERT_EQ(views.incidents.all().size(), 1U) << "each attempt has the same end";
+    EXPECT_THAT(views.incidents.all().back().event.text,
                 HasSubstr("is stopped. Reason: node1: start failed"));
-    EXPECT_FALSE(incidents.look(fails, runs, kNow + 5000));
-    EXPECT_FALSE(incidents.away_since("10.0.0.5"));
-    EXPECT_TRUE(incidents.look(runs, fails, kNow + 6000));
-    EXPECT_TRUE(incidents.look(fails, runs, kNow + 6100));
-    EXPECT_EQ(incidents.all().size(), 1U) << "a step on the way is no news";
+    const std::int64_t later_ms = views.wall_ms() + 120'000;
+    EXPECT_THAT(page(views.status, views.wall_ms(), views.incidents, later_ms),
+                HasSubstr("First seen at " + html::short_time(since_ms, later_ms)));
+    for (const ClusterStatus& step : {runs, fails, runs})
+        views.lasts(step, 100ms);
+    EXPECT_EQ(views.incidents.all().size(), 1U) << "a step on the way is no news";
 }
 
 TEST(Incidents, AreRememberedWithinLimits) {
@@ -339,8 +344,8 @@ TEST(Metrics, KeepTheReleasedValuesOfTheLabelCause) {
         moved.groups[0].owner = kB;
         moved.groups[0].cause = {kind, kA};
         Incidents incidents;
-        incidents.look(status, status, 0);
-        incidents.look(status, moved, 0);
+        incidents.look(status, 0);
+        incidents.look(moved, 0);
         EXPECT_THAT(metrics(moved, incidents), HasSubstr("cause=\"" + label + "\","));
     }
 }
@@ -348,14 +353,14 @@ TEST(Metrics, KeepTheReleasedValuesOfTheLabelCause) {
 TEST(Metrics, SayWhyAGroupMovedOrIsNotStarted) {
     ClusterStatus status = control::two_nodes();
     Incidents incidents;
-    incidents.look(status, status, 0);
+    incidents.look(status, 0);
     ClusterStatus moved = status;
     moved.groups[0].owner = kB;
     moved.groups[0].cause = {CauseKind::kHealth, kA};
     moved.groups[1].blocked_by = "G8";
     moved.nodes[1].checks = {{.check = "tcp 127.0.0.1:80", .answered = true, .said = {}}};
-    incidents.look(status, moved, 0);
-    incidents.look(moved, moved, 0);
+    incidents.look(moved, 0);
+    incidents.look(moved, 0);
     incidents.see({"program-back", Level::kInfo, "back", {{"HB_PROGRAM", "hb-comm"}}}, 0);
     for (int i = 0; i < 2; ++i)
         incidents.see({"frames-refused",

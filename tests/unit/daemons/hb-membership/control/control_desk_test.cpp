@@ -50,10 +50,10 @@ struct Desk : testing::Test {
     }
 
     MonoTime now{std::chrono::seconds(1000)};
-    std::size_t composed = 0;
-    ControlDesk desk{kUs,
+    std::size_t looks = 0;
+    ControlDesk desk{kUs, [](MonoTime) { return ClusterStatus{}; },
                      [this](MonoTime) {
-                         ++composed;
+                         ++looks;
                          return ClusterStatus{};
                      },
                      [](const std::string& name) -> std::optional<std::string> {
@@ -179,10 +179,19 @@ TEST_F(Desk, SubscribersAreToldOfChangesButNotTooOften) {
 TEST_F(Desk, ChangesAreLookedAtAlsoWhenNobodyListens) {
     desk.changed(now);
     desk.on_deadline(now, out);
-    EXPECT_EQ(composed, 0u);
+    EXPECT_EQ(looks, 0u);
     now = desk.next_deadline();
     desk.on_deadline(now, out);
-    EXPECT_EQ(composed, 1u);
+    EXPECT_EQ(looks, 1u);
+}
+
+TEST_F(Desk, AQuestionIsNoLook) {
+    open(1, kMember);
+    said(1, ipc::GetStatus{.id = 1});
+    said(1, ipc::Subscribe{.id = 2, .status = true});
+    desk.on_deadline(now + 1s, out);
+    EXPECT_EQ(told<ipc::Status>().size(), 2U);
+    EXPECT_EQ(looks, 0U);
 }
 
 TEST_F(Desk, EventsForThoseWhoAsked) {

@@ -1,10 +1,9 @@
 // What is remembered of a group, and what is not.
-#include "daemons/hb-membership/history/group_history.hpp"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "common/base/limits.hpp"
+#include "tests/unit/daemons/hb-membership/history/history_views.hpp"
 
 namespace hb::membership {
 namespace {
@@ -16,7 +15,7 @@ using testing::SizeIs;
 constexpr NodeId kA = node_id(0), kB = node_id(1);
 constexpr std::int64_t kSecond = 1'000'000'000;
 
-struct History : testing::Test {
+struct WhyOfAGroup : testing::Test {
     void says(NodeId node, GroupState state, const std::string& reason = {},
               const std::string& gate = {}, TransitionId id = {.view = 1, .row = 1, .mark = 1}) {
         now += kSecond;
@@ -25,12 +24,12 @@ struct History : testing::Test {
             .state = state, .reason = reason, .gate_reason = gate, .transition = id};
         report.groups["web"].gate_rule = rule;
         reports[node] = report;
-        history.see(node, report, now);
+        history.see(node, report, {{}, now});
     }
     std::string rule;  // of the gate, in the next reports
     [[nodiscard]] std::vector<std::string> told() const {
         std::vector<std::string> lines;
-        const auto story = history.tell("web", {});
+        const auto story = history.why("web", {});
         for (const GroupMoment& m : story->moments) {
             static constexpr const char* kKinds[] = {"?", "is", "found", "waits", "silent", "back"};
             lines.push_back(std::string(kKinds[static_cast<int>(m.kind)]) + " " +
@@ -41,10 +40,10 @@ struct History : testing::Test {
     }
     std::int64_t now = 1000 * kSecond;
     std::map<NodeId, Report> reports;
-    GroupHistory history{{"web", "db"}, now};
+    History history{kA, hb::test::pair_with({"web", "db"}), std::nullopt, false, {{}, now}};
 };
 
-TEST_F(History, AMoveIsSeenStepByStep) {
+TEST_F(WhyOfAGroup, AMoveIsSeenStepByStep) {
     says(kA, GroupState::kStopped);
     says(kB, GroupState::kStopped);
     says(kA, GroupState::kStarting, "its preferred node");
@@ -57,25 +56,25 @@ TEST_F(History, AMoveIsSeenStepByStep) {
                 ElementsAre("is a starting: its preferred node", "is a running: its preferred node",
                             "is a stopping: standby was asked for", "is a stopped",
                             "is b starting: a is on standby"));
-    const auto story = history.tell("web", {});
+    const auto story = history.why("web", {});
     EXPECT_EQ(story->began_ns, 1000 * kSecond);
     EXPECT_EQ(story->moments.front().at_ns, 1003 * kSecond);
     EXPECT_EQ(story->moments.back().transition.row, 2u);
 }
 
-TEST_F(History, WhatRanBeforeIsFound) {
+TEST_F(WhyOfAGroup, WhatRanBeforeIsFound) {
     says(kA, GroupState::kRunning);
     says(kB, GroupState::kStopped);
     says(kA, GroupState::kStopping);
     EXPECT_THAT(told(), ElementsAre("found a running", "is a stopping"));
 }
 
-TEST_F(History, AWaitIsSeenWithItsReasonAndTheProgressOfAFencingIsNone) {
+TEST_F(WhyOfAGroup, AWaitIsSeenWithItsReasonAndTheProgressOfAFencingIsNone) {
     rule = "G5";
     says(kB, GroupState::kStopped, "", "fencing a (trial 1)");
     says(kB, GroupState::kStopped, "", "fencing a (trial 2)");
     EXPECT_THAT(told(), ElementsAre("waits b stopped: fencing a (trial 2)"));
-    EXPECT_EQ(history.tell("web", {})->moments[0].at_ns, 1001 * kSecond) << "since then";
+    EXPECT_EQ(history.why("web", {})->moments[0].at_ns, 1001 * kSecond) << "since then";
     rule = "G8";
     says(kB, GroupState::kStopped, "", "address held");
     says(kB, GroupState::kStarting);
@@ -83,14 +82,14 @@ TEST_F(History, AWaitIsSeenWithItsReasonAndTheProgressOfAFencingIsNone) {
                                     "waits b stopped: address held", "is b starting"));
 }
 
-TEST_F(History, AWaitThatIsOverAtOnceLeavesNoTrace) {
+TEST_F(WhyOfAGroup, AWaitThatIsOverAtOnceLeavesNoTrace) {
     says(kB, GroupState::kStopped, "", "waiting for a to confirm that it will not start the group");
     now -= kSecond;
     says(kB, GroupState::kStarting);
     EXPECT_THAT(told(), ElementsAre("is b starting"));
 }
 
-TEST_F(History, AWaitWithManyReasonsDrivesNothingElseOut) {
+TEST_F(WhyOfAGroup, AWaitWithManyReasonsDrivesNothingElseOut) {
     says(kA, GroupState::kRunning);
     for (int i = 0; i < 100; ++i)
         says(kB, GroupState::kStopped, "", "reason " + std::to_string(i));
@@ -99,7 +98,7 @@ TEST_F(History, AWaitWithManyReasonsDrivesNothingElseOut) {
     EXPECT_EQ(told().back(), "waits b stopped: reason 99");
 }
 
-TEST_F(History, IsBounded) {
+TEST_F(WhyOfAGroup, IsBounded) {
     for (std::size_t i = 0; i < limits::kMoments; ++i) {
         says(kA, GroupState::kStarting);
         says(kA, GroupState::kStopped);
@@ -108,27 +107,27 @@ TEST_F(History, IsBounded) {
     EXPECT_EQ(told().back(), "is a stopped");
 }
 
-TEST_F(History, SilenceOfWhoHadItCounts) {
+TEST_F(WhyOfAGroup, SilenceOfWhoHadItCounts) {
     says(kA, GroupState::kRunning);
     says(kB, GroupState::kStopped);
-    history.see_silence(kB, now += kSecond);
-    history.see_silence(kA, now += kSecond);
-    history.see_silence(kA, now += kSecond);
+    history.see_silence(kB, {}, {{}, now += kSecond});
+    history.see_silence(kA, {}, {{}, now += kSecond});
+    history.see_silence(kA, {}, {{}, now += kSecond});
     says(kA, GroupState::kRunning);
     EXPECT_THAT(told(), ElementsAre("found a running", "silent a running", "back a running"));
 }
 
-TEST_F(History, ANodeThatHasRebootedIsBackWithItsNewReport) {
+TEST_F(WhyOfAGroup, ANodeThatHasRebootedIsBackWithItsNewReport) {
     says(kA, GroupState::kRunning);
-    history.see_silence(kA, now += kSecond);
+    history.see_silence(kA, {}, {{}, now += kSecond});
     says(kA, GroupState::kStopped);
     EXPECT_THAT(told(), ElementsAre("found a running", "silent a running", "back a stopped",
                                     "is a stopped"));
 }
 
-TEST_F(History, ARespawnOfHbResource) {
+TEST_F(WhyOfAGroup, ARespawnOfHbResource) {
     says(kA, GroupState::kRunning);
-    history.lost_track(kA, now += kSecond);
+    history.see_resource_gone({{}, now += kSecond});
     says(kA, GroupState::kUnknown);
     says(kA, GroupState::kRunning);
     EXPECT_THAT(told(),
@@ -136,7 +135,7 @@ TEST_F(History, ARespawnOfHbResource) {
                             "is a running"));
 }
 
-TEST_F(History, NobodyKnowsYetIsNoNews) {
+TEST_F(WhyOfAGroup, NobodyKnowsYetIsNoNews) {
     says(kA, GroupState::kUnknown);
     says(kA, GroupState::kStopped);
     EXPECT_THAT(told(), IsEmpty());
@@ -145,31 +144,31 @@ TEST_F(History, NobodyKnowsYetIsNoNews) {
     EXPECT_THAT(told(), ElementsAre("found b running"));
 }
 
-TEST_F(History, GroupsComeAndGo) {
+TEST_F(WhyOfAGroup, GroupsComeAndGo) {
     says(kA, GroupState::kRunning);
-    history.keep({"web", "mail"});
+    history.see_reload(hb::test::pair_with({"web", "mail"}), {});
     EXPECT_THAT(told(), ElementsAre("found a running"));
-    EXPECT_TRUE(history.tell("mail", {}));
-    EXPECT_FALSE(history.tell("db", {}));
-    history.keep({"mail"});
-    EXPECT_FALSE(history.tell("web", {}));
+    EXPECT_TRUE(history.why("mail", {}));
+    EXPECT_FALSE(history.why("db", {}));
+    history.see_reload(hb::test::pair_with({"mail"}), {});
+    EXPECT_FALSE(history.why("web", {}));
 }
 
-TEST_F(History, TellsWhatNodesSayNow) {
+TEST_F(WhyOfAGroup, TellsWhatNodesSayNow) {
     says(kA, GroupState::kStopped, "left");
     says(kB, GroupState::kStopped, "", "fencing a");
     StatusView view;
     view.self = kB;
     view.nodes = {{.node = kA, .name = "a", .status = NodeStatus::kDead, .report = reports[kA]},
                   {.node = kB, .name = "b", .status = NodeStatus::kActive, .report = reports[kB]}};
-    const auto story = history.tell("web", view);
+    const auto story = history.why("web", view);
     ASSERT_TRUE(story);
     ASSERT_THAT(story->words, SizeIs(2));
     EXPECT_FALSE(story->words[0].heard);
     EXPECT_EQ(story->words[0].reason, "left");
     EXPECT_TRUE(story->words[1].heard);
     EXPECT_EQ(story->words[1].gate_reason, "fencing a");
-    EXPECT_FALSE(history.tell("mail", view));
+    EXPECT_FALSE(history.why("mail", view));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "proto/codec.hpp"
+#include "tests/unit/daemons/hb-membership/history/history_views.hpp"
 #include "tests/unit/tools/control/scene.hpp"
 
 namespace hb::membership {
@@ -17,8 +18,19 @@ class RecordOfOutages : public testing::Test {
         lasts(1min);
     }
     GroupSummary& web() { return status_.groups.front(); }
-    void look() {
-        recorder_.look(status_, [](const GroupName&) { return false; }, now_, wall_ms_);
+    [[nodiscard]] Instant instant() const { return {now_, wall_ms_ * 1'000'000}; }
+    void look() { history_.look(status_, instant()); }
+    void says(NodeId node, GroupState state, Duration ago = {},
+              const GroupName& group = "10.0.0.5") {
+        Report report;
+        report.groups[group].state = state;
+        report.groups[group].transition = {1, 1, 1};
+        history_.see(node, report, {now_ - ago, instant().wall_ns});
+    }
+    void runs_twice(const GroupName& group) {
+        says(control::kA, GroupState::kRunning, {}, group);
+        history_.see_silence(control::kB, now_, instant());
+        says(control::kB, GroupState::kRunning, {}, group);
     }
     void lasts(Duration time) {
         look();
@@ -32,27 +44,29 @@ class RecordOfOutages : public testing::Test {
         lasts(1min);
     }
     void moves(CauseKind cause, Duration took, bool is_loss = false) {
-        recorder_.see({web().name, now_ - took, now_, is_loss, true});
+        says(owner_, GroupState::kRunning, took);
+        if (is_loss) history_.see_silence(owner_, now_ - took, instant());
+        says(owner_, GroupState::kStopped, took);
+        owner_ = owner_ == control::kA ? control::kB : control::kA;
+        says(owner_, GroupState::kRunning);
         web().cause.kind = cause;
         lasts(1min);
     }
     void starts_again(bool is_respawn) {
-        const auto kept = proto::decode<OutageRecord>(proto::encode(recorder_.record()));
-        recorder_ = OutageRecorder(kept.value(), is_respawn, now_, wall_ms_);
+        const auto kept = proto::decode<OutageRecord>(proto::encode(history_.record()));
+        history_ = History(control::kA, settings_, kept.value(), is_respawn, instant());
     }
     void boots_and_finds(GroupState on_peer) {
         now_ = MonoTime(20s);
         wall_ms_ += 3'600'000;
         starts_again(false);
-        Report report;
-        report.groups[web().name].state = on_peer;
-        recorder_.see(control::kB, report);
+        says(control::kB, on_peer);
         web().state = GroupState::kStarting;
         recovers_after(3s);
     }
     [[nodiscard]] std::string entries() const {
         std::string text;
-        for (const Interruption& entry : recorder_.record().ended)
+        for (const Interruption& entry : history_.record().ended)
             text += fmt::format("{} {};", entry.is_planned ? "move" : "outage",
                                 entry.to_ms - entry.from_ms);
         return text;
@@ -62,7 +76,9 @@ class RecordOfOutages : public testing::Test {
     ClusterStatus well_;
     MonoTime now_{1000s};
     std::int64_t wall_ms_ = 1'790'000'000'000;
-    OutageRecorder recorder_{std::nullopt, false, now_, wall_ms_};
+    NodeId owner_ = control::kA;
+    config::Settings settings_ = hb::test::pair_with({"10.0.0.5"});
+    History history_{control::kA, settings_, std::nullopt, false, instant()};
 };
 
 TEST_F(RecordOfOutages, TellsPlansFromFailures) {
@@ -77,12 +93,12 @@ TEST_F(RecordOfOutages, DoesNotChangeWhileNothingHappens) {
     for (const bool is_down : {false, true}) {
         web().unreachable = is_down;
         lasts(1min);
-        EXPECT_TRUE(recorder_.take_change());
-        EXPECT_EQ(recorder_.record().ongoing.has_value(), is_down);
+        EXPECT_TRUE(history_.take_change());
+        EXPECT_EQ(history_.record().ongoing.has_value(), is_down);
         ++wall_ms_;
         lasts(1h);
-        EXPECT_FALSE(recorder_.take_change());
-        EXPECT_EQ(recorder_.next_deadline(), kForever);
+        EXPECT_FALSE(history_.take_change());
+        EXPECT_EQ(history_.next_deadline(), kForever);
     }
 }
 
@@ -112,13 +128,17 @@ TEST_F(RecordOfOutages, CountsNothingWhileThePeerMayBeServing) {
     }
 }
 
-TEST_F(RecordOfOutages, LeavesOutMaintenance) {
+TEST_F(RecordOfOutages, LeavesOutWhatAnAdminHasStoppedInMaintenance) {
+    says(owner_, GroupState::kRunning);
+    web().is_stopped = true;
     web().maintenance = true;
     web().state = GroupState::kStopped;
+    says(owner_, GroupState::kStopped);
     lasts(1h);
+    web().is_stopped = false;
     web().maintenance = false;
     lasts(1s);
-    recorder_.see({web().name, now_ - 1h, now_, false, false});
+    says(owner_, GroupState::kRunning);
     status_ = well_;
     look();
     EXPECT_EQ(entries(), "move 1000;");
@@ -126,26 +146,26 @@ TEST_F(RecordOfOutages, LeavesOutMaintenance) {
 
 TEST_F(RecordOfOutages, CountsAPowerCutOnlyIfNoNodeKeptServing) {
     boots_and_finds(GroupState::kRunning);
-    recorder_.stop(now_);
+    history_.stop(now_);
     boots_and_finds(GroupState::kStopped);
     EXPECT_EQ(entries(), "");
     boots_and_finds(GroupState::kStopped);
     ASSERT_EQ(entries(), "outage 23000;");
-    EXPECT_TRUE(recorder_.record().ended[0].began_unseen);
+    EXPECT_TRUE(history_.record().ended[0].began_unseen);
 }
 
 TEST_F(RecordOfOutages, AnOutageGoesOnThroughRestarts) {
-    recorder_.see_split_brain(web().name, "node2", wall_ms_);
+    runs_twice(web().name);
     web().unreachable = true;
     lasts(10s);
     starts_again(true);
     lasts(10s);
-    recorder_.stop(now_);
+    history_.stop(now_);
     lasts(10s);
     starts_again(false);
     recovers_after(10s);
     EXPECT_EQ(entries(), "outage 40000;");
-    EXPECT_EQ(recorder_.record().splits.size(), 1U);
+    EXPECT_EQ(history_.record().splits.size(), 1U);
 }
 
 TEST_F(RecordOfOutages, AStepOfTheClockChangesNoLength) {
@@ -160,10 +180,10 @@ TEST_F(RecordOfOutages, IsBounded) {
     const std::int64_t first_ms = wall_ms_;
     for (std::size_t i = 0; i <= OutageRecord::kMostEnded; ++i) {
         moves(CauseKind::kMove, 1s);
-        recorder_.see_split_brain(std::to_string(i), "node2", wall_ms_);
+        runs_twice(std::to_string(i));
     }
     starts_again(true);
-    EXPECT_EQ(recorder_.record().began_ms, first_ms);
+    EXPECT_EQ(history_.record().began_ms, first_ms);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
-#include "daemons/hb-membership/history/outages.hpp"
-
 #include <gtest/gtest.h>
+
+#include "tests/unit/daemons/hb-membership/history/history_views.hpp"
+#include "tests/unit/tools/control/scene.hpp"
 
 namespace hb::membership {
 namespace {
@@ -15,27 +16,25 @@ class OutagesTest : public testing::Test {
         Report report;
         report.groups["10.0.0.5"].state = state;
         report.groups["10.0.0.5"].transition = transition_;
-        const auto events = outages_.see(node, report, kBegin + at,
-                                         [](const GroupName&) { return std::string("web"); });
-        return events.empty() ? "" : events.at(0).text;
+        const auto [logged, told] = history_.see(node, report, {kBegin + at});
+        if (!logged.empty()) return logged[0].text;
+        return told.empty() || told[0].id == "group-state" ? "" : told[0].text;
     }
     [[nodiscard]] std::string remarks() const {
-        ClusterStatus status;
-        status.groups.emplace_back().name = "10.0.0.5";
-        status.groups[0].state = GroupState::kRunning;
-        outages_.explain(status);
+        ClusterStatus status = control::two_nodes();
+        history_.describe(status, {kBegin + 1h});
         return status.groups[0].remarks;
     }
     TransitionId transition_{.view = 1, .row = 1, .mark = 1};
-    Outages outages_{kSelf, {"node1", "node2"}};
+    History history_ = hb::test::history_of({"10.0.0.5"}, "web");
 };
 
 TEST_F(OutagesTest, ATakeover) {
     EXPECT_EQ(says(kB, GroupState::kRunning, 0s), "") << "it runs elsewhere";
     EXPECT_EQ(says(kSelf, GroupState::kStopped, 0s), "");
-    EXPECT_FALSE(outages_.is_lost(kB));
-    outages_.lost(kB, kBegin + 1s);
-    EXPECT_TRUE(outages_.is_lost(kB));
+    EXPECT_FALSE(history_.is_silent(kB));
+    history_.see_silence(kB, kBegin + 1s, {});
+    EXPECT_TRUE(history_.is_silent(kB));
     EXPECT_EQ(says(kSelf, GroupState::kStarting, 2s), "");
     EXPECT_EQ(says(kSelf, GroupState::kRunning, 2030ms),
               "web runs on node1, 1.03 s after node2 was lost");
@@ -80,7 +79,7 @@ TEST_F(OutagesTest, AStandbyThatWasCutOffSeesNoOutage) {
     says(kSelf, GroupState::kStopped, 0s);
     says(kB, GroupState::kRunning, 0s);
     for (const Duration cut : {100s, 200s}) {
-        outages_.lost(kB, kBegin + cut);
+        history_.see_silence(kB, kBegin + cut, {});
         says(kB, GroupState::kUnknown, cut + 59s);
         EXPECT_EQ(says(kB, GroupState::kRunning, cut + 60s), "");
     }
@@ -90,7 +89,7 @@ TEST_F(OutagesTest, AStandbyThatWasCutOffSeesNoOutage) {
 TEST_F(OutagesTest, AnOwnerThatWasCutOffCountsOnlyTheFailback) {
     for (const GroupState found : {GroupState::kRunning, GroupState::kStopping}) {
         says(kSelf, GroupState::kRunning, 0s);
-        outages_.lost(kB, kBegin);
+        history_.see_silence(kB, kBegin, {});
         says(kSelf, GroupState::kStopped, 1s);
         EXPECT_EQ(says(kB, found, 60s), "");
         says(kB, GroupState::kStopping, 60s);
@@ -102,7 +101,7 @@ TEST_F(OutagesTest, AnOwnerThatWasCutOffCountsOnlyTheFailback) {
 TEST_F(OutagesTest, APeerThatReturnsWithoutTheGroupDoesNotShortenTheOutage) {
     says(kSelf, GroupState::kStopped, 0s);
     says(kB, GroupState::kRunning, 0s);
-    outages_.lost(kB, kBegin);
+    history_.see_silence(kB, kBegin, {});
     says(kB, GroupState::kStopped, 59s);
     EXPECT_EQ(says(kB, GroupState::kRunning, 60s),
               "web runs on node2, 60.00 s after node2 was lost");
@@ -111,7 +110,7 @@ TEST_F(OutagesTest, APeerThatReturnsWithoutTheGroupDoesNotShortenTheOutage) {
 TEST_F(OutagesTest, ASplitBrainIsNamedOnceAndItsEndIsNoOutage) {
     says(kSelf, GroupState::kStopped, 0s);
     says(kB, GroupState::kRunning, 0s);
-    outages_.lost(kB, kBegin);
+    history_.see_silence(kB, kBegin, {});
     says(kSelf, GroupState::kRunning, 1s);
     EXPECT_EQ(says(kB, GroupState::kRunning, 60s),
               "split brain: web was running on both node1 and node2, because the nodes had lost "
@@ -124,20 +123,20 @@ TEST_F(OutagesTest, ASplitBrainIsNamedOnceAndItsEndIsNoOutage) {
 TEST_F(OutagesTest, APeerThatHasRebootedIsNoSplitBrain) {
     says(kSelf, GroupState::kStopped, 0s);
     says(kB, GroupState::kRunning, 0s);
-    outages_.lost(kB, kBegin);
+    history_.see_silence(kB, kBegin, {});
     says(kSelf, GroupState::kRunning, 1s);
     transition_ = {};
     for (const GroupState found : {GroupState::kStopped, GroupState::kRunning}) {
         EXPECT_EQ(says(kB, GroupState::kUnknown, 60s), "");
         EXPECT_EQ(says(kB, found, 60s), "");
-        outages_.lost(kB, kBegin + 60s);
+        history_.see_silence(kB, kBegin + 60s, {});
     }
 }
 
 TEST_F(OutagesTest, TheReasonNamesAFailoverUntilTheNextMove) {
     says(kSelf, GroupState::kStopped, 0s);
     says(kB, GroupState::kRunning, 0s);
-    outages_.lost(kB, kBegin);
+    history_.see_silence(kB, kBegin, {});
     says(kSelf, GroupState::kRunning, 1s);
     says(kB, GroupState::kStopped, 60s);
     EXPECT_EQ(remarks(), "the group failed over when node2 became unreachable");

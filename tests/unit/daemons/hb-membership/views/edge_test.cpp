@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "daemons/hb-membership/history/group_news.hpp"
 #include "tests/unit/daemons/hb-membership/bench.hpp"
+#include "tests/unit/daemons/hb-membership/history/history_views.hpp"
 
 namespace hb::membership::test {
 namespace {
@@ -81,11 +81,10 @@ TEST(TopicEdge, NoLeaseOnAFrameWhoseReportDidNotDecode) {
 }
 
 TEST(NewsOfGroups, OnlyChanges) {
-    GroupNews news;
-    const auto shown = [](const GroupName& name) { return name == "g" ? "web" : name; };
+    auto history = hb::test::history_of({"g"}, "web");
     const auto texts = [&](const Report& r) {
         std::vector<std::string> lines;
-        for (const Event& e : news.see(kB, "node2", r, shown))
+        for (const Event& e : history.see(kB, r, {}).told)
             lines.push_back(e.text);
         return lines;
     };
@@ -95,7 +94,7 @@ TEST(NewsOfGroups, OnlyChanges) {
     EXPECT_THAT(texts(r), IsEmpty());
     r.groups["g"].state = GroupState::kFailed;
     r.groups["g"].reason = "IPaddr::10.0.0.1 cannot be stopped";
-    const auto events = news.see(kB, "node2", r, shown);
+    const auto events = history.see(kB, r, {}).told;
     ASSERT_THAT(events, SizeIs(1));
     EXPECT_EQ(events[0].level, Level::kError);
     EXPECT_EQ(events[0].fields.back().second, "IPaddr::10.0.0.1 cannot be stopped");

@@ -1,0 +1,172 @@
+#include "daemons/hb-membership/history/group_service.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace hb::membership {
+namespace {
+
+// Commits may wait for a few seconds for a replica that is merely slow.
+constexpr Duration kSlowWrites = 5s;
+
+// A cause that is not listed here counts as a failure, so a new one cannot hide an outage.
+bool is_harmless_cause(CauseKind cause) {
+    using enum CauseKind;
+    constexpr std::array kPlans{kMovedThere,    kGivenAway,     kTakeover, kMove,
+                                kSentBack,      kUnpinned,      kFailback, kOwnerLeaves,
+                                kOwnerStandsBy, kOwnerGivesAway};
+    constexpr std::array kNeutral{kUnknown,     kPreferred, kPreferredUnable, kRunsThere,
+                                  kNoOtherNode, kKept,      kLetGo,           kStopping,
+                                  kWaits,       kAsking,    kUndecided,       kMaintenance};
+    return std::ranges::count(kPlans, cause) + std::ranges::count(kNeutral, cause) > 0;
+}
+
+}  // namespace
+
+// Only the first report after a silence is compared, and only with our own state, because both are
+// current. What a third node last said may be out of date. A group without a transition was not
+// started by the cluster: the peer found it running, for example after a boot.
+bool GroupService::ends_split_brain(NodeId self, NodeId node, const GroupReport& said) const {
+    return unseen_.contains(node) && on_.contains(self) && said.state == GroupState::kRunning &&
+           static_cast<bool>(said.transition);
+}
+
+std::optional<GroupService::Start> GroupService::see(NodeId node, const GroupReport& said,
+                                                     MonoTime reloaded, MonoTime now) {
+    if (said.state == GroupState::kUnknown) return std::nullopt;  // its hb-resource asks what runs
+    const bool is_running = said.state == GroupState::kRunning;
+    // It may have been this node that was cut off, while the other one served the clients. The
+    // length of the silence then says nothing about an outage.
+    if (unseen_.contains(node) && (is_running || said.state == GroupState::kStopping)) {
+        on_.insert(node);
+        gone_.reset();
+        taken_from_.reset();
+        if (spell_) spell_->since = spell_->sure_since;
+    }
+    unseen_.erase(node);
+    std::optional<Start> start;
+    if (!is_running)
+        leave({node, now, false});
+    else if (!on_.contains(node))
+        start = start_on(node, reloaded, now);
+    if (said.order.is_stopped || said.is_restarting) gone_.reset();  // as ordered
+    return start;
+}
+
+void GroupService::see_silence(NodeId node, MonoTime last_heard) {
+    unseen_.insert(node);
+    leave({node, last_heard, true});
+}
+
+void GroupService::leave(const Gone& gone) {
+    if (!on_.contains(gone.from)) return;
+    on_.erase(gone.from);
+    if (on_.empty()) gone_ = gone;
+}
+
+GroupService::Start GroupService::start_on(NodeId node, MonoTime reloaded, MonoTime now) {
+    Start start{gone_, std::nullopt};
+    on_.insert(node);
+    taken_from_.reset();
+    if (gone_ && gone_->with_its_node && gone_->from != node) taken_from_ = gone_->from;
+    if (gone_ && expected_since_ != kForever) {
+        if (spell_ && spell_->started != kForever) start.earlier = end_spell(now);
+        Spell& spell = begin_spell(now);
+        spell.sure_since = spell.since;
+        spell.started = now;
+        spell.has_gap = true;
+        spell.has_moved = gone_->from != node;
+        const bool follows_admin =
+            gone_->since < expected_since_ || reloaded >= gone_->since - kStepTime;
+        if (!spell.has_moved && !follows_admin) count_as_failure();
+    }
+    gone_.reset();
+    return start;
+}
+
+void GroupService::expect(MonoTime now) {
+    expected_since_ = std::min(expected_since_, now);
+}
+
+std::optional<Pause> GroupService::excuse(MonoTime now) {
+    expected_since_ = kForever;
+    return end_spell(now);
+}
+
+std::optional<Pause> GroupService::look(const GroupSummary& group, const GroupVerdict& found,
+                                        MonoTime now) {
+    look_at_place(group, now);
+    const bool is_asking = group.cause.kind == CauseKind::kAsking;
+    // What an admin does by hand to a group that is left alone is not timed.
+    if ((group.maintenance || group.is_stopped) && !found.is_down() && !(is_asking && spell_))
+        return excuse(now);
+    expect(now);
+    if (spell_ &&
+        (now >= spell_->fails_from || (spell_->has_moved && !is_harmless_cause(group.cause.kind))))
+        count_as_failure();
+    if (!found.is_down()) return is_asking ? std::nullopt : end_spell(now);
+    Spell& spell = begin_spell(now);
+    spell.started = kForever;
+    const Duration patience = found.outage == "data-waits" ? kSlowWrites : kStepTime;
+    spell.fails_from =
+        group.state == GroupState::kRunning ? std::min(spell.fails_from, now + patience) : kForever;
+    if (group.state == GroupState::kFailed || group.cause.kind == CauseKind::kStartFailed ||
+        group.maintenance)
+        count_as_failure();
+    return std::nullopt;
+}
+
+// An owner that was out of sight, and still runs the group under the same transition, never
+// stopped it.
+void GroupService::look_at_place(const GroupSummary& group, MonoTime now) {
+    if (owner_ != group.owner || state_ != group.state) placed_ = now;
+    owner_ = group.owner;
+    state_ = group.state;
+    for (const auto& [node, state] : group.by_node)
+        if (state != GroupState::kRunning && state != GroupState::kUnknown) runs_.erase(node);
+    if (group.state != GroupState::kRunning || !group.owner || !group.transition) return;
+    Run& run = runs_[*group.owner];
+    if (run.transition == group.transition) placed_ = run.since;
+    run = {group.transition, placed_};
+}
+
+GroupService::Spell& GroupService::begin_spell(MonoTime now) {
+    if (!spell_) spell_ = Spell{.since = now, .sure_since = now};
+    if (gone_) spell_->since = std::min(spell_->since, std::max(gone_->since, expected_since_));
+    if (gone_ && gone_->with_its_node) count_as_failure();
+    return *spell_;
+}
+
+std::optional<Pause> GroupService::end_spell(MonoTime now) {
+    if (!spell_) return std::nullopt;
+    const Pause pause = pause_until(std::min(spell_->started, now));
+    // The first start of a group interrupts nothing.
+    const bool counts = spell_->has_gap || !pause.is_planned;
+    spell_.reset();
+    return counts ? std::optional(pause) : std::nullopt;
+}
+
+void GroupService::count_as_failure() {
+    if (spell_) spell_->is_failure = true;
+}
+
+// Without a gap, a moment of being down may only mean that a report has not arrived yet.
+MonoTime GroupService::outage_from() const {
+    if (!spell_) return kForever;
+    if (!spell_->is_failure) return std::min(spell_->fails_from, spell_->sure_since + kLongCall);
+    return spell_->has_gap ? spell_->sure_since : spell_->sure_since + kStepTime;
+}
+
+Pause GroupService::pause_until(MonoTime until) const {
+    return {spell_->since, until, until < outage_from()};
+}
+
+void GroupService::describe(GroupSummary& group, const GroupVerdict& found, MonoTime now) const {
+    group.age = std::max(now - placed_, Duration(0));
+    group.down_for.reset();
+    if (found.is_down()) group.down_for = std::max(now - spell_->since, Duration(0));
+    group.is_outage = found.is_down() && (spell_->is_failure || now >= outage_from());
+}
+
+}  // namespace hb::membership

@@ -1,0 +1,238 @@
+// From the reports of a pair to the status, the record, the events and the messages.
+#include <gtest/gtest.h>
+
+#include <random>
+
+#include "common/status/downtime.hpp"
+#include "tests/unit/daemons/hb-membership/history/history_views.hpp"
+
+namespace hb::membership {
+namespace {
+
+using enum GroupState;
+using message::Health;
+
+constexpr NodeId kHere = node_id(0), kPeer = node_id(1);
+const Incarnation kLife{10, 1};
+
+// Seen by the coordinator, which has the witness's vote while it is alone.
+class WatchedPair {
+  public:
+    explicit WatchedPair(NodeId first, message::Reader reader = message::Reader::kPerson)
+        : owner(first), view(view_with(first)), views(compose(), reader) {
+        for (const NodeId id : {kHere, kPeer})
+            views.see(id, *node(id).report);
+        lasts(1min);
+        views.messages.clear();
+    }
+    NodeView& node(NodeId id) { return view.nodes[rank(id)]; }
+    GroupReport& group(NodeId id) { return node(id).report->groups["web"]; }
+    [[nodiscard]] ClusterStatus compose() const {
+        ClusterStatus status = compose_status(view, {{"web", kHere}}, {});
+        if (!status.nodes[1].in_view) status.witness.emplace().vote = kHere;
+        return status;
+    }
+    void lasts(Duration time) { views.lasts(compose(), time); }
+    void is(GroupState state, Duration time) {
+        group(owner).state = state;
+        views.see(owner, *node(owner).report);
+        lasts(time);
+    }
+    void hands_over(CauseKind cause) {
+        owner = owner == kHere ? kPeer : kHere;
+        node(kHere).table->rows["web"].owner = owner;
+        node(kHere).table->rows["web"].cause = {cause};
+    }
+    void loses_peer(Duration silence) {
+        node(kPeer).status = NodeStatus::kDead;
+        view.accepted->members.pop_back();
+        views.history.see_silence(kPeer, views.now - silence, views.instant());
+        Event dead{"node-dead", Level::kWarn, "dead", {{"HB_NODE", "node2"}}};
+        if (node(kPeer).leaving) dead.fields.emplace_back("HB_REASON", "it has left");
+        views.tell(dead);
+    }
+    void gets_peer_back() {
+        node(kPeer).status = NodeStatus::kActive;
+        node(kPeer).leaving = false;
+        view.accepted->members.push_back({kPeer, kLife});
+        group(kPeer).state = kStopped;
+        views.see(kPeer, *node(kPeer).report);
+        views.tell(
+            {"node-status", Level::kInfo, "back", {{"HB_NODE", "node2"}, {"HB_STATUS", "active"}}});
+        lasts(1min);
+    }
+    [[nodiscard]] bool has_alerted_outage() const {
+        return std::ranges::count(views.messages, Health::kOutage, &message::Message::health) > 0;
+    }
+
+    NodeId owner;
+    StatusView view;
+    hb::test::HistoryViews views;
+
+  private:
+    static StatusView view_with(NodeId first) {
+        StatusView made;
+        made.self = kHere;
+        made.accepted = View{{3, kHere, kLife}, {{kHere, kLife}, {kPeer, kLife}}};
+        made.installed = true;
+        for (const NodeId id : {kHere, kPeer}) {
+            NodeView& each = made.nodes.emplace_back();
+            each.node = id;
+            each.name = id == kHere ? "node1" : "node2";
+            each.status = NodeStatus::kActive;
+            each.report = Report{kLife, made.accepted->id};
+            each.report->groups["web"].state = id == first ? kRunning : kStopped;
+            each.report->groups["web"].transition = {1, 1, 1};
+        }
+        made.nodes[0].table = Table{made.accepted->id, {{"web", {1, first}}}};
+        return made;
+    }
+};
+
+void expect_down_since(const WatchedPair& pair, std::int64_t from_ms) {
+    const hb::test::HistoryViews& views = pair.views;
+    const GroupSummary& web = views.status.groups[0];
+    EXPECT_TRUE(judge(views.status).of(web).is_down());
+    EXPECT_EQ(views.wall_ms() - to_ms(web.down_for.value()), from_ms);
+    if (const auto& ongoing = views.status.outages->ongoing) {
+        EXPECT_EQ(ongoing->from_ms, from_ms);
+        EXPECT_EQ(views.problems.at("down").at(0).at("outage"), true);
+    }
+    if (web.is_outage && *web.down_for >= kLongCall + message::MessageCore::kLasting) {
+        ASSERT_FALSE(views.messages.empty());
+        EXPECT_EQ(views.messages.back().health, Health::kOutage);
+    }
+}
+
+void expect_over(const WatchedPair& pair, Period truth, bool has_started) {
+    const hb::test::HistoryViews& views = pair.views;
+    EXPECT_TRUE(judge(views.status).of(views.status.groups[0]).is_served());
+    EXPECT_FALSE(views.status.groups[0].down_for);
+    EXPECT_FALSE(views.status.outages->ongoing);
+    EXPECT_TRUE(views.problems.at("down").empty());
+    // The page, the timeline and the metrics read the record in this way.
+    const auto listed = downtimes_of(recorded_incidents(*views.status.outages, {}, truth));
+    ASSERT_EQ(listed.size(), 1U);
+    EXPECT_EQ(listed[0].period.from_ms, truth.from_ms);
+    EXPECT_EQ(listed[0].period.to_ms, truth.to_ms);
+    if (!has_started) return;
+    const Incident& runs = views.events.at(views.events.size() - 2);
+    EXPECT_EQ(runs.at_ms, truth.to_ms);
+    EXPECT_EQ(interval_ms_of(runs.event), truth.to_ms - truth.from_ms);
+    EXPECT_EQ(views.history.why("web", pair.view)->moments.back().at_ns / 1'000'000, truth.to_ms);
+    EXPECT_EQ(views.wall_ms() - to_ms(*views.status.groups[0].age), truth.to_ms);
+}
+
+void play_random_pause(WatchedPair& pair, std::mt19937& dice) {
+    const auto some_time = [&] {
+        return Duration(1ms * (1 + dice() % (dice() % 2 == 0 ? 900 : 50'000)));
+    };
+    enum { kLoss, kMove, kRestart, kUnreachable, kKinds };
+    const auto kind = dice() % kKinds;
+    const std::int64_t from_ms = pair.views.wall_ms();
+    const auto step = [&](GroupState state, Duration least = {}) {
+        pair.is(state, least + some_time());
+        expect_down_since(pair, from_ms);
+    };
+    const bool is_loss = kind == kLoss && pair.owner == kPeer;
+    const GroupReport well = pair.group(pair.owner);
+    if (kind == kUnreachable) {
+        pair.group(pair.owner).conditions.add(ConditionKind::kNoCarrier);
+        step(kRunning, kStepTime);
+        pair.group(pair.owner) = well;
+    } else {
+        if (is_loss) {
+            pair.lasts(3s);
+            pair.loses_peer(3s);
+        } else {
+            step(kStopping);
+            step(kStopped);
+        }
+        if (kind != kRestart) pair.hands_over(is_loss ? CauseKind::kLetGo : CauseKind::kMove);
+        for (auto attempts = 1 + dice() % 3; attempts > 0; --attempts) {
+            step(kStopped);
+            step(kStarting);
+        }
+    }
+    const Period truth{from_ms, pair.views.wall_ms()};
+    pair.is(kRunning, message::MessageCore::kGather + some_time());
+    expect_over(pair, truth, kind != kUnreachable);
+    EXPECT_TRUE(pair.views.messages.empty() ||
+                pair.views.messages.back().health != Health::kOutage);
+    if (is_loss) pair.gets_peer_back();
+}
+
+TEST(OneHistory, AllViewsGiveAnOutageTheSameBeginningAndEnd) {
+    for (unsigned seed = 0; seed < 30 && !HasFailure(); ++seed) {
+        SCOPED_TRACE(seed);
+        std::mt19937 dice(seed);
+        WatchedPair pair(kPeer, message::Reader::kMonitor);
+        for (int pause = 0; pause < 12; ++pause)
+            play_random_pause(pair, dice);
+    }
+}
+
+TEST(OneHistory, AskingChangesNothingAndGetsTheAnswerOfALook) {
+    WatchedPair pair(kHere);
+    const OutageRecord before = pair.views.history.record();
+    pair.group(kHere).state = kFailed;
+    ClusterStatus asked;
+    for (int question = 0; question < 3; ++question) {
+        pair.views.now += 1min;
+        asked = pair.compose();
+        pair.views.history.describe(asked, pair.views.instant());
+    }
+    EXPECT_TRUE(pair.views.history.record() == before);
+    pair.lasts(0s);
+    EXPECT_TRUE(asked == pair.views.status);
+    EXPECT_EQ(asked.groups[0].down_for, Duration(0));
+}
+
+TEST(OneHistory, AnOrderlyRebootAlertsAnOutageOnlyIfTheHandoverFails) {
+    for (const bool fails : {false, true}) {
+        WatchedPair pair(kPeer);
+        pair.node(kPeer).leaving = true;
+        pair.is(kStopping, 12s);
+        pair.is(kStopped, 0s);
+        pair.loses_peer(0s);
+        pair.hands_over(CauseKind::kOwnerLeaves);
+        pair.is(kStopped, 3s);
+        pair.is(kStarting, 12s);
+        pair.is(fails ? kStopped : kRunning, 1min);
+        pair.gets_peer_back();
+        EXPECT_EQ(pair.has_alerted_outage(), fails);
+        EXPECT_EQ(pair.views.status.outages->ongoing.has_value(), fails);
+    }
+}
+
+TEST(OneHistory, ANodeThatStopsAlertsAnOutageOnlyIfItIsTheLast) {
+    for (const bool is_last : {false, true}) {
+        WatchedPair pair(kHere);
+        if (is_last) pair.loses_peer(0s);
+        pair.lasts(1min);
+        pair.node(kHere).leaving = true;
+        pair.is(kStopping, 1s);
+        pair.is(kStopped, 3s);
+        if (auto last = pair.views.sender.last(pair.views.now))
+            pair.views.messages.push_back(*last);
+        EXPECT_EQ(pair.has_alerted_outage(), is_last);
+    }
+}
+
+TEST(OneHistory, AGroupThatLostItsHostInMaintenanceIsRecordedAndAlerted) {
+    WatchedPair pair(kPeer);
+    for (const NodeId id : {kHere, kPeer})
+        pair.group(id).maintenance.on = true;
+    pair.lasts(1h);
+    EXPECT_FALSE(pair.has_alerted_outage());
+    pair.loses_peer(0s);
+    pair.gets_peer_back();
+    EXPECT_TRUE(pair.has_alerted_outage());
+    EXPECT_TRUE(pair.views.status.outages->ongoing);
+    pair.is(kRunning, 1min);
+    ASSERT_EQ(pair.views.status.outages->ended.size(), 1U);
+    EXPECT_FALSE(pair.views.status.outages->ended[0].is_planned);
+}
+
+}  // namespace
+}  // namespace hb::membership

@@ -67,6 +67,13 @@ class Service {
     UniqueFd server_;
 };
 
+// Another program tries it, so that a fault of ours cannot turn the tests off.
+bool kernel_closes_sockets() {
+    const Service trial("::ffff:127.0.0.1", 9);
+    netns::must("ss --tcp --kill dport = :9");
+    return trial.client_hears() != 0;
+}
+
 class Clients : public testing::Test {
   protected:
     Clients() {
@@ -86,6 +93,7 @@ class Clients : public testing::Test {
 };
 
 TEST_F(Clients, OnlyClientsOfTheAddressThatLeavesAreTold) {
+    if (!kernel_closes_sockets()) GTEST_SKIP() << "this kernel cannot close sockets";
     const Service leaves("::ffff:10.0.0.5", 80);
     const Service stays("::ffff:10.0.0.6", 80);
     const Service leaves_too("2001:db8::5", 80);
@@ -93,7 +101,6 @@ TEST_F(Clients, OnlyClientsOfTheAddressThatLeavesAreTold) {
     const IpAddress v6 = *IpAddress::parse("2001:db8::5");
 
     const auto closed = reset_clients({v4, v6});
-    if (closed.empty()) GTEST_SKIP() << "this kernel cannot close sockets";
     EXPECT_EQ(closed.at(v4), 1U);
     EXPECT_EQ(leaves.client_hears(), ECONNRESET);
     EXPECT_EQ(leaves_too.client_hears(), ECONNRESET);
@@ -103,18 +110,18 @@ TEST_F(Clients, OnlyClientsOfTheAddressThatLeavesAreTold) {
 }
 
 TEST_F(Clients, OfALaterBatchAreToldToo) {
+    if (!kernel_closes_sockets()) GTEST_SKIP() << "this kernel cannot close sockets";
     const Service first("::ffff:10.0.0.5", 80);
     const Service second("::ffff:10.0.0.6", 80);
-    if (reset_clients({*IpAddress::parse("10.0.0.5")}).empty())
-        GTEST_SKIP() << "this kernel cannot close sockets";
+    ASSERT_FALSE(reset_clients({*IpAddress::parse("10.0.0.5")}).empty());
     EXPECT_EQ(clients_.reset({*IpAddress::parse("10.0.0.6")}, now_, [] {}).size(), 1U);
     EXPECT_EQ(second.client_hears(), ECONNRESET);
 }
 
 TEST_F(Clients, AnAddressWithoutAnyIsLookedAtAgainAMomentLater) {
+    if (!kernel_closes_sockets()) GTEST_SKIP() << "this kernel cannot close sockets";
     const Service first("::ffff:10.0.0.5", 80);
-    if (reset_clients({*IpAddress::parse("10.0.0.5")}).empty())
-        GTEST_SKIP() << "this kernel cannot close sockets";
+    ASSERT_FALSE(reset_clients({*IpAddress::parse("10.0.0.5")}).empty());
     const Service late("::ffff:10.0.0.6", 80);
     const IpAddress address = *IpAddress::parse("10.0.0.6");
     EXPECT_TRUE(clients_.reset({address}, now_ + ClientReset::kLookHolds - 1ns, [] {}).empty());
@@ -122,6 +129,7 @@ TEST_F(Clients, AnAddressWithoutAnyIsLookedAtAgainAMomentLater) {
 }
 
 TEST_F(Clients, OnThisHostAreToldAlsoIfTheyConnectAgainAtOnce) {
+    if (!kernel_closes_sockets()) GTEST_SKIP() << "this kernel cannot close sockets";
     const Service first("2001:db8::9", 80);
     std::optional<Service> again;
     const auto closed =
@@ -129,7 +137,7 @@ TEST_F(Clients, OnThisHostAreToldAlsoIfTheyConnectAgainAtOnce) {
             again.emplace("2001:db8::9", 81);
             netns::must("ip addr del 2001:db8::9 dev lo");
         });
-    if (closed.empty()) GTEST_SKIP() << "this kernel cannot close sockets";
+    EXPECT_FALSE(closed.empty());
     EXPECT_TRUE(again && again->client_hears() > 0);
 }
 

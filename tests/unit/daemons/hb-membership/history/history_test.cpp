@@ -137,7 +137,7 @@ void play_random_pause(WatchedPair& pair, std::mt19937& dice) {
     const bool is_loss = kind == kLoss && pair.owner == kPeer;
     const GroupReport well = pair.group(pair.owner);
     if (kind == kUnreachable) {
-        pair.group(pair.owner).conditions.add(ConditionKind::kNoCarrier);
+        pair.group(pair.owner).conditions.add({ConditionKind::kNoCarrier});
         step(kRunning, kStepTime);
         pair.group(pair.owner) = well;
     } else {

@@ -12,8 +12,6 @@
 
 namespace hb::ipc {
 
-inline constexpr int kConnectionsChannelFd = 3;  // in hb-connections
-
 // Sealed pages of a node's list of connections. Only hb-connections looks into them.
 struct ConnectionPages {
     NodeId sender{};

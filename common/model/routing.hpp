@@ -36,9 +36,8 @@ inline constexpr std::uint32_t kWorstMetric = (1U << 24) - 1;
     return address.to_string() + (address.is_v4() ? "/32" : "/128");
 }
 
-// hb-bgp asks the routing daemon this often, and writes each BgpState to this descriptor.
+// hb-bgp asks the routing daemon this often, and sends each BgpState to hb-resource.
 inline constexpr Duration kBetweenBgpQuestions = 200ms;
-inline constexpr int kBgpReportsFd = 3;
 
 inline constexpr const char* kEstablished = "Established";  // a state of RFC 4271
 

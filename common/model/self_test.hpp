@@ -6,8 +6,6 @@
 
 namespace hb {
 
-inline constexpr int kSelfTestFd = 3;
-
 enum class SelfTest : std::uint8_t {
     kRead,    // of the state directory; nothing is written
     kWrite,   // of the state directory

@@ -9,9 +9,9 @@
 namespace hb::runtime {
 
 BackgroundWriter::BackgroundWriter(EventLoop& loop, ChildSpec writer, Callbacks callbacks)
-    : loop_(loop),
-      writer_(std::move(writer)),
+    : writer_(std::move(writer)),
       callbacks_(std::move(callbacks)),
+      process_(loop, {.on_end = [this](const ChildEnd& end) { ended(end); }}),
       slow_(loop, [this]() noexcept {
           if (callbacks_.on_slow) callbacks_.on_slow();
       }) {
@@ -20,33 +20,22 @@ BackgroundWriter::BackgroundWriter(EventLoop& loop, ChildSpec writer, Callbacks 
 
 void BackgroundWriter::keep(std::string text) {
     waiting_ = std::move(text);
-    if (!process_) start();
-}
-
-void BackgroundWriter::check() noexcept {
-    if (process_) process_->check();
+    if (!is_busy()) start();
 }
 
 void BackgroundWriter::start() noexcept {
-    said_.clear();
     writer_.input = *std::exchange(waiting_, std::nullopt);
-    auto started = ChildProcess::start(
-        loop_, writer_,
-        {.on_line = [this](std::string_view line) noexcept { said_ = line; },
-         .on_exit = [this](const ExitStatus& status) noexcept { ended(status); }});
-    if (!started) return callbacks_.on_failed(started.error().text);
-    process_ = std::move(*started);
+    process_.start(writer_);
     slow_.arm(now() + kSlow);
 }
 
-void BackgroundWriter::ended(const ExitStatus& status) noexcept {
+void BackgroundWriter::ended(const ChildEnd& end) noexcept {
     slow_.disarm();
-    const std::unique_ptr<ChildProcess> process = std::move(process_);
-    if (!status.ok())
-        callbacks_.on_failed(said_.empty() ? status.to_string() : said_);
+    if (!end.ok())
+        callbacks_.on_failed(end.why());
     else if (callbacks_.on_kept)
         callbacks_.on_kept(writer_.input);
-    if (waiting_ && !process_) start();
+    if (waiting_ && !is_busy()) start();
 }
 
 }  // namespace hb::runtime

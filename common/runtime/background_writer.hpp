@@ -9,7 +9,7 @@
 #include <string>
 
 #include "common/base/time.hpp"
-#include "common/runtime/child_process.hpp"
+#include "common/runtime/child.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 
@@ -28,20 +28,17 @@ class BackgroundWriter {
     BackgroundWriter(EventLoop& loop, ChildSpec writer, Callbacks callbacks);
 
     void keep(std::string text);
-    [[nodiscard]] bool is_busy() const { return process_ || waiting_; }
-    // If the process has ended: take note of it now, before another function reaps it.
-    void check() noexcept;
+    [[nodiscard]] bool is_busy() const { return process_.runs(); }
+    void check() { process_.check(); }  // for a caller whose loop has ended
 
   private:
     void start() noexcept;
-    void ended(const ExitStatus& status) noexcept;
+    void ended(const ChildEnd& end) noexcept;
 
-    EventLoop& loop_;
     ChildSpec writer_;  // its input: what is being written
     Callbacks callbacks_;
     std::optional<std::string> waiting_;  // to be written next
-    std::string said_;                    // by the process
-    std::unique_ptr<ChildProcess> process_;
+    Child process_;
     Timer slow_;
 };
 

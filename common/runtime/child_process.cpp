@@ -219,6 +219,7 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(EventLoop& loop, const
     const ssize_t written = ::write(hold->write.get(), &byte, 1);
     HB_ASSERT(written == 1);
 
+    loop.children_[pid] = child.get();
     child->exit_event_.watch(child->pidfd_.get(), Interest::kRead);
     if (spec.capture_output) {
         child->pipe_ = std::move(output.read);
@@ -231,6 +232,7 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(EventLoop& loop, const
 ChildProcess::~ChildProcess() {
     if (pid_ < 0) return;
     kill();
+    loop_.children_.erase(pid_);
     exit_event_.cancel();
     loop_.keep(std::make_shared<Reaper>(loop_, std::move(pidfd_)));
 }
@@ -271,6 +273,11 @@ void ChildProcess::check() noexcept {
         exited();
 }
 
+void ChildProcess::check(EventLoop& loop, pid_t pid) noexcept {
+    if (const auto found = loop.children_.find(pid); found != loop.children_.end())
+        found->second->check();
+}
+
 void ChildProcess::exited() noexcept {
     siginfo_t info{};
     // Looked at, not yet reaped: until on_exit is through, the number is nobody else's.
@@ -301,6 +308,7 @@ void ChildProcess::exited() noexcept {
     }
     if (!partial_.empty()) emit(partial_);  // a last line without its end
     const UniqueFd pidfd = std::move(pidfd_);
+    loop_.children_.erase(pid_);
     pid_ = -1;
     Callbacks callbacks = std::move(callbacks_);
     callbacks.on_exit(status);  // may destroy us

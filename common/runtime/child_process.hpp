@@ -114,6 +114,8 @@ class ChildProcess {
     void end(Duration grace) noexcept;
     // If it has ended: on_exit now, not from the loop.
     void check() noexcept;
+    // The same for the one with this pid, if any. Whoever reaps orphans has to call it first.
+    static void check(EventLoop& loop, pid_t pid) noexcept;
 
   private:
     ChildProcess(EventLoop& loop, const ChildSpec& spec, Callbacks callbacks);

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -25,6 +26,7 @@ struct event_base;
 
 namespace hb::runtime {
 
+class ChildProcess;
 class FdEvent;
 
 class EventLoop : public Clock {
@@ -70,6 +72,9 @@ class EventLoop : public Clock {
     void cancel_idle(event* work) noexcept { std::erase(idle_, work); }
 
   private:
+    friend class ChildProcess;
+    std::map<int, ChildProcess*> children_;  // by pid
+
     struct FreeBase {
         void operator()(event_base* base) const;
     };

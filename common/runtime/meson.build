@@ -5,6 +5,6 @@ process_sources += files(
   'socket_address.cpp', 'syscall_profile.cpp', 'system_clock.cpp',
 )
 daemon_sources += files(
-  'background_writer.cpp', 'cgroup_tree.cpp', 'program.cpp', 'resolver.cpp',
+  'background_writer.cpp', 'cgroup_tree.cpp', 'child.cpp', 'program.cpp', 'resolver.cpp',
   'firewall.cpp', 'sd_service.cpp',
 )

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/runtime/child.hpp"
 #include "common/runtime/command_line.hpp"
 #include "daemons/hb-bgp/connection.hpp"
 #include "daemons/programs.hpp"
@@ -28,7 +29,7 @@ constexpr Duration kAfterFailedConnect = 800ms;
 // Returns false when hb-resource is gone.
 bool report(const BgpState& state) {
     const std::string bytes = proto::encode(state);
-    return ::send(kBgpReportsFd, bytes.data(), bytes.size(), MSG_NOSIGNAL) > 0;
+    return ::send(runtime::kParentFd, bytes.data(), bytes.size(), MSG_NOSIGNAL) > 0;
 }
 
 void watch(Connection& daemon, const std::vector<std::string_view>& neighbors,

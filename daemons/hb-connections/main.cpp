@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/runtime/channel.hpp"
+#include "common/runtime/child.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/wire/page_seal.hpp"
 #include "daemons/hb-connections/connections_core.hpp"
@@ -31,7 +32,7 @@ class ConnectionsDaemon {
   public:
     explicit ConnectionsDaemon(runtime::EventLoop& loop)
         : loop_(loop),
-          channel_(loop, runtime::UniqueFd(ipc::kConnectionsChannelFd),
+          channel_(loop, runtime::UniqueFd(runtime::kParentFd),
                    {.on_message = [this](std::string_view bytes, auto&&) noexcept { read(bytes); },
                     .on_closed = [this](runtime::CloseReason) noexcept { loop_.stop(); }}),
           timer_(loop, [this]() noexcept {

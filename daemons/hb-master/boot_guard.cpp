@@ -10,8 +10,14 @@
 
 namespace hb::master {
 
+BootGuard::BootGuard(Suite& suite)
+    : suite_(suite),
+      systemctl_(suite.loop,
+                 {.on_end = [this](const runtime::ChildEnd& end) { answered(end); },
+                  .on_line = [this](std::string_view line) { answer_.append(line) += '\n'; }}) {}
+
 void BootGuard::disable_services() {
-    systemctl_.reset();
+    systemctl_.stop();
     answer_.clear();
     remove_links();
     const auto directories = config::agent_directories(suite_.prepared.options.config_dir);
@@ -20,7 +26,12 @@ void BootGuard::disable_services() {
     };
     if (std::ranges::any_of(config::units_of_groups(suite_.prepared.loaded.settings, directories),
                             has_links))
-        ask_systemd();
+        systemctl_.start({.argv = config::boot_question(),
+                          .death_signal = SIGKILL,
+                          .timeout = 2min,
+                          .most_lines = config::kFileLines,
+                          .line_bytes = config::kWordBytes,
+                          .is_ordinary = true});
 }
 
 void BootGuard::remove_links() {
@@ -31,28 +42,9 @@ void BootGuard::remove_links() {
         suite_.log.log(event);
 }
 
-void BootGuard::ask_systemd() {
-    const auto heard = [this](std::string_view line) noexcept { answer_.append(line) += '\n'; };
-    const auto exited = [this](const runtime::ExitStatus& status) noexcept {
-        const std::unique_ptr<runtime::ChildProcess> gone = std::move(systemctl_);
-        if (status.ok())
-            remove_links();
-        else
-            say_unanswered("systemctl " + status.to_string());
-    };
-    auto started = runtime::ChildProcess::start(suite_.loop,
-                                                {.argv = config::boot_question(),
-                                                 .death_signal = SIGKILL,
-                                                 .timeout = 2min,
-                                                 .most_lines = config::kFileLines,
-                                                 .line_bytes = config::kWordBytes,
-                                                 .is_ordinary = true},
-                                                {.on_line = heard, .on_exit = exited});
-    if (!started) return say_unanswered(started.error().text);
-    systemctl_ = std::move(*started);
-}
-
-void BootGuard::say_unanswered(const std::string& why) {
+void BootGuard::answered(const runtime::ChildEnd& end) {
+    if (end.ok()) return remove_links();
+    const std::string why = end.status ? "systemctl " + end.how : end.how;
     suite_.log.log(
         {"unit-not-disabled",
          Level::kWarn,

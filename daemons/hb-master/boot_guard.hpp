@@ -5,26 +5,25 @@
 #include <memory>
 #include <string>
 
-#include "common/runtime/child_process.hpp"
+#include "common/runtime/child.hpp"
 #include "daemons/hb-master/suite.hpp"
 
 namespace hb::master {
 
 class BootGuard {
   public:
-    explicit BootGuard(Suite& suite) : suite_(suite) {}
+    explicit BootGuard(Suite& suite);
 
     // Goes by the settings that are in force.
     void disable_services();
 
   private:
     void remove_links();
-    void ask_systemd();
-    void say_unanswered(const std::string& why);
+    void answered(const runtime::ChildEnd& end);
 
     Suite& suite_;
     std::string answer_;
-    std::unique_ptr<runtime::ChildProcess> systemctl_;
+    runtime::Child systemctl_;
 };
 
 }  // namespace hb::master

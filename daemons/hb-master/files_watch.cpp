@@ -84,11 +84,14 @@ FilesWatch::FilesWatch(Suite& suite, const FileOrders& orders, OnChange on_chang
       changes_(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)),
       changed_(suite.loop, [this](runtime::Readiness) noexcept { changed(); }),
       timer_(suite.loop, [this]() noexcept { judge(); }),
-      too_slow_(suite.loop, [this]() noexcept {
-          set(HostTrouble{.kind = HostTrouble::Kind::kFilesUnread,
-                          .about = suite_.prepared.options.config_dir,
-                          .detail = fmt::format("no answer for {} s", kJudgeWithin / 1s)});
-      }) {
+      too_slow_(
+          suite.loop,
+          [this]() noexcept {
+              set(HostTrouble{.kind = HostTrouble::Kind::kFilesUnread,
+                              .about = suite_.prepared.options.config_dir,
+                              .detail = fmt::format("no answer for {} s", kJudgeWithin / 1s)});
+          }),
+      child_(suite.loop, {.on_end = [this](const runtime::ChildEnd& end) { judged(end); }}) {
     if (changes_) changed_.watch(changes_.get(), runtime::Interest::kRead);
     judge_soon();
 }
@@ -98,16 +101,12 @@ void FilesWatch::judge_soon() {
 }
 
 void FilesWatch::reloaded() {
-    if (last_verdict_ != 0 || trouble_ || child_) judge_in({});
+    if (last_verdict_ != 0 || trouble_ || child_.runs()) judge_in({});
 }
 
 void FilesWatch::judge_in(Duration time) {
     due_ = std::min(due_, runtime::now() + time);
-    if (!child_) timer_.arm(due_);
-}
-
-void FilesWatch::check() noexcept {
-    if (child_) child_->check();
+    if (!child_.runs()) timer_.arm(due_);
 }
 
 void FilesWatch::changed() noexcept {
@@ -130,25 +129,19 @@ void FilesWatch::judge() noexcept {
         due_ = runtime::now() + kJudgeOften;  // an edit can be told only after the change
     else
         spec.input = to_text(suite_.prepared.loaded.texts);
-    place_.clear();
     if (!options.node.empty()) spec.argv.insert(spec.argv.end(), {"--node", options.node});
     for (char** each = ::environ; *each != nullptr; ++each)  // it has a say in where agents are
         spec.environment.emplace_back(*each);
     if (changes_) spec.fds.push_back({.fd = changes_.get(), .as = kChangesFd});
-    auto started = runtime::ChildProcess::start(
-        suite_.loop, spec,
-        {.on_line = [this](std::string_view line) noexcept { place_ = line; },
-         .on_exit = [this](const runtime::ExitStatus& status) noexcept { judged(status); }});
+    child_.start(spec);
     config::wipe(spec.input);
-    if (!started) return judge_in(kJudgeOften);
-    child_ = std::move(*started);
     too_slow_.arm(runtime::now() + kJudgeWithin);
 }
 
-void FilesWatch::judged(const runtime::ExitStatus& status) {
-    const std::unique_ptr<runtime::ChildProcess> child = std::move(child_);
+void FilesWatch::judged(const runtime::ChildEnd& end) {
     too_slow_.disarm();
-    const int verdict = status.signalled ? kExitFailed : status.code;
+    if (!end.status) return judge_in(kJudgeOften);
+    const int verdict = end.status->signalled ? kExitFailed : end.status->code;
     // One verdict may be of files that were half written, or that are being applied.
     if (std::exchange(last_verdict_, verdict) != verdict && verdict != 0) return judge_soon();
     using enum HostTrouble::Kind;
@@ -157,15 +150,15 @@ void FilesWatch::judged(const runtime::ExitStatus& status) {
         verdict == kExitEdited ? std::optional(edited_since_.value_or(now)) : std::nullopt;
     if (verdict == kExitNotConfigured || verdict == kExitChangeRefused)
         set(HostTrouble{.kind = verdict == kExitNotConfigured ? kBadFiles : kFilesRefused,
-                        .about = place_});
+                        .about = end.last_line});
     else if (verdict == kExitChangeUnreadable)
         set(HostTrouble{.kind = kChangeUnreadable,
                         .about = config::change_path(suite_.prepared.options.state_dir)});
     else if (edited_since_ && now >= *edited_since_ + kAppliedWithin)
-        set(HostTrouble{.kind = kEditNotApplied, .about = place_});
+        set(HostTrouble{.kind = kEditNotApplied, .about = end.last_line});
     else if (verdict == 0 || verdict == kExitEdited)
         set(std::nullopt);
-    judge_in(status.ok() && changes_ ? kJudgeAtRest : kJudgeOften);
+    judge_in(end.ok() && changes_ ? kJudgeAtRest : kJudgeOften);
 }
 
 void FilesWatch::set(std::optional<HostTrouble> trouble) {

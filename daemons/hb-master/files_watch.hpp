@@ -11,7 +11,7 @@
 #include <string>
 
 #include "common/model/host_trouble.hpp"
-#include "common/runtime/child_process.hpp"
+#include "common/runtime/child.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-master/change/file_orders.hpp"
 #include "daemons/hb-master/suite.hpp"
@@ -26,13 +26,12 @@ class FilesWatch {
     [[nodiscard]] const std::optional<HostTrouble>& trouble() const { return trouble_; }
     [[nodiscard]] bool has_unapplied_edit() const { return edited_since_.has_value(); }
     void reloaded();
-    void check() noexcept;  // as BackgroundWriter
 
   private:
     void changed() noexcept;
     void judge_soon();
     void judge() noexcept;
-    void judged(const runtime::ExitStatus& status);
+    void judged(const runtime::ChildEnd& end);
     void judge_in(Duration time);
     void set(std::optional<HostTrouble> trouble);
 
@@ -43,13 +42,12 @@ class FilesWatch {
     std::optional<HostTrouble> trouble_;
     int last_verdict_ = 0;
     std::optional<MonoTime> edited_since_;
-    std::string place_;  // as the child printed it
     MonoTime due_ = kForever;
     runtime::UniqueFd changes_;
     runtime::FdEvent changed_;
     runtime::Timer timer_;
     runtime::Timer too_slow_;
-    std::unique_ptr<runtime::ChildProcess> child_;
+    runtime::Child child_;
 };
 
 // The child. It reads the texts in effect from its standard input, and prints the place of the

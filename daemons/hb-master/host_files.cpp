@@ -12,11 +12,11 @@
 namespace hb::master {
 
 HostFiles::HostFiles(Suite& suite)
-    : suite_(suite), program_(find_program(suite.prepared.options.libexec_dir, "hb-master")) {}
-
-void HostFiles::check() noexcept {
-    if (writer_) writer_->check();
-}
+    : suite_(suite),
+      program_(find_program(suite.prepared.options.libexec_dir, "hb-master")),
+      writer_(suite.loop, {.on_end = [this](const runtime::ChildEnd& end) {
+                  std::exchange(written_, nullptr)(end.ok() ? Result<void>() : failure(end.why()));
+              }}) {}
 
 Result<config::FileSet> HostFiles::read_files() {
     return read_config_files(host_disk(), suite_.prepared.options.config_dir);
@@ -32,8 +32,9 @@ Result<config::FileSet> HostFiles::take_proposal(std::uint64_t number) {
     return set;
 }
 
-Result<void> HostFiles::write(Write how, const config::FileSet& set, Written written) {
-    last_line_.clear();
+void HostFiles::write(Write how, const config::FileSet& set, Written written) {
+    writer_.stop();
+    written_ = std::move(written);
     const Options& options = suite_.prepared.options;
     runtime::ChildSpec spec{
         .argv = {program_, "--state-dir", options.state_dir, "--config-dir", options.config_dir,
@@ -41,19 +42,8 @@ Result<void> HostFiles::write(Write how, const config::FileSet& set, Written wri
         .program = program_file(program_),
         .input = to_text(set),
         .death_signal = SIGKILL};
-    auto ended = [this, written = std::move(written)](const runtime::ExitStatus& status) noexcept {
-        const std::unique_ptr<runtime::ChildProcess> process = std::move(writer_);
-        if (status.ok()) return written({});
-        written(failure(last_line_.empty() ? status.to_string() : last_line_));
-    };
-    auto started = runtime::ChildProcess::start(
-        suite_.loop, spec,
-        {.on_line = [this](std::string_view line) noexcept { last_line_ = line; },
-         .on_exit = std::move(ended)});
+    writer_.start(spec);
     config::wipe(spec.input);
-    if (!started) return std::unexpected(started.error());
-    writer_ = std::move(*started);
-    return {};
 }
 
 void HostFiles::save_change(const config::ClusterChange& change, std::function<void()> saved) {

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "common/runtime/child_process.hpp"
+#include "common/runtime/child.hpp"
 #include "daemons/hb-master/change/files_host.hpp"
 #include "daemons/hb-master/suite.hpp"
 
@@ -14,7 +14,6 @@ namespace hb::master {
 class HostFiles final : public FilesHost {
   public:
     explicit HostFiles(Suite& suite);
-    void check() noexcept;  // as BackgroundWriter
 
     [[nodiscard]] const config::Loaded& running() const override { return suite_.prepared.loaded; }
     [[nodiscard]] ipc::FilesMemory memory() const override { return suite_.files_memory(); }
@@ -22,8 +21,7 @@ class HostFiles final : public FilesHost {
     void note_texts(const config::FileSet& set) override { suite_.memory.note_texts(set); }
     [[nodiscard]] Result<config::FileSet> read_files() override;
     [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t number) override;
-    [[nodiscard]] Result<void> write(Write how, const config::FileSet& set,
-                                     Written written) override;
+    void write(Write how, const config::FileSet& set, Written written) override;
     [[nodiscard]] Result<std::string> seal(const config::FileSet& set,
                                            const ReaderKeys& readers) override {
         return seal_files(set, running().keys, readers);
@@ -39,8 +37,8 @@ class HostFiles final : public FilesHost {
   private:
     Suite& suite_;
     const std::string program_;  // hb-master
-    std::string last_line_;      // of the writer
-    std::unique_ptr<runtime::ChildProcess> writer_;
+    Written written_;
+    runtime::Child writer_;
 };
 
 }  // namespace hb::master

@@ -103,11 +103,6 @@ void HostTrees::run(TreeJob job, Done done) {
     ended_.schedule();
 }
 
-void HostTrees::check() noexcept {
-    for (const Child& child : children_)
-        if (child.process && !child.failure) child.process->check();
-}
-
 void HostTrees::deliver() noexcept {
     std::list<Child> ended;
     for (auto at = children_.begin(); at != children_.end();)

@@ -26,7 +26,6 @@ class HostTrees final : public TreeHost {
     [[nodiscard]] std::uint64_t random() override;
 
     [[nodiscard]] const std::string& public_key() const { return reader_.public_key(); }
-    void check() noexcept;  // as BackgroundWriter
 
   private:
     struct Watch {

@@ -464,13 +464,7 @@ void MasterDaemon::reap_orphans() noexcept {
         // numbers must not become free before that is known.
         for (const Program program : kStartOrder)
             if (DaemonProcess* daemon = suite_.find(program)) daemon->check();
-        for (auto& [index, client] : clients_)
-            client->check();
-        files_.check();
-        trees_.check();
-        rehearsal_.check();
-        troubles_.check();
-        suite_.state.check();
+        runtime::ChildProcess::check(suite_.loop, info.si_pid);
         ::waitid(P_PID, static_cast<id_t>(info.si_pid), &info, WEXITED | WNOHANG);
     }
     reap_more_.schedule();

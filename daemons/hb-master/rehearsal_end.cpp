@@ -14,12 +14,13 @@ RehearsalEnd::RehearsalEnd(Suite& suite, std::function<void()> publish)
     : suite_(suite),
       publish_(std::move(publish)),
       program_(find_program(suite.prepared.options.libexec_dir, "hb-finish")),
+      process_(suite.loop, {.on_end = [this](const runtime::ChildEnd& end) { ended(end); },
+                            .on_line =
+                                [this](std::string_view line) {
+                                    suite_.log.log(Level::kNotice, "errand", std::string(line));
+                                }}),
       again_(suite.loop, [this]() noexcept { look(); }) {
     again_.arm(runtime::now());
-}
-
-void RehearsalEnd::check() noexcept {
-    if (process_) process_->check();
 }
 
 void RehearsalEnd::fill(ipc::HostTroubles& report) const {
@@ -37,32 +38,18 @@ void RehearsalEnd::look() noexcept {
         ::access(config::rehearsal_path(suite_.prepared.options.run_dir).c_str(), F_OK) == 0;
     if (!is_rehearsing_) failure_.reset();
     publish_();
-    if (is_rehearsing_ && !process_) run();
-}
-
-void RehearsalEnd::run() {
+    if (!is_rehearsing_ || process_.runs()) return;
     const Options& options = suite_.prepared.options;
-    const auto ended = [this](const runtime::ExitStatus& status) noexcept {
-        const std::unique_ptr<runtime::ChildProcess> gone = std::move(process_);
-        failure_.reset();
-        status.ok() ? look() : note_failure(status.to_string());
-    };
-    const auto said = [this](std::string_view line) noexcept {
-        suite_.log.log(Level::kNotice, "errand", std::string(line));
-    };
-    auto started = runtime::ChildProcess::start(
-        suite_.loop,
-        {.argv = {program_, "--rehearsal", "--state-dir", options.state_dir, "--run-dir",
-                  options.run_dir, "--node", suite_.prepared.loaded.own_node},
-         .program = program_file(program_),
-         .death_signal = SIGKILL},
-        {.on_line = said, .on_exit = ended});
-    if (!started) return note_failure("cannot be started: " + started.error().text);
-    process_ = std::move(*started);
+    process_.start({.argv = {program_, "--rehearsal", "--state-dir", options.state_dir, "--run-dir",
+                             options.run_dir, "--node", suite_.prepared.loaded.own_node},
+                    .program = program_file(program_),
+                    .death_signal = SIGKILL});
 }
 
-void RehearsalEnd::note_failure(const std::string& why) {
-    failure_ = "hb-finish " + why;
+void RehearsalEnd::ended(const runtime::ChildEnd& end) {
+    failure_.reset();
+    if (end.ok()) return look();
+    failure_ = (end.status ? "hb-finish " : "hb-finish cannot be started: ") + end.how;
     suite_.log.log(Level::kError, "errand-fails", *failure_);
     again_.arm(runtime::now() + 1s);
 }

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "common/runtime/child_process.hpp"
+#include "common/runtime/child.hpp"
 #include "daemons/hb-master/suite.hpp"
 
 namespace hb::master {
@@ -18,13 +18,11 @@ class RehearsalEnd {
     RehearsalEnd(Suite& suite, std::function<void()> publish);
 
     void look() noexcept;
-    void check() noexcept;  // as BackgroundWriter
     [[nodiscard]] bool is_rehearsing() const { return is_rehearsing_; }
     void fill(ipc::HostTroubles& report) const;
 
   private:
-    void run();
-    void note_failure(const std::string& why);
+    void ended(const runtime::ChildEnd& end);
 
     Suite& suite_;
     std::function<void()> publish_;
@@ -32,7 +30,7 @@ class RehearsalEnd {
     bool is_rehearsing_ = false;
     std::uint64_t passed_ = 0;
     std::optional<std::string> failure_;  // of the last run
-    std::unique_ptr<runtime::ChildProcess> process_;
+    runtime::Child process_;
     runtime::Timer again_;
 };
 

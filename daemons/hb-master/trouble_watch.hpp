@@ -32,7 +32,6 @@ class TroubleWatch {
     void reloaded();
     // Sends the troubles and the host's record to hb-membership, if they have changed.
     void update();
-    void check() noexcept { files_.check(); }
 
   private:
     struct Client {

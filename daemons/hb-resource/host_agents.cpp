@@ -180,6 +180,14 @@ void HostAgents::act(const HostAction& action) {
     std::visit(pass_on, action);
 }
 
+std::optional<HostTrouble> HostAgents::trouble() const {
+    std::optional<HostTrouble> found = connections_.trouble();
+    for (const auto& [name, group] : groups_)
+        for (const auto& resource : group.resources)
+            if (!found) found = resource->trouble();
+    return found;
+}
+
 void HostAgents::leave_alone(const GroupName& group, bool on) {
     if (on)
         for (const auto& resource : groups_.at(group).resources)

@@ -48,9 +48,7 @@ class HostAgents final : public GroupAgents {
     }
     void leave_alone(const GroupName& group, bool on) override;
     void act(const HostAction& action) override;
-    [[nodiscard]] std::optional<HostTrouble> trouble() const override {
-        return connections_.trouble();
-    }
+    [[nodiscard]] std::optional<HostTrouble> trouble() const override;
 
   private:
     struct Group {

@@ -14,6 +14,7 @@
 
 #include "common/model/self_test.hpp"
 #include "common/model/state_table.hpp"
+#include "common/runtime/child.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/unique_fd.hpp"
@@ -105,9 +106,9 @@ int hb::selftest_main(int argc, char** argv) {
             std::puts(dropped.error().text.c_str());
             return 1;
         }
-    for (SelfTest test{}; ::recv(kSelfTestFd, &test, sizeof test, 0) > 0;) {
+    for (SelfTest test{}; ::recv(runtime::kParentFd, &test, sizeof test, 0) > 0;) {
         const SelfTestResult result = selftest::run(test, argv[1]);
-        if (::send(kSelfTestFd, &result, sizeof result, MSG_NOSIGNAL) < 0) break;
+        if (::send(runtime::kParentFd, &result, sizeof result, MSG_NOSIGNAL) < 0) break;
     }
     return 0;
 }

@@ -44,7 +44,7 @@ Result<config::FileSet> MasterFiles::read_files() {
 }
 
 // An order needs two writes, and these take a moment of every length.
-Result<void> MasterFiles::write(Write how, const config::FileSet& set, Written written) {
+void MasterFiles::write(Write how, const config::FileSet& set, Written written) {
     World& world = node_.cluster().world();
     const Duration takes = world.prng().between(500us, node_.cluster().config().deadtime / 4);
     process_.after_disk(takes, [this, &world, how, set, written = std::move(written)] {
@@ -60,7 +60,6 @@ Result<void> MasterFiles::write(Write how, const config::FileSet& set, Written w
         if (how == Write::kKeep) disk.files = set;
         written({});
     });
-    return {};
 }
 
 Result<config::FileSet> MasterFiles::take_proposal(std::uint64_t) {

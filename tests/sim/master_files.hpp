@@ -32,8 +32,7 @@ class MasterFiles final : public master::FilesHost {
     void note_texts(const config::FileSet& set) override;
     [[nodiscard]] Result<config::FileSet> read_files() override;
     [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t) override;
-    [[nodiscard]] Result<void> write(Write how, const config::FileSet& set,
-                                     Written written) override;
+    void write(Write how, const config::FileSet& set, Written written) override;
     [[nodiscard]] Result<std::string> seal(const config::FileSet& set,
                                            const ReaderKeys& readers) override;
     [[nodiscard]] Result<std::string> open(const std::string& sealed) override;

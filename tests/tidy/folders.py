@@ -53,7 +53,6 @@ NO_CALLS = {
     'daemons/hb-comm/links/interface_table.cpp': '<linux/if_addr.h>',
     'daemons/hb-master/group_files/tree_merge.cpp': '<filesystem>',
     'daemons/hb-master/group_files/tree_rules.cpp': '<sys/stat.h>',
-    'daemons/hb-resource/group_agents.hpp': '<sys/types.h>',
     'daemons/shared/addresses/address_agent.cpp': '<linux/if_addr.h> <net/if.h>',
     'daemons/shared/addresses/address_words.cpp': '<linux/if_addr.h>',
 }

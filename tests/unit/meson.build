@@ -268,6 +268,7 @@ runtime_tests = files(
   'common/runtime/cgroup_test.cpp',
   'common/runtime/channel_test.cpp',
   'common/runtime/child_process_test.cpp',
+  'common/runtime/child_test.cpp',
   'common/runtime/command_line_test.cpp',
   'common/runtime/file_access_test.cpp',
   'common/runtime/loop_test.cpp',

@@ -318,11 +318,10 @@ void FileOrders::take() {
 
 void FileOrders::write(FilesHost::Write how, const FileSet& set, Step then) {
     waiting_ = std::move(then);
-    const Result<void> begun = files_.write(how, set, [this](const Result<void>& written) {
+    files_.write(how, set, [this](const Result<void>& written) {
         if (written) return std::exchange(waiting_, nullptr)();
         refuse(fmt::format("the files cannot be saved to disk ({})", written.error().text));
     });
-    if (!begun) refuse(begun.error().text);
 }
 
 // ---- the files of a group

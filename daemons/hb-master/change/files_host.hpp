@@ -28,9 +28,8 @@ class FilesHost {
     [[nodiscard]] virtual Result<config::FileSet> read_files() = 0;
     // Reads a proposal of root and removes it, so that it serves one request.
     [[nodiscard]] virtual Result<config::FileSet> take_proposal(std::uint64_t number) = 0;
-    // Begins to write beside the loop. Unless that fails at once, `written` is called later.
-    [[nodiscard]] virtual Result<void> write(Write how, const config::FileSet& set,
-                                             Written written) = 0;
+    // Begins to write beside the loop. `written` is called later.
+    virtual void write(Write how, const config::FileSet& set, Written written) = 0;
 
     [[nodiscard]] virtual Result<std::string> seal(const config::FileSet& set,
                                                    const ReaderKeys& readers) = 0;

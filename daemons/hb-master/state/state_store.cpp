@@ -101,11 +101,6 @@ std::vector<HostTrouble> StateStore::troubles() const {
     return all;
 }
 
-void StateStore::check() noexcept {
-    for (auto& [file, writing] : files_)
-        writing.writer->check();
-}
-
 void StateStore::finish() {
     const MonoTime end = runtime::now() + 1s;
     for (auto& [file, writing] : files_) {

@@ -42,7 +42,6 @@ class StateStore {
     void save(StateFile file, std::string text, OnSaved on_saved = {});
 
     [[nodiscard]] std::vector<HostTrouble> troubles() const;
-    void check() noexcept;  // as BackgroundWriter
     // Waits up to a second for the disk, because the groups stop just before the suite ends.
     void finish();
 

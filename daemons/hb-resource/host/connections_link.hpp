@@ -11,8 +11,7 @@
 
 #include "common/ipc/connections.hpp"
 #include "common/model/host_trouble.hpp"
-#include "common/runtime/channel.hpp"
-#include "common/runtime/child_process.hpp"
+#include "common/runtime/child.hpp"
 #include "daemons/hb-resource/groups/growing_pause.hpp"
 #include "daemons/hb-resource/ownership/sink.hpp"
 
@@ -30,24 +29,17 @@ class ConnectionsLink {
 
   private:
     [[nodiscard]] bool is_wanted() const { return !setup_.groups.empty() && !setup_.keys.empty(); }
-    void start() noexcept;
-    void ended(const std::string& how);
+    void start_at(MonoTime when);
+    void ended(const runtime::ChildEnd& end);
     void read(std::string_view bytes);
     void send(const ipc::ResourceToConnections& message);
 
-    runtime::EventLoop& loop_;
     Sink sink_;
     ipc::ConnectionsSetup setup_;
     ipc::GroupHolders holders_;
-    std::string trouble_;    // as the process has told it
-    std::string last_line_;  // that it has printed
-    std::string last_end_;
-    unsigned early_ends_ = 0;  // in a row
-    MonoTime started_ = kNever;
+    std::string trouble_;  // as the process has told it
     GrowingPause pause_;
-    std::unique_ptr<runtime::ChildProcess> child_;
-    std::unique_ptr<runtime::Channel> channel_;
-    runtime::Timer restart_;
+    runtime::Child child_;
 };
 
 }  // namespace hb::resource

@@ -49,11 +49,15 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
                 events_->follow(is_probe ? kBetweenProbes : kBetweenLooks);
             host_.continue_with(id, [self = shared_from_this(), is_probe,
                                      repairs = may_repair()](OperationDone& done) {
+                if (self->events_)
+                    self->events_->set_needed(done.outcome == OperationDone::Outcome::kRunning);
                 if (is_probe)
                     self->take_probe(done);
                 else
                     self->take_status(done, repairs);
             });
+        } else if (events_) {
+            events_->set_needed(false);
         }
         Service::run(id, operation, line);
     }
@@ -65,6 +69,9 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     }
     void leave_alone() override { is_kept_ = false; }
 
+    [[nodiscard]] std::optional<HostTrouble> trouble() const override {
+        return events_ ? events_->trouble() : std::nullopt;
+    }
     [[nodiscard]] std::string agent_fault() const override {
         std::string fault = Service::agent_fault();
         return fault.empty() && is_probed_in_earnest() ? lacks_ : fault;

@@ -55,6 +55,7 @@ class ResourceKind {
     [[nodiscard]] virtual std::string cgroup(const GroupName& /*group*/) const { return {}; }
 
     // The rest is for kinds that learn of a failure sooner than their monitor does.
+    [[nodiscard]] virtual std::optional<HostTrouble> trouble() const { return std::nullopt; }
     virtual void add_watches(HostWatches& /*wanted*/) const {}
     [[nodiscard]] virtual Concern notice(const HostChange& /*change*/) { return Concern::kNone; }
     // The group has been started or found running.

@@ -11,7 +11,7 @@
 
 #include "common/config/settings.hpp"
 #include "common/model/routing.hpp"
-#include "common/runtime/child_process.hpp"
+#include "common/runtime/child.hpp"
 #include "daemons/hb-resource/ownership/sink.hpp"
 
 namespace hb::resource {
@@ -23,22 +23,18 @@ class BgpWatch {
     void configure(const config::Settings& settings);
 
   private:
-    void start() noexcept;
-    void read() noexcept;
+    void start_in(Duration pause);
+    void ended(const runtime::ChildEnd& end);
+    void read(std::string_view bytes);
     void check_silence() noexcept;
     void tell(const BgpState& state);
 
-    runtime::EventLoop& loop_;
     Sink sink_;
     std::vector<std::string> argv_;  // empty while there is no routed address
     std::optional<BgpState> told_;
     std::string complaint_;  // the last sign of why hb-bgp does not work
     unsigned silent_seconds_ = 0;
-    std::unique_ptr<runtime::ChildProcess> child_;
-    runtime::UniqueFd ours_;
-    runtime::UniqueFd theirs_;
-    runtime::FdEvent readable_;
-    runtime::Timer restart_;
+    runtime::Child child_;
     runtime::Timer silence_;
 };
 

@@ -1,9 +1,7 @@
 #include "daemons/hb-resource/observers/disk_trial.hpp"
 
 #include <fmt/format.h>
-#include <sys/socket.h>
 
-#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -37,12 +35,12 @@ Finding finding_of(const SelfTestResult& result, const std::string& directory) {
 
 DiskTrial::DiskTrial(runtime::EventLoop& loop, const TestPlan& plan, std::string directory,
                      bool is_volume, std::function<void()> on_change)
-    : loop_(loop),
-      plan_(plan),
+    : plan_(plan),
       directory_(std::move(directory)),
       is_volume_(is_volume),
       on_change_(std::move(on_change)),
-      readable_(loop, [this](runtime::Readiness) noexcept { read(); }),
+      process_(loop, {.on_end = [this](const runtime::ChildEnd& last) { exited(last); },
+                      .on_message = [this](std::string_view bytes) { read(bytes); }}),
       timer_(loop, [this]() noexcept { on_time(); }) {
     // Most doubts about a volume are over before then, and cost no process.
     timer_.arm(runtime::now() + (is_volume ? plan.pace.interval : Duration::zero()));
@@ -63,9 +61,10 @@ void DiskTrial::begin() {
         ++tests_;
         return end(finding_);
     }
-    if (const Result<void> started = process_ ? Result<void>() : start_process(); !started)
-        return end({Ailment::kNoProcesses,
-                    fmt::format("it cannot start a process ({})", started.error().text)});
+    if (!process_.runs())
+        process_.start({.argv = {"hb-selftest", directory_},
+                        .program = runtime::kOwnProgram,
+                        .death_signal = SIGKILL});
     // Only a write shows that a disk which has failed a write works again.
     const bool writes =
         tests_ % kTestsPerWrite == 0 || plan_.must_write || finding_.ailment == Ailment::kFails;
@@ -73,46 +72,26 @@ void DiskTrial::begin() {
     const SelfTest test = is_volume_ ? SelfTest::kVolume
                           : writes   ? SelfTest::kWrite
                                      : SelfTest::kRead;
-    ::send(socket_.get(), &test, sizeof test, MSG_DONTWAIT | MSG_NOSIGNAL);
+    process_.send(std::string(1, static_cast<char>(test)));
     waited_ = Duration::zero();
     timer_.arm(runtime::now() + kWaitStep);
 }
 
-Result<void> DiskTrial::start_process() {
-    std::array<int, 2> ends{};
-    if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
-        return errno_failure("socketpair");
-    readable_.cancel();
-    socket_.reset(ends[0]);
-    const runtime::UniqueFd theirs(ends[1]);
-    const auto exited = [this](const runtime::ExitStatus& status) noexcept {
-        const std::unique_ptr<runtime::ChildProcess> gone = std::move(process_);
-        // That somebody has killed the process is no fault of the host.
-        if (status.signalled && (status.code == SIGKILL || status.code == SIGTERM))
-            return end(finding_);
-        end({Ailment::kNoProcesses,
-             fmt::format("it cannot run hb-selftest ({})",
-                         complaint_.empty() ? status.to_string() : complaint_)});
-    };
-    auto started = runtime::ChildProcess::start(
-        loop_,
-        {.argv = {"hb-selftest", directory_},
-         .program = "/proc/self/exe",  // of this build, also after an upgrade
-         .fds = {{.fd = theirs.get(), .as = kSelfTestFd}},
-         .death_signal = SIGKILL},
-        {.on_line = [this](std::string_view line) noexcept { complaint_ = line; },
-         .on_exit = exited});
-    if (!started) return std::unexpected(started.error());
-    process_ = std::move(*started);
-    readable_.watch(socket_.get(), runtime::Interest::kRead);
-    return {};
+void DiskTrial::exited(const runtime::ChildEnd& last) {
+    const auto& status = last.status;
+    // That somebody has killed the process is no fault of the host.
+    if (status && status->signalled && (status->code == SIGKILL || status->code == SIGTERM))
+        return end(finding_);
+    end({Ailment::kNoProcesses,
+         fmt::format("it cannot {} ({})", status ? "run hb-selftest" : "start a process",
+                     last.why())});
 }
 
-void DiskTrial::read() noexcept {
+void DiskTrial::read(std::string_view bytes) {
     SelfTestResult result;
-    const ssize_t size = ::recv(socket_.get(), &result, sizeof result, MSG_DONTWAIT);
-    if (size == sizeof result) return end(finding_of(result, directory_));
-    if (size == 0 || errno != EAGAIN) readable_.cancel();
+    if (bytes.size() != sizeof result) return;
+    std::memcpy(static_cast<void*>(&result), bytes.data(), sizeof result);
+    end(finding_of(result, directory_));
 }
 
 void DiskTrial::end(Finding found) {

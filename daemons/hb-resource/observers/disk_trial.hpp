@@ -7,7 +7,7 @@
 #include <string>
 
 #include "common/model/self_test.hpp"
-#include "common/runtime/child_process.hpp"
+#include "common/runtime/child.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-resource/groups/findings.hpp"
 
@@ -24,12 +24,11 @@ class DiskTrial {
   private:
     void on_time() noexcept;
     void begin();
-    [[nodiscard]] Result<void> start_process();
-    void read() noexcept;
+    void exited(const runtime::ChildEnd& last);
+    void read(std::string_view bytes);
     void end(Finding found);
     void tell(Finding found);
 
-    runtime::EventLoop& loop_;
     const TestPlan& plan_;
     std::string directory_;
     bool is_volume_;
@@ -37,10 +36,7 @@ class DiskTrial {
     Finding finding_;
     std::optional<Duration> waited_;  // for the test that is under way
     unsigned tests_ = 0;
-    std::string complaint_;  // the last line of the process
-    runtime::UniqueFd socket_;
-    std::unique_ptr<runtime::ChildProcess> process_;
-    runtime::FdEvent readable_;
+    runtime::Child process_;
     runtime::Timer timer_;
 };
 

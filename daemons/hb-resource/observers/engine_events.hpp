@@ -1,13 +1,14 @@
 // EngineEvents: runs `docker events`, so that the agent is called as soon as a container ends or
 // gets a restart policy. An event is only a reason to look, so its contents are not asked for.
-// If the program fails, the regular status calls still find everything.
+// If the program fails, the regular status calls still find everything, but later.
 #pragma once
 
 #include <functional>
 #include <memory>
 #include <string>
 
-#include "common/runtime/child_process.hpp"
+#include "common/model/host_trouble.hpp"
+#include "common/runtime/child.hpp"
 
 namespace hb::resource {
 
@@ -18,18 +19,23 @@ class EngineEvents {
 
     // Starts the program unless it runs. From now on, changes are told at least `pause` apart.
     void follow(Duration pause);
+    // The program's failures count only while the containers run: a standby may have no engine.
+    void set_needed(bool is_needed);
+    [[nodiscard]] std::optional<HostTrouble> trouble() const;
 
   private:
     void changed() noexcept;
+    void ended(const runtime::ChildEnd& end);
 
     runtime::EventLoop& loop_;
     std::string filter_;
     std::move_only_function<void() noexcept> on_change_;
+    bool is_needed_ = false;
     Duration pause_{};
     MonoTime told_at_ = kNever;
     MonoTime expected_until_ = kNever;
     runtime::Timer tell_;
-    std::unique_ptr<runtime::ChildProcess> program_;
+    runtime::Child program_;
 };
 
 }  // namespace hb::resource

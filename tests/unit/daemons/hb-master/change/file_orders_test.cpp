@@ -152,13 +152,11 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         if (!proposal_) return failure("the proposal is gone");
         return *std::exchange(proposal_, std::nullopt);
     }
-    [[nodiscard]] Result<void> write(Write how, const FileSet& set, Written written) override {
-        if (failing_step_ == "fork") return failure("fork fails");
+    void write(Write how, const FileSet& set, Written written) override {
         const Result<void> done = step(how == Write::kTrial ? "try" : "keep");
         if (how == Write::kTrial) tried_ = set;
         if (done && how == Write::kKeep) kept_ = set;
         replies_.emplace_back([written = std::move(written), done] { written(done); });
-        return {};
     }
     [[nodiscard]] Result<std::string> seal(const FileSet& set, const ReaderKeys&) override {
         return to_text(set);
@@ -224,7 +222,6 @@ TEST_F(FileOrdersTest, ANodeWithAcceptFilesOffWritesNone) {
 
 TEST_F(FileOrdersTest, AFailureBeforeTheFilesAreOnDiskChangesNothing) {
     for (const auto& [name, why] : {std::pair{"dry run", "an error in the files"},
-                                    {"fork", "fork fails"},
                                     {"try", "the files cannot be saved to disk (try fails)"},
                                     {"keep", "the files cannot be saved to disk (keep fails)"}})
         for (const FilesTask task : {FilesTask::kCheck, FilesTask::kTake}) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/doubling.hpp"
 #include "common/base/words.hpp"
 
 namespace hb::fence {
@@ -194,9 +195,8 @@ void FenceCore::ask_human(Job& job, Out& out) {
 
 void FenceCore::try_failed(Job& job, MonoTime now, Out& out) {
     const std::string& node = name_of(job.wish.peer);
-    const auto doublings = std::min(job.failed, 16U);
     const Duration pause =
-        std::min<Duration>(settings_.first_pause * (1U << doublings), settings_.longest_pause);
+        Doubling{settings_.first_pause, settings_.longest_pause}.doubled(job.failed);
     job.failed++;
     job.stage = Stage::kPause;
     job.until = now + pause;

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "common/base/doubling.hpp"
+
 namespace hb::ipfail {
 namespace {
 
@@ -65,7 +67,7 @@ PingState IpfailCore::recall(PingNode& node, MonoTime now) const {
 void IpfailCore::came_back(PingNode& node, MonoTime now) const {
     if (!node.lost) return;  // for the first time: nothing is known against it
     const bool again = node.hold > Duration::zero() && *node.lost < node.sure_at + kForgotten;
-    node.hold = again ? std::min(node.hold * 2, kLongestHold) : std::min(s_.deadping, kLongestHold);
+    node.hold = Doubling{s_.deadping, kLongestHold}.after(again ? node.hold : 0s);
     node.sure_at = now + node.hold;
 }
 

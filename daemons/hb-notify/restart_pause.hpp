@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "common/base/doubling.hpp"
 #include "common/base/time.hpp"
 
 namespace hb::notify {
@@ -22,7 +23,7 @@ class RestartPause {
             not_before_ = now;
             return;
         }
-        pause_ = std::clamp(pause_ * 2, kFirst, kLongest);
+        pause_ = Doubling{kFirst, kLongest}.after(pause_);
         not_before_ = now + pause_;
     }
     [[nodiscard]] MonoTime not_before() const { return not_before_; }

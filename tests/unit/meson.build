@@ -1,6 +1,7 @@
 # Pure: no socket, no process, no clock. join.py makes one file of several: most of the time goes into
 # headers and templates.
 pure_tests = files(
+  'common/base/doubling_test.cpp',
   'common/base/fingerprint_test.cpp',
   'common/base/ip_address_test.cpp',
   'common/base/secret_values_test.cpp',

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/assert.hpp"
+#include "common/base/doubling.hpp"
 
 namespace hb::master {
 
@@ -362,8 +363,7 @@ bool SupervisorCore::misses(std::size_t client) const {
 
 Duration SupervisorCore::back_off(unsigned short_lives) const {
     if (short_lives < 2) return Duration::zero();
-    const unsigned doublings = std::min(short_lives - 2, 20U);
-    return std::min(kFirstBackOff * (1 << doublings), settings_.deadtime / 8);
+    return Doubling{kFirstBackOff, settings_.deadtime / 8}.doubled(short_lives - 2);
 }
 
 bool SupervisorCore::may_start(Program program) const {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/doubling.hpp"
 #include "common/config/files_lines.hpp"
 #include "daemons/hb-master/group_files/tree_history.hpp"
 
@@ -35,7 +36,7 @@ const GroupFilesReport* TreeWorld::report_of(NodeId node) const {
 }
 
 void TreeKeeper::Retry::attempt(MonoTime now) {
-    pause = std::clamp(2 * pause, kFirstPause, kLongestPause);
+    pause = Doubling{kFirstPause, kLongestPause}.after(pause);
     at = now + pause;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "common/base/doubling.hpp"
 #include "common/base/time.hpp"
 
 namespace hb::membership {
@@ -14,7 +15,7 @@ class Backoff {
     // Returns for how long the peer has to be connected, or away, before it is wanted again.
     Duration exclude(Duration deadtime, MonoTime now) {
         const bool is_repeated = length_ > Duration::zero() && now - excluded_at_ < kForgotten;
-        length_ = std::min(is_repeated ? length_ * 2 : deadtime, kLongest);
+        length_ = Doubling{deadtime, kLongest}.after(is_repeated ? length_ : 0s);
         excluded_at_ = now;
         excludes_ = true;
         return length_;

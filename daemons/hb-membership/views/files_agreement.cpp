@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "common/base/doubling.hpp"
 #include "daemons/hb-membership/views/membership_core.hpp"
 #include "daemons/hb-membership/views/peer.hpp"
 
@@ -209,7 +210,8 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
     }
     if (offer_ && offer_->made.number == done.number) return answer(done.outcome, out);
     const bool is_known = failure_ && failure_->number == done.number;
-    const Duration pause = is_known ? std::min(failure_->pause * 2, kTakeAgainMost) : kTakeAgain;
+    const Duration pause =
+        Doubling{kTakeAgain, kTakeAgainMost}.after(is_known ? failure_->pause : 0s);
     failure_ = Failure{done.number, pause, now + pause};
     if (!is_known)
         out.emplace_back(

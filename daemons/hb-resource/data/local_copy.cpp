@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/doubling.hpp"
 #include "daemons/hb-resource/groups/soonest.hpp"
 
 namespace hb::resource {
@@ -142,9 +143,9 @@ std::optional<LocalCopy::Ended> LocalCopy::take(const DriverDone& done, MonoTime
             is_again && (failure_->text == done.text ||
                          (done.end == DriverDone::End::kFailed && failure_->action != call.action &&
                           is_same_but_for_link(failure_->action, call.action)));
-        failure_ =
-            Failure{call.action, done.text,
-                    is_again ? std::min(2 * failure_->pause, longest) : kFirstDriverPause, now};
+        failure_ = Failure{
+            call.action, done.text,
+            Doubling{kFirstDriverPause, longest}.after(is_again ? failure_->pause : 0s), now};
     }
     return ended;
 }

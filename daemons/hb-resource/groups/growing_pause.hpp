@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "common/base/doubling.hpp"
 #include "common/base/time.hpp"
 
 namespace hb::resource {
@@ -18,7 +19,7 @@ class GrowingPause {
         constexpr Duration kFirst = 1s;
         constexpr Duration kLongest = 60s;
         const bool was_quiet = ends_ == kNever || now - (ends_ - length_) > 2 * kLongest;
-        length_ = was_quiet ? kFirst : std::min(2 * length_, kLongest);
+        length_ = Doubling{kFirst, kLongest}.after(was_quiet ? 0s : length_);
         ends_ = now + length_;
     }
 

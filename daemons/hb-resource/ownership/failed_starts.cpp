@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/base/doubling.hpp"
 #include "daemons/hb-resource/groups/soonest.hpp"
 
 namespace hb::resource {
@@ -18,8 +19,7 @@ bool rests_after_failure(const Group& g) {
 Duration FailedStarts::pause_after(unsigned failures) const {
     if (failures >= kQuickTries)
         return std::min<Duration>(60s * (failures - kQuickTries + 1), 15min);
-    const auto doublings = std::min(failures - 1, 5U);
-    return std::min<Duration>(known_.s.start_retry * (1U << doublings), 60s);
+    return Doubling{known_.s.start_retry, 60s}.doubled(std::min(failures - 1, 5U));
 }
 
 void FailedStarts::started(const Group& g) {

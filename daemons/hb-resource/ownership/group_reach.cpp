@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/base/doubling.hpp"
+
 namespace hb::resource {
 
 namespace {
@@ -18,9 +20,8 @@ void GroupReach::moved(MonoTime now) {
 }
 
 Duration GroupReach::hold(Duration shortest) const {
-    const unsigned doublings = std::min(moves_ > 0 ? moves_ - 1 : 0, 20U);
-    return std::min<Duration>(shortest * (std::int64_t{1} << doublings),
-                              std::max<Duration>(kLongestHold, shortest));
+    const Doubling holds{shortest, std::max<Duration>(kLongestHold, shortest)};
+    return holds.doubled(moves_ > 0 ? moves_ - 1 : 0);
 }
 
 Duration GroupReach::next_move_waits(MonoTime now, Duration shortest) const {

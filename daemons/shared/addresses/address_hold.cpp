@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/doubling.hpp"
 #include "daemons/shared/addresses/address_agent.hpp"
 #include "daemons/shared/addresses/address_order.hpp"
 #include "daemons/shared/addresses/address_words.hpp"
@@ -24,10 +25,7 @@ constexpr Duration kRestorePauseMost = 60s;
 // The lowest pause doubles with every further time in a row.
 Duration restore_pause(unsigned restored) {
     if (restored < kRestoresAtOnce) return Duration{};
-    Duration pause = kRestorePause;
-    for (unsigned i = kRestoresAtOnce; i < restored && pause < kRestorePauseMost; i++)
-        pause *= 2;
-    return std::min(pause, kRestorePauseMost);
+    return Doubling{kRestorePause, kRestorePauseMost}.doubled(restored - kRestoresAtOnce);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "common/ipc/membership_ipfail.hpp"
 #include "common/ipc/membership_resource.hpp"
 #include "common/model/file_tree.hpp"
+#include "common/model/orders.hpp"
 #include "proto/codec.hpp"
 
 namespace hb::test {
@@ -74,13 +75,13 @@ std::vector<Codec> all_codecs() {
         codec<ChecksTopic>("ChecksTopic"),
         codec<WitnessFrame>("WitnessFrame"),
         codec<BgpState>("BgpState"),
-        codec<Orders>("Orders"),
         codec<OutageRecord>("OutageRecord"),
         codec<Tree>("Tree"),
         codec<TreeRecord>("TreeRecord"),
         codec<TreeLetter>("TreeLetter"),
         codec<TreeChange>("TreeChange"),
         codec<TreeResult>("TreeResult"),
+        codec<Orders>("Orders"),
     };
 }
 

@@ -215,6 +215,24 @@ TEST_F(FileOrdersTest, TheWordOfHbMembershipIsNotEnough) {
                 HasSubstr("older than the files already in use"));
 }
 
+TEST_F(FileOrdersTest, RootWritesAStateFileOnlyForItsWriterAndWithinItsSize) {
+    using enum Program;
+    std::vector<std::string> allowed;
+    for (const StateRow& row : kStateTable)
+        for (const Program from : {kComm, kMembership, kResource, kIpfail, kFence, kHealth}) {
+            ipc::Store file{row.file, std::string(row.most_bytes, 'x')};
+            if (supervisor_.hear(from, file))
+                allowed.push_back(to_string(from) + std::string(" ") + row.name);
+            file.text += 'x';
+            EXPECT_FALSE(supervisor_.hear(from, file)) << row.name;
+        }
+    EXPECT_THAT(allowed,
+                testing::IsSupersetOf({"hb-comm witness-address", "hb-membership outages"}));
+    EXPECT_EQ(std::ssize(allowed), std::ranges::count_if(kStateTable, [](const StateRow& row) {
+                  return row.most_bytes > 0;
+              }));
+}
+
 TEST_F(FileOrdersTest, ANodeWithAcceptFilesOffWritesNone) {
     running_.settings.accept_files = false;
     EXPECT_THAT(refusal_of(from_peer(FilesTask::kTake)), HasSubstr("accept_files off"));

@@ -84,6 +84,20 @@ TEST(EarlyRemoval, IsCalledOffWhenContactReturns) {
     EXPECT_TRUE(removes_addresses_at(parts, kStart + 1700ms));
 }
 
+TEST(StopTimes, AreStoredInTheReleasedFormat) {
+    OwnershipSettings to = three_nodes();
+    to.stored.files = {{StateFile::kStopTimes, "1500 g\nnonsense\n900 removed\n"}};
+    Parts parts(to);
+    EXPECT_EQ(parts.stop_times.longest(parts.g()), 1500ms);
+    parts.stop_times.note(parts.g(), 4s, kStart + 10s);
+    parts.stop_times.note(parts.g(), 5s, kStart + 20s);
+    std::vector<OwnershipAction> out;
+    parts.stop_times.save_news(out);
+    parts.stop_times.save_news(out);
+    ASSERT_EQ(out.size(), 1U);
+    EXPECT_EQ(std::get<ipc::Store>(out.front()).text, "5000 g\n");
+}
+
 TEST(StopTimes, TheLongestStaysAndAPauseDoesNotCount) {
     Parts parts;
     parts.stop_times.note(parts.g(), 5s, kStart + 10s);

@@ -49,6 +49,17 @@ TEST(OwnershipOrders, AStopNeedsAPeerThatKnowsItAndCountsWhenItIsOnDisk) {
     EXPECT_EQ(again.mine().state, GroupState::kStarting);
 }
 
+TEST(OwnershipOrders, ANewLifeWaitsForTheWriteOfItsPredecessor) {
+    OwnershipSettings again = settings(kA);
+    again.stored.files = {{StateFile::kOrders, "ha-suite orders 1\n\x08\x01", /*is_awaited=*/true}};
+    Scene a(kA, again);
+    a.both_up();
+    EXPECT_TRUE(a.core().report().standby_persists);
+    EXPECT_TRUE(a.core().report().has_unsaved_orders);
+    a.tell(ipc::Stored{StateFile::kOrders, again.stored.files.front().text});
+    EXPECT_FALSE(a.core().report().has_unsaved_orders);
+}
+
 TEST(OwnershipOrders, NoServiceIsRestartedThatWouldNotStartAgain) {
     Scene a(kA);
     a.runs();

@@ -1,25 +1,69 @@
-# Alerts of ha-suite for Prometheus (docs/guide/monitoring.md), for targets of the job "ha-suite". Each node says
-# what it sees; one that sees it is enough.
+# Alerts of ha-suite for Prometheus (docs/guide/monitoring.md), for targets of the job "ha-suite".
+# The suite gives each problem a severity, and each severity has an alert. A cluster is known by the
+# label `cluster` of its targets, if they have one, and by the names of its nodes.
 groups:
   - name: ha-suite
     rules:
+      # Nodes up to 0.3.0 report only ids. These lists describe those releases, and never grow.
+      - record: instance:ha_suite_old_problems:severity
+        expr: |
+          label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
+            ha_suite_problems unless on (job, instance) ha_suite_cluster_info,
+            "severity", "weakened", "id", ".*"),
+            "severity", "outage", "id", "group-(down|failed|retrying|slow|unreachable|stalled)|no-quorum|data-waits|resource-restarting|address-conflict|not-routed|route-not-announced"),
+            "severity", "two-owners", "id", "group-twice|node-runs-apart"),
+            "severity", "one-copy", "id", "data-one-copy"),
+            "severity", "no-reserve", "id", "node-(dead|stopped|apart|no-ping|isolated)|no-(takeover|spare|carrier|route|bgp-session)|unit-missing|data-not-ready|not-ready|health-fails|group-files-test-fails|host-sick|disk-full"),
+            "severity", "by-admin", "id", "maintenance|node-standby|quorum-ignored")
+      - record: cluster:ha_suite_problems:max
+        expr: max without (instance) (ha_suite_problems_by_severity or instance:ha_suite_old_problems:severity)
+
+      # A node that boots or is cut off misses groups that its peers serve, so their word prevails.
+      # The id is dropped, because it changes with each attempt to start a group.
       - alert: HaSuiteOutage
-        expr: max by (id) (ha_suite_problems{id=~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum|data-waits"}) > 0
+        expr: |
+          max without (id, instance, severity) (
+              cluster:ha_suite_problems:max{severity="outage", nodes!="", group!=""}
+                unless on (cluster, nodes, group, exported_group)
+                  ((ha_suite_group_served == 1) * on (job, instance) group_left (nodes) ha_suite_cluster_info)
+            or
+              cluster:ha_suite_problems:max{severity="outage", nodes!="", group=""}
+                unless on (cluster) ha_suite_group_served == 1
+            or
+              cluster:ha_suite_problems:max{severity="outage", nodes=""}
+            or
+              ha_suite_group_served == 0
+                and on (job, instance) instance:ha_suite_old_problems:severity{id=~"health-fails|no-bgp-session"}
+                unless (ha_suite_group_maintenance == 1 or ha_suite_group_stopped == 1))
         for: 10s
         labels: { severity: critical }
         annotations:
-          summary: "Clients are without a service ({{ $labels.id }}): hactl status"
-      - alert: HaSuiteTwoOwners
-        expr: max(ha_suite_problems{id=~"group-twice|node-runs-apart"}) > 0
+          summary: '{{ or $labels.cluster $labels.nodes "ha-suite" }}: clients are without {{ or $labels.group "a service" }}: hactl status'
+      # The first half tells clusters apart by the nodes that their targets have named. It yields to
+      # any answer of an old node, which names none.
+      - alert: HaSuiteNoAnswer
+        expr: |
+          max without (instance) (
+              last_over_time(ha_suite_cluster_info[1d]) and on (job, instance) up == 0
+                unless on (cluster, nodes) (last_over_time(ha_suite_cluster_info[1d]) and on (job, instance) up == 1)
+                unless on (cluster) (ha_suite_info unless on (job, instance) ha_suite_cluster_info)
+            or on (cluster)
+              up{job="ha-suite"} == 0 unless on (cluster) up{job="ha-suite"} == 1)
+        for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "A group runs, or may run, on two nodes: hactl status"
+          summary: '{{ or $labels.cluster $labels.nodes "ha-suite" }}: no node answers, so all services may be down'
+      - alert: HaSuiteTwoOwners
+        expr: cluster:ha_suite_problems:max{severity="two-owners"}
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ or $labels.cluster $labels.nodes "ha-suite" }}: {{ or $labels.group "a group" }} runs, or may run, on two nodes: hactl status'
       - alert: HaSuiteOneCopy
-        expr: max by (id) (ha_suite_problems{id="data-one-copy"}) > 0
+        expr: cluster:ha_suite_problems:max{severity="one-copy"}
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "Replicated data has only one copy: hactl data"
+          summary: '{{ or $labels.cluster $labels.nodes "ha-suite" }}: the data of {{ or $labels.group "a group" }} has only one copy: hactl data'
       - alert: HaSuiteSilent
         expr: up{job="ha-suite"} == 0
         for: 1m
@@ -27,26 +71,29 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer: the host, ha-suite or its status page is down"
       - alert: HaSuiteNoReserve
-        expr: max by (id) (ha_suite_problems{id=~"node-dead|node-stopped|node-apart|node-no-ping|no-takeover|unit-missing|data-not-ready|no-spare|no-carrier|not-ready|health-fails"}) > 0
+        expr: cluster:ha_suite_problems:max{severity="no-reserve"}
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "No other node can take over now ({{ $labels.id }}): hactl status"
+          summary: '{{ or $labels.cluster $labels.nodes "ha-suite" }}: a node may be unable to take over {{ or $labels.group "the groups" }} ({{ $labels.id }}): hactl status'
       - alert: HaSuiteWeakened
-        expr: >-
-          max by (id) (ha_suite_problems{id!~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum|data-waits|data-one-copy|group-twice|node-runs-apart|node-dead|node-stopped|node-apart|node-no-ping|no-takeover|unit-missing|data-not-ready|no-spare|no-carrier|not-ready|health-fails|maintenance|node-standby|quorum-ignored"}) > 0
+        expr: cluster:ha_suite_problems:max{severity="weakened"}
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The next failure may become an outage ({{ $labels.id }}): hactl status"
+          summary: '{{ or $labels.cluster $labels.nodes "ha-suite" }}: the next failure may become an outage of {{ or $labels.group "a group" }} ({{ $labels.id }}): hactl status'
       - alert: HaSuiteForgotten
-        expr: max by (id) (ha_suite_problems{id=~"maintenance|node-standby|quorum-ignored"}) > 0
+        expr: cluster:ha_suite_problems:max{severity="by-admin"}
         for: 12h
         labels: { severity: warning }
         annotations:
-          summary: "A setting of an admin is still in force ({{ $labels.id }}): hactl status"
+          summary: '{{ or $labels.cluster $labels.nodes "ha-suite" }}: a setting of an admin is still in force ({{ $labels.id }}): hactl status'
       - alert: HaSuiteMovesOften
-        expr: sum by (group) (increase(ha_suite_group_starts_total[1h])) > 3
+        expr: |
+          sum by (cluster, nodes, group) (
+              increase(ha_suite_group_starts_total[1h]) * on (job, instance) group_left (nodes) ha_suite_cluster_info
+            or on (job, instance)
+              increase(ha_suite_group_starts_total[1h])) > 3
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.group }} was started again and again in the last hour: hactl timeline"
+          summary: '{{ or $labels.cluster $labels.nodes "ha-suite" }}: {{ $labels.group }} was started again and again in the last hour: hactl timeline'

@@ -41,7 +41,7 @@ double to_us(Duration d) {
     return std::chrono::duration<double, std::micro>(d).count();
 }
 
-std::string view_line(const ClusterStatus& status) {
+std::string view_line(const ClusterStatus& status, const Look& look) {
     const NodeSummary& self = status.nodes.at(rank(status.self));
     std::string members;
     for (const NodeSummary& node : status.nodes)
@@ -49,6 +49,9 @@ std::string view_line(const ClusterStatus& status) {
     if (!status.view)
         return fmt::format("This node is {} ({}). It is not a cluster member yet.", self.name,
                            to_string(self.status));
+    if (!look.details)
+        return fmt::format("This node is {} ({}). Members: {}.", self.name, to_string(self.status),
+                           members);
     return fmt::format(
         "This node is {0} ({1}). Members: {3} (membership view {2}). The coordinator is {4}.{5}",
         self.name, to_string(self.status), status.view->number, members,
@@ -253,7 +256,7 @@ std::string show(const ClusterStatus& status, const Look& look) {
     std::string text = show_verdict(status, verdict.problems, look) + "\n";
     for (const std::string& sentence : paths_that_no_node_has(status))
         text += row("Warning: ", sentence + ".", look);
-    text += row("", view_line(status), look);
+    text += row("", view_line(status, look), look);
     if (status.quorum) text += row("", quorum_line(status, *status.quorum), look);
     text += readiness_line(status, look);
     text +=

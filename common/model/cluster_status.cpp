@@ -188,8 +188,7 @@ class Story {
         const Cause& cause = row_->cause;
         if (cause.kind != CauseKind::kUnknown)
             return describe(cause.kind, owner, cause.node ? name(*cause.node) : "");
-        return row_->reason.empty() ? "the coordinator assigned the group to " + owner
-                                    : row_->reason;
+        return row_->reason.empty() ? "the group was assigned to " + owner : row_->reason;
     }
 
     void held(const Word& holder, GroupSummary& summary) const {
@@ -206,7 +205,7 @@ class Story {
                             group_.shown()));
         } else if (row_ != nullptr && !by_table && !view_.accepted->contains(holder.node->node)) {
             say(summary, CauseKind::kOutsideView,
-                fmt::format("{0} holds the group and is reachable, but the coordinator {1} does "
+                fmt::format("{0} holds the group and is reachable, but {1} does "
                             "not list {0} as a cluster member. {2}",
                             owner, author_->name, owner_says()));
         } else if (row_ != nullptr && !by_table) {
@@ -223,7 +222,7 @@ class Story {
         } else {
             say(summary, CauseKind::kUndecided,
                 fmt::format(
-                    "{}. A node has joined or left, and the coordinator has not reassigned "
+                    "{}. A node has joined or left, and the cluster has not reassigned "
                     "the groups yet",
                     r.reason.empty() ? "the group stays on " + owner + " for now" : r.reason));
         }
@@ -441,12 +440,11 @@ class Story {
         } else if (!view_.installed) {
             summary.reason = "some nodes have not yet confirmed the new list of cluster members";
         } else if (has_table_) {
-            summary.reason = fmt::format("the coordinator {} has not assigned the group to a node",
-                                         author_->name);
+            summary.reason = fmt::format("{} has not assigned the group to a node", author_->name);
             name_unfit_nodes(summary);
         } else {
             summary.reason =
-                "a node has joined or left, and the coordinator has not reassigned the groups yet" +
+                "a node has joined or left, and the cluster has not reassigned the groups yet" +
                 waiting_for_reports();
         }
     }
@@ -473,7 +471,7 @@ class Story {
             if (n != nullptr && (!n->report || n->report->view != view_.accepted->id))
                 names.push_back(n->name);
         }
-        return names.empty() ? "" : ". The coordinator is waiting for a report from " + join(names);
+        return names.empty() ? "" : ". It is waiting for a report from " + join(names);
     }
 
     const StatusView& view_;
@@ -622,20 +620,6 @@ bool sees_cluster(const ClusterStatus& status) {
     return !has_unseen_peer(status) || std::ranges::none_of(status.groups, may_be_served_elsewhere);
 }
 
-bool lacks_service(const ClusterStatus& status, const GroupSummary& group) {
-    const auto blocks_writes = [&](const DataSummary& data) {
-        const CopySummary* const primary = data.primary();
-        return data.group == group.name && primary != nullptr && primary->report->is_blocked;
-    };
-    return !group.maintenance && !group.is_stopped &&
-           (!is_served(group) || std::ranges::any_of(status.data, blocks_writes));
-}
-
-bool is_down(const ClusterStatus& status, const GroupSummary& group) {
-    return lacks_service(status, group) && group.cause.kind != CauseKind::kAsking &&
-           sees_cluster(status);
-}
-
 const CopySummary* DataSummary::primary() const {
     const auto found = std::ranges::find_if(copies, [this](const CopySummary& copy) {
         return copy.report && copy.report->role == DataRole::kPrimary &&
@@ -663,11 +647,6 @@ std::optional<std::uint64_t> DataSummary::lag_of(const CopySummary& copy) const 
     const CopySummary* const source = primary();
     if (source == nullptr || !source->report->lags.contains(copy.node)) return std::nullopt;
     return source->report->lags.at(copy.node);
-}
-
-bool is_served(const GroupSummary& group) {
-    if (group.state != GroupState::kRunning || !group.owner || group.unreachable) return false;
-    return group.on(*group.owner).first(Impact::kInterrupted) == nullptr;
 }
 
 std::string_view fault(const ClusterStatus& status) {

@@ -173,9 +173,6 @@ struct GroupSummary {
 // Appends to `reason` and `remarks`.
 void add_remark(GroupSummary& group, const std::string& text);
 
-// Whether clients have the service of the group now. Status, page, metrics and messages go by this.
-[[nodiscard]] bool is_served(const GroupSummary& group);
-
 // The majority rule, as the node that was asked sees it: no group is started where fewer nodes than
 // `needed` are in the view, unless an admin said so for this view ("hactl quorum ignore").
 struct QuorumSummary {
@@ -274,11 +271,6 @@ struct ClusterStatus {
 // Returns false if the node that was asked cannot know what the other nodes run: it is starting,
 // has no quorum, or lacks a group that a peer beyond its reach may be serving.
 [[nodiscard]] bool sees_cluster(const ClusterStatus& status);
-// Returns true if the group is not served or cannot write its data, unless an admin has stopped it
-// or put it into maintenance.
-[[nodiscard]] bool lacks_service(const ClusterStatus& status, const GroupSummary& group);
-// Returns true if the node that was asked knows that clients are without the group.
-[[nodiscard]] bool is_down(const ClusterStatus& status, const GroupSummary& group);
 
 struct ConfiguredGroup {
     GroupName name;

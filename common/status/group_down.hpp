@@ -3,17 +3,12 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "common/model/cluster_status.hpp"
 #include "common/status/problem.hpp"
 
 namespace hb {
-
-[[nodiscard]] inline bool says_why_down(std::string_view id) {
-    return id == "group-down" || id == "group-failed" || id == "group-retrying";
-}
 
 // `group-down` or `group-failed`, for a group that no reachable node holds.
 [[nodiscard]] Problem why_down(const ClusterStatus& status, const GroupSummary& group);

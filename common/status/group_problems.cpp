@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/status/condition_problems.hpp"
 #include "common/status/group_down.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
@@ -22,12 +23,7 @@ class GroupSearch {
         : status_(status), group_(group), shown_(group.shown()), out_{out, group.name} {}
 
     void run() {
-        for (const auto& [node, conditions] : group_.conditions)
-            for (const Condition& one : conditions) {
-                look_at(node, one);
-                if (one.kind == ConditionKind::kNoUnit) lacks_unit(node, one);
-                look_at_host(name(node), one);
-            }
+        add_condition_problems(status_, group_, out_.all);
         if (group_.maintenance) return look_at_maintenance();
         if (group_.is_stopped) return look_at_stop();
         if (!runs_or_will()) return;
@@ -133,7 +129,9 @@ class GroupSearch {
         });
         if (!has_crashed && has_open_change(status_)) return;
         Problem& down = out_.all.emplace_back(why_down(status_, group_));
-        if (has_crashed && group_.cause.kind != CauseKind::kAsking) return;
+        if (has_crashed && group_.by_node.contains(status_.self) &&
+            group_.cause.kind != CauseKind::kAsking)
+            return;
         const bool is_sure =
             group_.state == GroupState::kStopped && group_.by_node.size() == status_.nodes.size();
         down.suspect_for(is_sure ? kStepTime : kRestartOfSuite,
@@ -220,9 +218,11 @@ class GroupSearch {
     // One sentence then speaks of both nodes.
     [[nodiscard]] bool is_ill_like_owner(NodeId node) const {
         if (group_.state != GroupState::kRunning || !group_.owner) return false;
-        const Condition* const owners = group_.on(*group_.owner).find(ConditionKind::kIll);
-        return owners != nullptr && owners->detail == group_.on(node).detail(ConditionKind::kIll) &&
-               !failing_check_text(status_, group_, {*group_.owner, node}).empty();
+        const std::vector<FailingCheck>& all = group_.failing_checks;
+        const auto owners = std::ranges::find(all, *group_.owner, &FailingCheck::node);
+        const auto own = std::ranges::find(all, node, &FailingCheck::node);
+        return group_.on(*group_.owner).has(ConditionKind::kIll) && owners != all.end() &&
+               own != all.end() && owners->check == own->check && owners->said == own->said;
     }
 
     void fails_on_owner(NodeId owner) {
@@ -252,150 +252,7 @@ class GroupSearch {
         const std::string text =
             fmt::format("{} is waiting for a health check result on {}", shown_, name(node));
         out_.add("health-unknown", text, fmt::format("run 'hactl health' on {}", name(node)))
-            .allow(kStepTime, text);
-    }
-
-    // ---- does it run once, and is it watched?
-
-    void look_at(NodeId on, const Condition& trouble) {
-        const std::string& node = name(on);
-        const std::string text =
-            fmt::format("{} has a problem on {}: {}", shown_, node, trouble.detail);
-        if (trouble.kind == ConditionKind::kRestarting) {
-            if (group_.state != GroupState::kRunning) return;
-            out_.add("resource-restarting", text,
-                     fmt::format("run 'journalctl -u ha-suite' on {}", node))
-                .explain(group_.reason)
-                .allow(kStepTime,
-                       fmt::format("a resource of {} is being restarted on {}", shown_, node));
-            return;
-        }
-        if (trouble.kind == ConditionKind::kFailed) {
-            out_.add("resource-failed", text,
-                     fmt::format("repair the resource, or run 'hactl maintenance off {}' so "
-                                 "that ha-suite handles the failure",
-                                 shown_));
-            return;
-        }
-        if (trouble.kind == ConditionKind::kNotMonitored) {
-            out_.add("not-monitored", text,
-                     "repair the 'status' action of the resource's script. If the resource "
-                     "does not need monitoring, set 'monitor off' for it");
-            return;
-        }
-        if (trouble.kind == ConditionKind::kCopyRuns) {
-            out_.add("copy-runs", text,
-                     fmt::format(
-                         "check whether the resource is really running on {}, and stop it if it is",
-                         node));
-            return;
-        }
-        if (trouble.kind == ConditionKind::kCopyStays) {
-            if (std::ranges::any_of(status_.nodes, [](const NodeSummary& each) {
-                    return each.config_differs.haresources;
-                })) {
-                out_.add("copy-runs", text,
-                         "run 'hactl apply' on the node that has the correct haresources");
-                return;
-            }
-            out_.add("copy-runs", text,
-                     fmt::format("stop the resource by hand on {}: it may be running on two nodes",
-                                 node));
-            return;
-        }
-        if (trouble.kind == ConditionKind::kPartStays) {
-            out_.add("not-monitored", text,
-                     "stop the resource by hand, then run " + cleanup_on(on));
-            return;
-        }
-        if (trouble.kind == ConditionKind::kStalled) {
-            out_.add("group-stalled", text,
-                     fmt::format("on {}, look for the cause with 'dmesg' and in the service's log",
-                                 node))
-                .explain(group_.reason);
-            return;
-        }
-        if (trouble.kind == ConditionKind::kNeedsPowerOff) {
-            out_.add("group-stalled", text,
-                     fmt::format("switch {} off, so that another node can take over", node))
-                .explain(group_.reason);
-            return;
-        }
-        if (trouble.kind == ConditionKind::kPortClosed) {
-            out_.add("port-closed", text,
-                     fmt::format("repair the service on {}. If the port was given up on "
-                                 "purpose, run 'hactl cleanup {}'",
-                                 node, shown_));
-            return;
-        }
-        if (trouble.kind == ConditionKind::kPortBlocked) {
-            out_.add("port-blocked",
-                     fmt::format("{} runs {}, but {} reports that {}", shown_, where(), node,
-                                 trouble.detail),
-                     fmt::format("open the port in the firewall of {}. If it is closed only "
-                                 "to {}, run 'hactl cleanup {}'",
-                                 owner_name(), node, shown_));
-            return;
-        }
-        if (trouble.kind == ConditionKind::kProviderFails) {
-            out_.add("provider-fails", text,
-                     fmt::format("check the provider's API and its credentials on {}. "
-                                 "ha-suite keeps trying, and the service keeps running",
-                                 node));
-            return;
-        }
-        if (trouble.kind == ConditionKind::kNotRouted) {
-            out_.add("not-routed", text, how_to_route(node)).explain(group_.reason);
-            return;
-        }
-        if (trouble.kind == ConditionKind::kConflict) {
-            out_.add("address-conflict", text,
-                     "find the host with that MAC address, and remove the conflicting IP "
-                     "address from it")
-                .explain(group_.reason);
-            return;
-        }
-    }
-
-    [[nodiscard]] std::string how_to_route(const std::string& node) const {
-        if (group_.maintenance) return fmt::format("run 'hactl maintenance off {}'", shown_);
-        const std::vector<NodeId> away = unheard_nodes(status_);
-        const std::string api =
-            fmt::format("check the provider's API and its credentials on {}", node);
-        return away.empty() ? api + ". ha-suite keeps trying"
-                            : fmt::format("{0}. If {1} is off, run 'hactl lost {1}'", api,
-                                          name(away.front()));
-    }
-
-    void lacks_unit(NodeId on, const Condition& obstacle) {
-        const std::string& node = name(on);
-        out_.add("unit-missing",
-                 fmt::format("{} would fail to start on {}, because {}", shown_, node,
-                             obstacle.detail),
-                 fmt::format("repair that on {}. ha-suite notices the repair by itself", node))
-            .on(on);
-    }
-
-    // All groups of a node report these, and the node gets one finding of each kind.
-    void look_at_host(const std::string& node, const Condition& obstacle) {
-        const auto add = [&](ProblemId id, const char* advice) {
-            Problem one =
-                make_problem(id, node,
-                             fmt::format("{} {}{}{}", node, to_string(obstacle.kind),
-                                         obstacle.detail.empty() ? "" : ": ", obstacle.detail),
-                             fmt::format("on {}, {}", node, advice));
-            const auto is_same = [&](const Problem& p) {
-                return p.id == one.id && p.about == node;
-            };
-            if (std::ranges::none_of(out_.all, is_same)) out_.all.push_back(std::move(one));
-        };
-        if (obstacle.kind == ConditionKind::kSick)
-            add("host-sick",
-                "look for the cause with 'dmesg'. The node recovers by itself once the host works "
-                "again");
-        if (obstacle.kind == ConditionKind::kFullDisk) add("disk-full", "make room on that disk");
-        if (obstacle.kind == ConditionKind::kNoRoute)
-            add("no-route", "restore the route. If it was removed on purpose, run 'hactl cleanup'");
+            .allow(kStepTime);
     }
 
     // ---- would this node take it over?

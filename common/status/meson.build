@@ -1,5 +1,6 @@
 common_sources += files(
   'cluster_problems.cpp',
+  'condition_problems.cpp',
   'data_problems.cpp',
   'data_summary.cpp',
   'failing_checks.cpp',

@@ -54,6 +54,9 @@ inline constexpr auto kProblemTable = [] {
         {"port-closed", kWeakened, "The service no longer listens on one of its ports."},
         {"port-blocked", kWeakened, "Another node can no longer reach a port of the service."},
         {"group-not-stopped", kWeakened, "The group still runs after `hactl stop`."},
+        {"service-fails", kOutage,
+         "The service fails for a reason that has no id in this release."},
+        {"group-trouble", kWeakened, "The group has a problem that has no id in this release."},
         // Two owners
         {.id = "group-twice",
          .harm = kTwoOwners,

@@ -323,7 +323,9 @@ std::optional<Message> MessageCore::last(MonoTime now) {
 
 Health MessageCore::health() const {
     for (const auto& [key, alert] : alerts_)
-        if (alert.is_outage && !alert.is_planned) return Health::kOutage;
+        if ((alert.is_outage && !alert.is_planned) ||
+            (reader_ == Reader::kMonitor && problem_row(alert.id).harm == Harm::kTwoOwners))
+            return Health::kOutage;
     return dead_.empty() && problems_.empty() ? Health::kGood : Health::kAtRisk;
 }
 

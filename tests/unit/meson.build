@@ -279,6 +279,7 @@ runtime_tests = files(
   'common/runtime/privileges_test.cpp',
   'common/runtime/resolver_test.cpp',
   'common/runtime/socket_address_test.cpp',
+  'common/status/all_outputs_test.cpp',
   'daemons/hb-comm/media/connected_sender_test.cpp',
   'daemons/hb-comm/media/own_echo_filter_test.cpp',
   'daemons/hb-master/master_run_test.cpp',

@@ -186,10 +186,11 @@ bool changes_anything(const ipc::AdminRequest& request, const ClusterStatus& bef
 }
 
 std::string moves_between(const ClusterStatus& before, const ClusterStatus& after) {
+    const Verdict verdict = judge(after);
     std::string text;
     for (const GroupSummary& group : after.groups) {
         const auto was = std::ranges::find(before.groups, group.name, &GroupSummary::name);
-        if (is_served(group) && group.owner && was != before.groups.end() &&
+        if (verdict.of(group).is_served() && group.owner && was != before.groups.end() &&
             (was->owner != group.owner || was->transition != group.transition))
             text += fmt::format("{} runs on {}.\n", group.shown(), name_of(after, *group.owner));
     }

@@ -116,6 +116,7 @@ bool Player::look() {
     if (!fresh) return false;
     const ClusterStatus last = std::exchange(status_, std::move(*fresh));
     std::size_t probed = 0;
+    const Verdict verdict = judge(status_);
     for (const GroupSummary& group : status_.groups) {
         if (!moving_.empty() && group.name != moving_) continue;
         Service& service = services_[group.name];
@@ -123,9 +124,9 @@ bool Player::look() {
         if (!moving_.empty() && was != last.groups.end() && was->owner != group.owner)
             service.meter.note_move();
         // A daemon that has just been started knows nothing yet, and then the address alone tells.
-        const bool may_be_served =
-            is_served(group) || (moving_.empty() && group.state != GroupState::kStarting &&
-                                 group.state != GroupState::kStopping);
+        const bool may_be_served = verdict.of(group).is_served() ||
+                                   (moving_.empty() && group.state != GroupState::kStarting &&
+                                    group.state != GroupState::kStopping);
         const bool is_probed = service.address && service.is_probed && probed++ < kMostProbed;
         const bool answers =
             may_be_served && (!is_probed || host_answers(*service.address, kHostAnswersWithin));
@@ -367,10 +368,11 @@ Player::Found Player::by_hand(const Step& step) {
                            undo
                      : undo};
     const bool has_failed_over = watch(patience_, [&] {
+        const Verdict verdict = judge(status_);
         return std::ranges::all_of(status_.groups, [&](const GroupSummary& group) {
             const Service& service = services_[group.name];
             const bool stays = is_cable && !service.address;
-            return is_served(group) && !service.meter.is_down() &&
+            return verdict.of(group).is_served() && !service.meter.is_down() &&
                    (stays || group.owner != step.node);
         });
     });

@@ -85,11 +85,12 @@ class Undertaking {
     }
 
     [[nodiscard]] Problems groups_astray(const ClusterStatus& status) const {
+        const Verdict verdict = judge(status);
         Problems problems;
         for (const config::GroupPlace& place : note_.places) {
             const auto group = std::ranges::find(status.groups, place.group, &GroupSummary::name);
             if (group == status.groups.end() ||
-                (is_served(*group) &&
+                (verdict.of(*group).is_served() &&
                  status.nodes.at(rank(group->owner.value_or(NodeId{}))).name == place.node))
                 continue;
             problems.push_back(

@@ -62,11 +62,13 @@ bool awaits_consent(const DataSummary& data) {
 // Other problems, such as a witness that has no key yet, are shown but are no failure of the
 // set-up.
 bool is_set_up(const ClusterStatus& status) {
+    const Verdict verdict = judge(status);
     return std::ranges::count_if(status.nodes, &NodeSummary::in_view) > 1 &&
            !is_open(status.nodes.at(rank(status.self)).record.change_phase) &&
            std::ranges::none_of(status.data, awaits_consent) &&
            std::ranges::none_of(status.groups, [&](const GroupSummary& group) {
-               return group.state != GroupState::kRunning && lacks_service(status, group);
+               return group.state != GroupState::kRunning && !group.maintenance &&
+                      verdict.of(group).lacks_service();
            });
 }
 

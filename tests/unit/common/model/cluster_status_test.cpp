@@ -110,15 +110,14 @@ TEST(GroupStory, RunsOnWeakEvidence) {
 TEST(GroupStory, RunsBeforeAnyTable) {
     Scene s;
     s.state(kA, GroupState::kRunning, "preferred node");
-    expect(s,
-           {kA, GroupState::kRunning,
-            "preferred node. A node has joined or left, and the coordinator has not reassigned the "
-            "groups yet"});
+    expect(s, {kA, GroupState::kRunning,
+               "preferred node. A node has joined or left, and the cluster has not reassigned the "
+               "groups yet"});
     s.state(kA, GroupState::kRunning);
     expect(
         s,
         {kA, GroupState::kRunning,
-         "the group stays on node1 for now. A node has joined or left, and the coordinator has not "
+         "the group stays on node1 for now. A node has joined or left, and the cluster has not "
          "reassigned the groups yet"});
 }
 
@@ -126,10 +125,9 @@ TEST(GroupStory, ATableOfAnEarlierViewSaysNothing) {
     Scene s;
     s.state(kA, GroupState::kRunning, "preferred node").row(kB, "old");
     s.view.accepted->id.number++;
-    expect(s,
-           {kA, GroupState::kRunning,
-            "preferred node. A node has joined or left, and the coordinator has not reassigned the "
-            "groups yet"});
+    expect(s, {kA, GroupState::kRunning,
+               "preferred node. A node has joined or left, and the cluster has not reassigned the "
+               "groups yet"});
 }
 
 TEST(GroupStory, IsGivenAway) {
@@ -150,12 +148,12 @@ TEST(GroupStory, RunsOnANodeThatIsHeardButOutsideTheView) {
     s.alone(kB).state(kA, GroupState::kRunning).row(kB, "the preferred node cannot run the group");
     s.node(kA).status = NodeStatus::kActive;
     expect(s, {kA, GroupState::kRunning,
-               "node1 holds the group and is reachable, but the coordinator node2 does not list "
+               "node1 holds the group and is reachable, but node2 does not list "
                "node1 as a cluster member. node2 will start the group, because the preferred node "
                "cannot run the group"});
     s.group(kB).gate_reason = "node1 is heard, but does not hear us";
     expect(s, {kA, GroupState::kRunning,
-               "node1 holds the group and is reachable, but the coordinator node2 does not list "
+               "node1 holds the group and is reachable, but node2 does not list "
                "node1 as a cluster member. node2 is not allowed to start the group yet: node1 is "
                "heard, but does not hear us"});
 }
@@ -174,8 +172,7 @@ TEST(GroupStory, TwoHoldersAreBothNamed) {
         .state(kB, GroupState::kRunning)
         .row(kB, CauseKind::kRunsThere);
     expect(s, {kB, GroupState::kRunning,
-               "the group was already running on node2 when a node last joined or left the "
-               "cluster. The group "
+               "the group was already running on node2, so it stays there. The group "
                "is also running on node1"});
     EXPECT_EQ(s.look().decided_by, kA);
 }
@@ -263,15 +260,14 @@ TEST(GroupStory, NoTableYet) {
     Scene s;
     s.node(kA).report->view->number--;
     expect(s, {std::nullopt, GroupState::kStopped,
-               "a node has joined or left, and the coordinator has not reassigned the groups yet. "
-               "The coordinator is waiting for a report from node1"});
+               "a node has joined or left, and the cluster has not reassigned the groups yet. "
+               "It is waiting for a report from node1"});
     s.view.installed = false;
     expect(s, {std::nullopt, GroupState::kStopped,
                "some nodes have not yet confirmed the new list of cluster members"});
     s = Scene();
     s.node(kA).table = Table{s.view.accepted->id, {}};
-    expect(s, {std::nullopt, GroupState::kStopped,
-               "the coordinator node1 has not assigned the group to a node"});
+    expect(s, {std::nullopt, GroupState::kStopped, "node1 has not assigned the group to a node"});
     s.node(kA).report.reset();
     s.node(kB).report.reset();
     expect(s, {std::nullopt, GroupState::kUnknown, "no node has reported the group's state yet"});

@@ -103,7 +103,7 @@ TEST_F(GroupDown, AStoppedGroupIsAProblemOnlyWhileItRuns) {
     stop();
     group().owner.reset();
     EXPECT_TRUE(all_findings(status_).empty());
-    EXPECT_FALSE(is_down(status_, group()));
+    EXPECT_FALSE(judge(status_).of(group()).is_down());
 }
 
 TEST_F(GroupDown, NoRemedyGivesAnEarlierReleaseAnOptionThatItLacks) {

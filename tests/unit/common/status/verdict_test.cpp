@@ -292,6 +292,14 @@ TEST(Verdict, NamesEachProblem) {
     }
 }
 
+TEST(Verdict, AProblemHidesOthersOnlyOnItsNodeAndNeverAnOutage) {
+    ClusterStatus status = healthy();
+    status.groups[0].conditions[kA] = {{ConditionKind::kNoUnit, "a"}, {ConditionKind::kIll, "b"}};
+    status.groups[0].conditions[kB] = {{ConditionKind::kStartFailed, "c"},
+                                       {ConditionKind::kNoCarrier}};
+    EXPECT_THAT(ids(status), ElementsAre("health-fails", "unit-missing", "no-takeover"));
+}
+
 TEST(Verdict, WarnsThatAnUnreachablePeerMayStillRunTheGroups) {
     ClusterStatus status = healthy();
     status.nodes[1].status = NodeStatus::kDead;

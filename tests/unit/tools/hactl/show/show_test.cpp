@@ -26,8 +26,7 @@ TEST(Show, AHealthyPairWithAFault) {
         "  ping node far-router does not answer: its name cannot be resolved\n"
         "    check that the ping node is on, and check the network cable\n"
         "\n"
-        "This node is node1 (active). Members: node1, node2 (membership view 3). The coordinator "
-        "is node1.\n"
+        "This node is node1 (active). Members: node1, node2.\n"
         "\n"
         "Nodes\n"
         "  node1       active, this node\n"
@@ -158,7 +157,8 @@ TEST(Show, AGroupElsewhereAndADeadNode) {
     status.groups.pop_back();
     status.groups[0].preferred = kB;
     const std::string text = show(status);
-    EXPECT_NE(text.find("Members: node1 (membership view 3). The coordinator is node1. Not all "
+    EXPECT_NE(show(status, {.details = true})
+                  .find("Members: node1 (membership view 3). The coordinator is node1. Not all "
                         "nodes have accepted this list of members yet.\n"),
               std::string::npos);
     EXPECT_NE(text.find("node2       dead, last seen 3 h ago\n"), std::string::npos);

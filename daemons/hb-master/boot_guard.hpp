@@ -1,5 +1,5 @@
-// BootGuard: keeps the services of groups from starting at boot (common/config/checks/boot_links.hpp). It
-// never waits for systemd.
+// BootGuard: keeps the services of groups from starting at boot
+// (common/config/checks/boot_links.hpp). It never waits for systemd.
 #pragma once
 
 #include <memory>

@@ -41,6 +41,15 @@ TEST_F(ComposeStack, is_restarted_when_it_dies_and_stopped_on_the_standby) {
     nothing_moved();
 }
 
+TEST_F(ComposeStack, a_failing_listener_for_events_is_a_problem_only_where_it_runs) {
+    put(1, "no-events", "");
+    ASSERT_EQ(node(1).run({"sh", "-c", "kill $(cat /usr/local/bin/listener)"}).exit_code, 0);
+    wait_problem(2, "program-fails");
+    nothing_moved();
+    hactl(1, {"move", "app", "node2"});
+    cluster().wait("the problem is gone", [&] { return lacks_problem(2, "program-fails"); });
+}
+
 TEST_F(ComposeStack, does_not_move_to_a_node_without_its_image) {
     put(2, "no-image", "");
     wait_problem(1, "unit-missing");

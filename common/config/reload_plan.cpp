@@ -16,8 +16,10 @@ namespace {
 // Shown to people, and passed through logs: no passwords.
 std::string shown(std::string_view directive, const std::string& text) {
     const Directive& d = *find_directive(directive);
-    if (!d.has_secrets) return d.shown(text);
-    return text.substr(0, text.find(' ', text.find(' ') + 1)) + " ...";
+    const std::size_t arguments = text.find(' ', text.find(' ') + 1);
+    const bool may_have_secrets =
+        d.has_secrets || (directive == "respawn" && arguments != text.npos);
+    return may_have_secrets ? text.substr(0, arguments) + " ..." : d.shown(text);
 }
 
 std::string place_of(const Position& at) {
@@ -124,7 +126,7 @@ class Planner {
         const bool is_new = change.before.empty();
         const std::string& line = is_new ? change.after : change.before;
         for (const RespawnLine& r : (is_new ? fresh_ : running_).settings.respawn)
-            if (r.is_heartbeat_client && line == fmt::format("{} {}", r.user, r.command))
+            if (r.is_heartbeat_client && line == shown("respawn", r.user + " " + r.command))
                 return "ha-suite does not run this Heartbeat program";
         return is_new ? "its program is started" : "its program is stopped";
     }
@@ -133,7 +135,7 @@ class Planner {
     [[nodiscard]] bool is_ipfail(const std::string& line) const {
         for (const Settings* s : {&running_.settings, &fresh_.settings})
             for (const RespawnLine& r : s->respawn)
-                if (r.is_ipfail && line == fmt::format("{} {}", r.user, r.command)) return true;
+                if (r.is_ipfail && line == shown("respawn", r.user + " " + r.command)) return true;
         return false;
     }
 

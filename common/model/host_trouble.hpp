@@ -31,6 +31,7 @@ struct HostTrouble {
         kFilesRefused,  // by a reload, although the suite would start with them
         kEditNotApplied,
         kNoWaking,  // hb-connections does not work
+        kCommandUnfinished,
     };
 
     Kind kind = Kind::kUnknown;
@@ -38,6 +39,6 @@ struct HostTrouble {
     std::string detail;  // for people; may be empty
     HB_FIELDS(HostTrouble, HB_F(kind, OrUnknown{}), HB_F(about), HB_F(detail))
 };
-HB_VALUES(HostTrouble::Kind, kUnknown, kNoWaking)
+HB_VALUES(HostTrouble::Kind, kUnknown, kCommandUnfinished)
 
 }  // namespace hb

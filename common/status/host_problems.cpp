@@ -49,6 +49,10 @@ constexpr HostWording kHostWordings[] = {
     {HostTrouble::Kind::kFilesUnread, "files-unreadable",
      "{node} cannot read its configuration in {about}",
      "check whether the disk that holds the configuration is hung, then run 'hactl check'"},
+    {HostTrouble::Kind::kCommandUnfinished, "command-unfinished",
+     "'hactl {about}' has not been finished on {node}",
+     "run that command again there. If you have finished its work by hand, delete "
+     "/var/lib/ha-suite/unfinished"},
     {HostTrouble::Kind::kRotationInterrupted, "rotation-interrupted",
      "a key rotation was interrupted, and {node} still accepts the old key",
      "run 'hactl key rotate'"},

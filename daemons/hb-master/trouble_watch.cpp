@@ -1,7 +1,10 @@
 #include "daemons/hb-master/trouble_watch.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
+#include <sys/file.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <utility>
@@ -93,6 +96,7 @@ void TroubleWatch::look() noexcept {
     for (const Watched who : look.replace)
         replace(who);
     look_at_rotation();
+    look_at_errands();
     update();
 }
 
@@ -123,6 +127,16 @@ void TroubleWatch::look_at_rotation() {
         rotation_rests_ = 0;
     else if (rotation_rests_ <= kRotationRestsAtMost)
         rotation_rests_ = has_moved ? 1 : rotation_rests_ + 1;
+}
+
+// The state directory may be on a disk that hangs, so it is read only if there can be news.
+void TroubleWatch::look_at_errands() {
+    const std::string path = suite_.prepared.options.run_dir + config::kErrandLock;
+    const runtime::UniqueFd lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    if (lock && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) return errands_.clear();
+    const off_t begun = lock ? ::lseek(lock.get(), 0, SEEK_END) : 0;
+    if (std::exchange(errands_begun_, begun) != begun || !errands_.empty())
+        errands_ = config::parse_errands(suite_.state.read(StateFile::kUnfinished).value_or(""));
 }
 
 std::string TroubleWatch::name_of(Watched who) const {
@@ -168,6 +182,8 @@ ipc::HostTroubles TroubleWatch::report() const {
         if (trouble) all.push_back(*trouble);
     std::ranges::move(suite_.state.troubles(), std::back_inserter(all));
     if (rotation_rests_ > kRotationRestsAtMost) all.push_back({.kind = kRotationInterrupted});
+    for (const config::ErrandNote& errand : errands_)
+        all.push_back({.kind = kCommandUnfinished, .about = errand.command});
     for (const auto& [place, client] : clients_)
         if (client.trouble && suite_.core.wants(place))
             all.push_back({client.trouble->kind, suite_.prepared.clients.at(place).works_for,

@@ -9,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "common/change/errand_note.hpp"
 #include "daemons/hb-master/core/silence_core.hpp"
 #include "daemons/hb-master/files_watch.hpp"
 #include "daemons/hb-master/suite.hpp"
@@ -44,6 +45,7 @@ class TroubleWatch {
     void ask(Watched who);
     void replace(Watched who);
     void look_at_rotation();
+    void look_at_errands();
     [[nodiscard]] std::string name_of(Watched who) const;
     [[nodiscard]] HostReadiness readiness() const;
     [[nodiscard]] ipc::HostTroubles report() const;
@@ -59,6 +61,8 @@ class TroubleWatch {
     std::map<std::size_t, Client> clients_;
     unsigned rotation_rests_ = 0;  // looks since the last step of a rotation that is not through
     std::uint64_t files_count_ = 0;
+    std::vector<config::ErrandNote> errands_;  // that hactl has left unfinished
+    std::optional<off_t> errands_begun_;       // the length of the lock file when they were read
     ipc::HostTroubles told_;
     runtime::Timer timer_;
     runtime::Defer update_soon_;  // when SupervisorCore, too, knows of a start or an end

@@ -93,6 +93,7 @@ TEST_F(DatabaseCare, a_backup_is_restored_and_the_database_is_given_back) {
     hactl(2, {"data", "restore", "db", "--yes", "true"}, 3);
     hactl(1, {"data", "restore", "db", "--yes", "false"}, 3);
     hactl(1, {"data", "restore", "db", "--yes", "cp -a /var/backup/. ."});
+    db().sql(1, "create table served ()");
     db().give_up_commits_since(before_backup);
     db().judge_whole();
     for (const unsigned n : {1U, 2U}) {
@@ -104,6 +105,21 @@ TEST_F(DatabaseCare, a_backup_is_restored_and_the_database_is_given_back) {
     hactl(1, {"data", "remove", "db", "--yes"});
     db().shell(1, fmt::format("! grep ha-suite {0}/postgresql.conf {0}/pg_hba.conf", kFiles));
     db().shell(2, fmt::format("test ! -e {}/postmaster.pid", kFiles));
+}
+
+TEST_F(DatabaseCare, a_killed_removal_is_shown_and_finished_by_the_same_command) {
+    db().wait_writes();
+    // The driver cannot release the database while this lock is held.
+    db().shell(
+        1, fmt::format(
+               "exec 9<{}/tending; flock 9; /media/bin/hactl data remove db --yes 9<&- & until "
+               "grep -q '^#.*Replicated' /etc/ha.d/haresources; do sleep 0.05; done; kill -KILL $!",
+               ReplicatedPostgresql::kDriverFiles));
+    wait_problem("command-unfinished");
+    hactl(1, {"data", "remove", "db", "--yes"});
+    wait_problem("command-unfinished", false);
+    db().shell(
+        1, fmt::format("test -e {0}/postmaster.pid && ! grep ha-suite {0}/pg_hba.conf", kFiles));
 }
 
 }  // namespace

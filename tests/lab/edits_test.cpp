@@ -224,7 +224,7 @@ TEST_F(Edits, on_a_terminal_apply_asks_before_it_stops_a_group) {
     node(1).remove_file("/run/screen");
     EXPECT_EQ(on_terminal("apply", after_another_edit).exit_code, 3);
     service_was_left_alone();
-    EXPECT_EQ(on_terminal("apply", "yes").exit_code, 0);
+    EXPECT_EQ(on_terminal("apply", "y").exit_code, 0);
     cluster().wait_owner(1, "10.77.0.101");
     append(1, kChangedHaCf, "warntime 700ms\n");
     EXPECT_EQ(on_terminal("apply", "no").exit_code, 0);

@@ -64,6 +64,7 @@ lab_stories = {
   'many scripts': {'file': 'many_scripts_test.cpp', 'cases': 'ManyScripts.*', 'alone': true},
   'messages': {'file': 'messages_test.cpp', 'cases': 'Messages.*'},
   'nats': {'file': 'nats_test.cpp', 'cases': 'Nats.*'},
+  'refusals': {'file': 'refusals_test.cpp', 'cases': 'Refusals.*', 'timeout': 300},
   'node change': {'file': 'node_change_test.cpp', 'cases': 'NodeChange.*:Each/NodeChangeDeath.*', 'timeout': 900, 'parts': 4, 'long': true},
   'node memory': {'file': 'node_memory_test.cpp', 'cases': 'StoredState.*', 'timeout': 600, 'long': true},
   'ocf agents': {'file': 'ocf_agents_test.cpp', 'cases': 'OcfAgents.*', 'timeout': 300, 'parts': 2, 'long': true},

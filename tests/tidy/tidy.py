@@ -119,12 +119,11 @@ def check_logs_line_by_line(complain):
 # What people may type has its place in the manual.
 def check_manual(complain):
     page = (ROOT / 'docs/man/hactl.8').read_text().replace('\\-', '-')
-    main = '\n'.join(path.read_text() for path in sorted(ROOT.glob('tools/hactl/**/*.cpp')))
-    for found in re.finditer(r'add_(?:option|flag)\(\s*"((?:--[a-z-]+,?!?)+)', main):
-        for option in re.findall(r'--[a-z-]+', found[1]):
-            if not re.search(re.escape(option) + r'(?![a-z-])', page):
-                complain('docs/man/hactl.8', f'says nothing of {option}')
-    for command in re.findall(r'\badd(?:_subcommand\(|(?:_change)?\(\w+,)\s*"([a-z]+)"', main):
+    table = (ROOT / 'tools/hactl/command_table.cpp').read_text()
+    for option in sorted({'--run-dir', *re.findall(r'["!](--[a-z-]+)', table)}):
+        if not re.search(re.escape(option) + r'(?![a-z-])', page):
+            complain('docs/man/hactl.8', f'says nothing of {option}')
+    for command in re.findall(r'(?:\{|request_row\(\s*)"(?:[a-z]+ )?([a-z]+)",\s*["k]', table):
         if not re.search(rf'\b{command}\b', page):
             complain('docs/man/hactl.8', f'says nothing of the command {command}')
     codes = (ROOT / 'daemons/control/exit_code.hpp').read_text()

@@ -9,47 +9,41 @@ namespace hb::control {
 namespace {
 
 constexpr Duration kReconnectTime = 10s;  // hb-membership is respawned at once
+constexpr Duration kReconnectPause = 100ms;
 
 }  // namespace
 
-Outcome<void> Subscription::run(Client client, const std::function<MonoTime()>& until,
-                                const Handle& handle) {
-    if (auto asked = client.subscribe(status_, events_); !asked) return asked;
-    while (true) {
-        const auto message = client.receive(until());
-        if (message) {
-            if (!handle(*message)) return {};
-            continue;
-        }
-        auto again = reconnect(message.error());
-        if (!again) return std::unexpected(again.error());
-        client = std::move(*again);
+Outcome<void> Subscription::run(const std::function<MonoTime()>& until, const Handle& handle) {
+    Outcome<Client> client = subscribe();
+    while (client) {
+        const auto message = client->receive(until());
+        if (message && !handle(*message)) return {};
+        if (message) continue;
+        if (!message.error().passing) return std::unexpected(message.error());
+        std::this_thread::sleep_for(kReconnectPause);
+        client = subscribe();
     }
+    return std::unexpected(client.error());
 }
 
-Outcome<Client> Subscription::reconnect(Trouble trouble) const {
-    const MonoTime deadline = runtime::now() + kReconnectTime;
-    while (trouble.passing && runtime::now() < deadline) {
-        std::this_thread::sleep_for(100ms);
+Outcome<Client> Subscription::subscribe() const {
+    for (const MonoTime end = runtime::now() + kReconnectTime;;
+         std::this_thread::sleep_for(kReconnectPause)) {
         auto client = Client::connect(run_dir_);
-        if (!client)
-            trouble = client.error();
-        else if (auto asked = client->subscribe(status_, events_); !asked)
-            trouble = asked.error();
-        else
-            return client;
+        const auto asked =
+            client ? client->subscribe(status_, events_) : std::unexpected(client.error());
+        if (asked) return client;
+        if (!asked.error().passing || runtime::now() >= end) return std::unexpected(asked.error());
     }
-    return std::unexpected(trouble);
 }
 
-Outcome<Waited> wait_for(const std::string& run_dir, Client client, const Wish& wish,
-                         Duration timeout) {
+Outcome<Waited> wait_for(const std::string& run_dir, const Wish& wish, Duration timeout) {
     const MonoTime deadline = runtime::now() + timeout;
     Waited waited;
     bool done = false;
     Subscription subscription(run_dir, true, false);
     const auto ended = subscription.run(
-        std::move(client), [&] { return deadline; },
+        [&] { return deadline; },
         [&](const std::optional<ipc::MembershipToTool>& message) {
             if (message) {
                 if (const auto* status = std::get_if<ipc::Status>(&*message)) {

@@ -21,11 +21,10 @@ class Subscription {
         : run_dir_(std::move(run_dir)), status_(status), events_(events) {}
 
     // `until`: asked before each wait.
-    [[nodiscard]] Outcome<void> run(Client client, const std::function<MonoTime()>& until,
-                                    const Handle& handle);
+    [[nodiscard]] Outcome<void> run(const std::function<MonoTime()>& until, const Handle& handle);
 
   private:
-    [[nodiscard]] Outcome<Client> reconnect(Trouble trouble) const;
+    [[nodiscard]] Outcome<Client> subscribe() const;
 
     std::string run_dir_;
     bool status_;
@@ -36,7 +35,7 @@ struct Waited {
     std::vector<std::string> missing;  // empty: it has come true
     std::string failed;                // why it will not; empty: time ran out
 };
-[[nodiscard]] Outcome<Waited> wait_for(const std::string& run_dir, Client client, const Wish& wish,
+[[nodiscard]] Outcome<Waited> wait_for(const std::string& run_dir, const Wish& wish,
                                        Duration timeout);
 
 }  // namespace hb::control

@@ -51,8 +51,7 @@ int carry_out(Mover mover, const Move& move, Duration timeout) {
     if (!answer->ok) return fail(mover, {ExitCode::kRefused, "refused: " + answer->text});
     fmt::print("{}\n", answer->text);
     std::fflush(stdout);
-    const auto waited =
-        control::wait_for(kRunDir, std::move(*client), control::Wish(request, *before), timeout);
+    const auto waited = control::wait_for(kRunDir, control::Wish(request, *before), timeout);
     if (!waited) return fail(mover, waited.error());
     if (waited->missing.empty()) return code(ExitCode::kDone);
     if (!waited->failed.empty()) return fail(mover, {ExitCode::kNotYet, waited->failed});

@@ -41,8 +41,8 @@ bool have_all_checks_answered(const ClusterStatus& status) {
 
 }  // namespace
 
-Player::Player(const Options& options, const config::Settings& settings, ClusterStatus status,
-               int master)
+Player::Player(const hactl::Options& options, const config::Settings& settings,
+               ClusterStatus status, int master)
     : options_(options),
       settings_(settings),
       patience_(std::chrono::seconds(options.timeout)),
@@ -136,10 +136,7 @@ bool Player::look() {
 }
 
 bool Player::watch(Duration patience, const std::function<bool()>& holds) {
-    const MonoTime until = runtime::now() + patience;
-    for (; runtime::now() < until; std::this_thread::sleep_for(kBetweenLooks))
-        if (look() && holds()) return true;
-    return false;
+    return hactl::poll_until(patience, [&] { return look() && holds(); }, kBetweenLooks);
 }
 
 Player::Found Player::settle(Duration patience) {
@@ -202,10 +199,10 @@ Player::Found Player::ask_fence_device(NodeId node) {
 }
 
 Player::Found Player::send_message() const {
-    const auto messages =
-        hactl::send_test_messages({options_.config_dir, options_.libexec_dir, options_.run_dir});
-    if (!messages) return finding_of(messages.error());
-    for (const hactl::TestMessage& message : *messages)
+    std::vector<hactl::TestMessage> messages;
+    if (const auto stop = hactl::stop_of([&] { messages = hactl::send_test_messages(options_); }))
+        return Finding{stop->what(), kSeeLog};
+    for (const hactl::TestMessage& message : messages)
         if (!message.has_arrived)
             return Finding{fmt::format("the test message for {} was not delivered", message.line),
                            "run 'hactl notify test' to see the error. Then fix the 'notify' line "

@@ -17,7 +17,7 @@ namespace hb::rehearsal {
 
 class Player {
   public:
-    Player(const Options& options, const config::Settings& settings, ClusterStatus status,
+    Player(const hactl::Options& options, const config::Settings& settings, ClusterStatus status,
            int master);
 
     [[nodiscard]] StepResult play(const Step& step);
@@ -58,7 +58,7 @@ class Player {
         return status_.nodes.at(rank(node)).name;
     }
 
-    const Options& options_;
+    const hactl::Options& options_;
     const config::Settings& settings_;
     Duration patience_;
     int master_;

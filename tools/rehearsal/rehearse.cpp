@@ -7,7 +7,6 @@
 
 #include <csignal>
 #include <cstdio>
-#include <thread>
 
 #include "common/config/host/load.hpp"
 #include "common/config/rehearsal_note.hpp"
@@ -15,61 +14,48 @@
 #include "common/runtime/system_clock.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/hactl/change/proposal.hpp"
-#include "tools/hactl/frame/consent.hpp"
 #include "tools/rehearsal/player.hpp"
 
 namespace hb::rehearsal {
 namespace {
 
 using control::ExitCode;
-using control::Outcome;
-using control::Trouble;
-
-constexpr Duration kLookForEnd = 50ms;
-
-std::unexpected<Trouble> cannot_rehearse(const std::string& why,
-                                         ExitCode code = ExitCode::kRefused) {
-    return std::unexpected(Trouble{code, "refused: " + why});
-}
+using hactl::refuse;
+using hactl::Session;
 
 // Two rehearsals that begin together see each other, and both end.
-Outcome<void> expect_no_rival(const std::string& run_dir) {
-    constexpr Duration kNewsTravels = 500ms;
-    const MonoTime until = runtime::now() + kNewsTravels;
-    for (; runtime::now() < until; std::this_thread::sleep_for(kLookForEnd)) {
-        const ClusterStatus status = control::present_status(run_dir).value_or(ClusterStatus{});
+void expect_no_rival(const Session& session, Duration how_long) {
+    session.await(how_long, [](const ClusterStatus& status) {
         for (std::size_t r = 0; r < status.nodes.size(); ++r)
             if (r != rank(status.self) && status.nodes[r].record.is_rehearsing)
-                return cannot_rehearse("another rehearsal is running on " + status.nodes[r].name);
-    }
-    return {};
+                refuse("another rehearsal is running on " + status.nodes[r].name);
+        return false;
+    });
 }
 
 // The note and the lock by which hb-finish knows of the rehearsal, and of its end.
 class Undertaking {
   public:
     explicit Undertaking(const std::string& run_dir)
-        : run_dir_(run_dir),
-          path_(config::rehearsal_path(run_dir)),
+        : path_(config::rehearsal_path(run_dir)),
           lock_(::open(config::rehearsal_lock_path(run_dir).c_str(), O_RDWR | O_CREAT | O_CLOEXEC,
                        0600)) {}
 
-    [[nodiscard]] Outcome<void> begin(const ClusterStatus& status, int master) {
+    void begin(const Session& session, const ClusterStatus& status, int master) {
         if (!lock_ || ::flock(lock_.get(), LOCK_EX | LOCK_NB) != 0)
-            return cannot_rehearse("another rehearsal has not ended yet");
+            refuse("another rehearsal has not ended yet");
         // A note with places that hb-master does not know of would move groups at its next start.
         if (!runtime::replace_state_file(path_, to_text(note_)) || master <= 0 ||
             ::kill(master, SIGURG) != 0)
-            return cannot_rehearse(
-                "the rehearsal could not be registered with the hb-master daemon");
-        if (auto alone = expect_no_rival(run_dir_); !alone) return alone;
+            refuse("the rehearsal could not be registered with the hb-master daemon");
+        constexpr Duration kNewsTravels = 500ms;
+        expect_no_rival(session, kNewsTravels);
         for (const GroupSummary& group : status.groups)
             if (group.owner)
                 note_.places.push_back({group.name, status.nodes.at(rank(*group.owner)).name,
                                         group.course && group.course->pinned});
         if (const auto written = runtime::replace_state_file(path_, to_text(note_)); !written)
-            return cannot_rehearse(written.error().text);
-        return {};
+            refuse(written.error().text);
     }
 
     // Returns when hb-finish has brought the groups back, or after `patience`.
@@ -79,9 +65,7 @@ class Undertaking {
             std::ignore = runtime::replace_state_file(path_, to_text(note_));
         }
         lock_.reset();
-        const MonoTime until = runtime::now() + patience;
-        while (::access(path_.c_str(), F_OK) == 0 && runtime::now() < until)
-            std::this_thread::sleep_for(kLookForEnd);
+        hactl::poll_until(patience, [this] { return ::access(path_.c_str(), F_OK) != 0; });
     }
 
     [[nodiscard]] Problems groups_astray(const ClusterStatus& status) const {
@@ -104,81 +88,68 @@ class Undertaking {
     }
 
   private:
-    std::string run_dir_;
     std::string path_;
     runtime::UniqueFd lock_;
     config::RehearsalNote note_;
 };
 
 // The admin may have thought for long, so the cluster is looked at again.
-Outcome<void> play(const Options& options, const config::Settings& settings, Report& report) {
-    auto client = control::Client::connect(options.run_dir);
-    const auto status = client ? client->status() : std::unexpected(client.error());
-    if (!status) return std::unexpected(status.error());
-    report.problems = all_findings(*status);
-    if (!report.problems.empty()) return {};
-    Undertaking undertaking(options.run_dir);
-    if (auto begun = undertaking.begin(*status, client->master_pid()); !begun) return begun;
-    Player player(options, settings, *status, client->master_pid());
+void play(const Session& session, const config::Settings& settings, Report& report) {
+    const ClusterStatus status = session.status();
+    const int master = session.suite().master_pid();
+    report.problems = all_findings(status);
+    if (!report.problems.empty()) return;
+    Undertaking undertaking(session.run_dir);
+    undertaking.begin(session, status, master);
+    Player player(session, settings, status, master);
     for (const Step& step : report.plan.steps) {
-        if (!options.json) fmt::print("Now: {}\n", step.title);
+        if (!session.json) fmt::print("Now: {}\n", step.title);
         std::fflush(stdout);
         report.results.push_back(player.play(step));
         if (report.results.back().finding) break;
     }
-    if (!options.json) fmt::print("\n");
-    undertaking.end(report.has_passed(), std::chrono::seconds(options.timeout));
+    if (!session.json) fmt::print("\n");
+    undertaking.end(report.has_passed(), std::chrono::seconds(session.timeout));
     report.problems =
-        undertaking.groups_astray(control::present_status(options.run_dir).value_or(*status));
-    return {};
+        undertaking.groups_astray(control::present_status(session.run_dir).value_or(status));
 }
 
-Outcome<Report> rehearse(const Options& options) {
-    if (::geteuid() != 0) return cannot_rehearse("this command must be run as root");
-    auto client = control::Client::connect(options.run_dir);
-    const auto status = client ? client->status() : std::unexpected(client.error());
-    if (!status) return std::unexpected(status.error());
-    if (auto upgraded = hactl::expect_upgraded_daemons(*status); !upgraded)
-        return std::unexpected(upgraded.error());
-    for (const GroupSummary& group : status->groups)
+Report rehearse(const Session& session) {
+    const ClusterStatus status = session.status();
+    const int master = session.suite().master_pid();
+    hactl::expect_upgraded_daemons(status);
+    for (const GroupSummary& group : status.groups)
         if (group.is_stopped)
-            return cannot_rehearse(fmt::format(
-                "an admin has stopped {0}: run 'hactl start {0}' first", group.shown()));
-    config::Loaded loaded = config::load_directory(options.config_dir);
+            refuse(fmt::format("an admin has stopped {0}: run 'hactl start {0}' first",
+                               group.shown()));
+    config::Loaded loaded = config::load_directory(session.config_dir);
     wipe(loaded);
     if (!loaded.ok())
-        return cannot_rehearse("the configuration has errors: run 'hactl check'",
-                               ExitCode::kBadConfig);
+        refuse("the configuration has errors: run 'hactl check'", ExitCode::kBadConfig);
     std::vector<std::string> daemons;
-    for (const auto& [name, pid] : daemons_of(client->master_pid()))
+    for (const auto& [name, pid] : daemons_of(master))
         daemons.push_back(name);
-    Report report{.plan = make_plan(*status, loaded.settings, daemons, options.has_hands),
-                  .problems = judge(*status).problems};
+    Report report{.plan = make_plan(status, loaded.settings, daemons, session.has_hands),
+                  .problems = judge(status).problems};
     if (!report.problems.empty()) return report;
-    if (!options.json) fmt::print("{}", show_plan(report.plan));
-    if (options.dry_run) return report;
-    if (const auto agreed = hactl::ask_admin(options.is_sure); !agreed)
-        return std::unexpected(agreed.error());
-    if (const auto played = play(options, loaded.settings, report); !played)
-        return std::unexpected(played.error());
+    const auto plan = [&] {
+        expect_no_rival(session, 0s);
+        return hactl::Plan{session.json ? "" : show_plan(report.plan), hactl::Consent::kNeeded};
+    };
+    if (session.decide(plan)) play(session, loaded.settings, report);
     return report;
 }
 
 }  // namespace
 
-ExitCode run_rehearsal(const Options& options) {
-    const Outcome<Report> report = rehearse(options);
-    std::fflush(stdout);
-    if (!report) {
-        fmt::print(stderr, "hactl rehearse: {}\n", report.error().text);
-        return report.error().code;
-    }
-    const bool is_only_plan = options.dry_run && report->problems.empty();
-    if (options.json)
-        fmt::print("{}\n", report_json(*report, options.dry_run));
+ExitCode run_rehearsal(const Session& session) {
+    const Report report = rehearse(session);
+    const bool is_only_plan = session.dry_run && report.problems.empty();
+    if (session.json)
+        fmt::print("{}\n", report_json(report, session.dry_run));
     else if (!is_only_plan)
-        fmt::print("{}", show_report(*report));
-    return is_only_plan || report->has_passed() ? ExitCode::kDone : ExitCode::kTrouble;
+        fmt::print("{}", show_report(report));
+    return is_only_plan || report.has_passed() ? ExitCode::kDone : ExitCode::kTrouble;
 }
 
 }  // namespace hb::rehearsal

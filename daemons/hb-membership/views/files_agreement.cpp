@@ -59,6 +59,10 @@ std::vector<std::string> problems_in(const ReloadOutcome& outcome) {
         if (!change.refused.empty()) problems.push_back(in_words(change));
     if (problems.empty() && !outcome.ok) problems.push_back(outcome.text);
     problems.resize(std::min(problems.size(), limits::kFilesProblems));
+    // The frame would cut a long text in the middle of a word.
+    for (std::string& problem : problems)
+        if (problem.size() > limits::kReasonBytes)
+            problem = problem.substr(0, problem.rfind(' ', limits::kReasonBytes - 4)) + " ...";
     return problems;
 }
 

@@ -1,6 +1,5 @@
 // hactl diff: where the configuration files of the other nodes differ from those of this one.
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <cstdio>
 #include <nlohmann/json.hpp>
@@ -13,21 +12,15 @@
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/wire/sealed_text.hpp"
-#include "daemons/control/client.hpp"
 #include "tools/control/names.hpp"
+#include "tools/hactl/change/commands.hpp"
 #include "tools/hactl/change/group_files.hpp"
-#include "tools/hactl/files.hpp"
 #include "tools/hactl/host/private_directory.hpp"
 #include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {
 
 namespace {
-
-ExitCode cannot_compare(const control::Trouble& trouble) {
-    fmt::print(stderr, "hactl: {}\n", trouble.text);
-    return trouble.code;
-}
 
 struct Sides {
     std::string here;  // names of nodes
@@ -97,35 +90,22 @@ std::string text_of(const PathDifference& found, const std::string& here) {
 
 }  // namespace
 
-ExitCode run_diff(const DiffOptions& options) {
-    if (::geteuid() != 0)
-        return cannot_compare(
-            {ExitCode::kRefused, "only root may compare the configuration files"});
-    auto client = control::Client::connect(options.run_dir);
-    if (!client) return cannot_compare(client.error());
-    const auto status = client->status();
-    if (!status) return cannot_compare(status.error());
-    std::optional<NodeId> only;
-    if (!options.node.empty()) {
-        const auto found = control::find_node(*status, options.node);
-        if (!found) return cannot_compare({ExitCode::kRefused, "refused: " + found.error()});
-        only = *found;
-    }
-    config::LoadedKeys keys = config::load_authkeys(options.config_dir);
-    if (const std::string why = config::why_no_files_travel(keys.keys); !why.empty())
-        return cannot_compare({ExitCode::kRefused, "refused: " + why});
+ExitCode run_diff(const Session& session) {
+    const ClusterStatus status = session.status();
+    const std::optional<NodeId> only = must(control::find_node_if_named(status, session.node));
+    config::LoadedKeys keys = config::load_authkeys(session.config_dir);
+    refuse_if(config::why_no_files_travel(keys.keys));
     const wire::SealReader reader;
-    const auto shown = client->files(reader.public_key());
-    if (!shown) return cannot_compare(shown.error());
+    const auto shown = must(session.suite().files(reader.public_key()));
     nlohmann::ordered_json differences = nlohmann::ordered_json::array();
     std::vector<std::string> not_compared;
     bool same = true;
     bool has_compared = false;
-    std::set<NodeId> seen = {status->self};
-    for (const ipc::FilesShown& one : *shown) {
+    std::set<NodeId> seen = {status.self};
+    for (const ipc::FilesShown& one : shown) {
         seen.insert(*one.node);
         if (only && one.node != only) continue;
-        const Sides sides{name_of(*status, status->self), name_of(*status, *one.node)};
+        const Sides sides{name_of(status, status.self), name_of(status, *one.node)};
         const Result<std::string> text =
             one.problem.empty() ? reader.open(one.sealed, keys.keys) : failure(one.problem);
         auto set = text ? config::parse_file_set(*text) : std::unexpected(text.error());
@@ -138,28 +118,28 @@ ExitCode run_diff(const DiffOptions& options) {
         }
         for (const config::SharedFile& file : set->files) {
             const auto ours =
-                runtime::read_state_file(fmt::format("{}/{}", options.config_dir, file.name));
+                runtime::read_state_file(fmt::format("{}/{}", session.config_dir, file.name));
             const std::string here = ours ? ours->value_or("") : "";
             const std::string found = difference_of(file, here, sides);
             if (found.empty()) continue;
             same = false;
             differences.push_back({{"node", sides.there}, {"file", file.name}, {"text", found}});
-            if (!options.json) fmt::print("{}", found);
+            if (!session.json) fmt::print("{}", found);
         }
         has_compared = true;
         wipe(*set);
     }
     wipe(keys.keys);
     const auto is_wanted = [&](const std::string& node) {
-        return !only || name_of(*status, *only) == node;
+        return !only || name_of(status, *only) == node;
     };
-    const GroupDifferences of_groups = compare_group_files(options);
+    const GroupDifferences of_groups = compare_group_files(session);
     for (const PathDifference& found : of_groups.paths) {
         if (!is_wanted(found.node)) continue;
-        const std::string text = text_of(found, name_of(*status, status->self));
+        const std::string text = text_of(found, name_of(status, status.self));
         same = false;
         differences.push_back({{"node", found.node}, {"file", found.path}, {"text", text}});
-        if (!options.json) fmt::print("{}", text);
+        if (!session.json) fmt::print("{}", text);
     }
     for (const auto& [node, why] : of_groups.failures) {
         if (!is_wanted(node)) continue;
@@ -167,15 +147,15 @@ ExitCode run_diff(const DiffOptions& options) {
         if (std::ranges::count(not_compared, node) == 0) not_compared.push_back(node);
         same = false;
     }
-    for (std::size_t r = 0; r < status->nodes.size(); ++r)
+    for (std::size_t r = 0; r < status.nodes.size(); ++r)
         if (!seen.contains(node_id(r)) && (!only || only == node_id(r))) {
-            not_compared.push_back(status->nodes[r].name);
-            if (!options.json)
+            not_compared.push_back(status.nodes[r].name);
+            if (!session.json)
                 fmt::print("{} does not answer, so its files were not compared\n",
-                           status->nodes[r].name);
+                           status.nodes[r].name);
             same = same && has_compared;
         }
-    if (options.json)
+    if (session.json)
         fmt::print("{}\n", nlohmann::ordered_json{{"version", 1},
                                                   {"same", same},
                                                   {"differences", differences},

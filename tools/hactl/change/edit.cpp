@@ -4,32 +4,24 @@
 
 #include <csignal>
 
-#include "common/config/checks/assess.hpp"
+#include "common/config/public_keys.hpp"
+#include "common/config/secrets.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/control/client.hpp"
-#include "tools/hactl/commands.hpp"
-#include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/change/commands.hpp"
+#include "tools/hactl/change/proposal.hpp"
+#include "tools/hactl/frame/command.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
 namespace {
 
-ExitCode cannot_edit(const std::string& why, ExitCode code = ExitCode::kRefused) {
-    fmt::print(stderr, "hactl edit: {}\n", why);
-    return code;
-}
-
-Result<config::FileSet> texts_in(const std::string& directory,
-                                 const std::vector<std::string>& names,
-                                 const std::string& suffix = {}) {
+config::FileSet edited_texts(const Options& options, const std::string& suffix = {}) {
     config::FileSet texts;
-    for (const std::string& name : names) {
-        const std::string path = fmt::format("{}/{}{}", directory, name, suffix);
-        const auto text = runtime::read_state_file(path);
-        if (!text) return std::unexpected(text.error());
-        if (!*text) return failure(path + ": there is no such file");
-        texts.put({.name = name, .text = **text});
+    for (const std::string& name : options.names) {
+        const std::string path = fmt::format("{}/{}{}", options.config_dir, name, suffix);
+        texts.put({.name = name, .text = must(text_of_file(path))});
     }
     return texts;
 }
@@ -37,19 +29,15 @@ Result<config::FileSet> texts_in(const std::string& directory,
 // The copies lie beside the files, so that an interruption or a loss of power loses no work.
 class Drafts {
   public:
-    explicit Drafts(const ApplyOptions& options)
+    explicit Drafts(const Options& options)
         : options_(options),
           suffix_(fmt::format(".draft-{}-{}", runtime::wall_time().seconds, ::getpid())) {}
 
-    [[nodiscard]] Result<void> write(const config::FileSet& texts) const {
+    void write(const config::FileSet& texts) const {
         for (const config::SharedFile& file : texts.files)
-            if (auto written = runtime::replace_durably(path_of(file.name), file.text); !written)
-                return written;
-        return {};
+            must(runtime::replace_durably(path_of(file.name), file.text));
     }
-    [[nodiscard]] Result<config::FileSet> read() const {
-        return texts_in(options_.config_dir, options_.names, suffix_);
-    }
+    [[nodiscard]] config::FileSet read() const { return edited_texts(options_, suffix_); }
     void remove() const {
         for (const std::string& name : options_.names)
             ::unlink(path_of(name).c_str());
@@ -80,65 +68,89 @@ class Drafts {
         return fmt::format("{}/{}{}", options_.config_dir, name, suffix_);
     }
 
-    const ApplyOptions& options_;
+    const Options& options_;
     std::string suffix_;
 };
 
-ExitCode apply_edit(ApplyOptions options, const config::FileSet& edited) {
-    const config::Loaded loaded = config::assess({.purpose = config::Purpose::kCheck,
-                                                  .config_dir = options.config_dir,
-                                                  .run_dir = options.run_dir,
-                                                  .texts = {&edited}})
-                                      .loaded;
-    // The nodes name the errors, because they use the running text of the other files.
-    for (const config::Diagnostic& finding : loaded.diagnostics)
-        if (finding.severity == Severity::kWarning) fmt::print(stderr, "{}\n", to_string(finding));
-    options.restart = true;
-    options.texts = edited;
-    for (config::SharedFile& file : options.texts.files)
-        file.edited_ms = runtime::wall_time().seconds * 1000 + 999;
-    return run_apply(options);
+// The nodes try the files as they are. What an edit may repair is no reason to refuse yet.
+void expect_editable(const Session& session) {
+    const ClusterStatus status = session.status();
+    expect_upgraded_daemons(status);
+    expect_no_change(status);
+    config::AuthKeys keys = config::load_authkeys(session.config_dir).keys;
+    const std::string weakness = config::why_no_files_travel(keys);
+    config::wipe(keys);
+    refuse_if(weakness);
+    const auto trial = [&](bool is_forced) {
+        return must(offer_files(session, {.is_forced = is_forced}, session.names, true));
+    };
+    const ReloadOutcome outcome = trial(session.force);
+    if (!is_refused_by_peers(outcome, status)) return;
+    // If --force would help, a peer has an edit of its own, which every new text would overwrite.
+    const ReloadOutcome forced = trial(/*is_forced=*/true);
+    if (forced.findings != outcome.findings) expect_accepted(outcome, ExitCode::kBadConfig);
+    for (const ReloadFinding& finding : outcome.findings)
+        fmt::print(stderr, "{}: {}\n", finding.at, finding.text);
+    if (session.is_attended() &&
+        !session.wants("The other nodes will refuse the file unless your edit corrects this."))
+        fail(ExitCode::kRefused, "nothing was changed");
+}
+
+ExitCode apply_edit(const Session& session, const config::FileSet& original,
+                    const config::FileSet& edited) {
+    const ClusterStatus before = session.status();
+    Proposal proposal(session, {.texts = edited,
+                                .names = session.names,
+                                .may_restart = true,
+                                .if_wrong = ExitCode::kBadConfig});
+    const auto plan = [&] {
+        if (edited_texts(session) != original)
+            refuse("someone else has changed the file meanwhile, so nothing was changed");
+        Plan tried = proposal.try_out();
+        std::string changes;
+        for (const ReloadChange& change : proposal.outcome().changes)
+            changes += in_words(change) + "\n";
+        if (!session.dry_run) tried.consequences.insert(0, changes);  // its report lists them
+        if (proposal.change() != 0)
+            tried.consequences +=
+                "ha-suite will restart on all nodes, which by itself stops no group.\n";
+        return tried;
+    };
+    if (session.decide(plan)) proposal.carry_out();
+    return report_applied(session, before, proposal.outcome());
 }
 
 }  // namespace
 
-ExitCode run_edit(ApplyOptions options) {
-    if (::geteuid() != 0) return cannot_edit("this command must be run as root");
-    if (const auto client = control::Client::connect(options.run_dir); !client)
-        return cannot_edit(client.error().text, client.error().code);
-    if (options.names.empty()) options.names = {"haresources"};
-    const auto original = texts_in(options.config_dir, options.names);
-    if (!original) return cannot_edit(original.error().text);
-    const Drafts drafts(options);
-    if (const auto copied = drafts.write(*original); !copied)
-        return cannot_edit(copied.error().text);
-    const auto is_untouched = [&] {
-        return texts_in(options.config_dir, options.names).value_or(config::FileSet{}) == *original;
-    };
+ExitCode run_edit(Session& session) {
+    if (session.names.empty()) session.names = {"haresources"};
+    expect_editable(session);
+    const config::FileSet original = edited_texts(session);
+    const Drafts drafts(session);
+    drafts.write(original);
     for (;;) {
         const bool has_ended_well = drafts.run_editor();
-        const auto edited = drafts.read();
-        if (!edited) return cannot_edit(edited.error().text);
-        if (has_ended_well && *edited == *original) {
-            drafts.remove();
-            fmt::print("Nothing has changed.\n");
-            return ExitCode::kDone;
+        const config::FileSet edited = drafts.read();
+        ExitCode code = ExitCode::kDone;
+        const auto stop = stop_of([&] {
+            drafts.write(edited);
+            if (!has_ended_well) refuse("the editor has failed, so nothing was changed");
+            if (edited == original)
+                fmt::print("Nothing has changed.\n");
+            else
+                code = apply_edit(session, original, edited);
+        });
+        if (stop) {
+            print_stop(*stop);
+            code = stop->code;
         }
-        if (const auto synced = drafts.write(*edited); !synced)
-            return cannot_edit(synced.error().text);
-        const ExitCode code =
-            !has_ended_well ? cannot_edit("the editor has failed, so nothing was changed")
-            : !is_untouched()
-                ? cannot_edit("someone else has changed the file meanwhile, so nothing was changed")
-                : apply_edit(options, *edited);
-        if ((code == ExitCode::kDone && !options.dry_run) || *edited == *original) {
+        if ((code == ExitCode::kDone && !session.dry_run) || edited == original) {
             drafts.remove();
             return code;
         }
         drafts.show_place();
-        if (code != ExitCode::kBadConfig || options.is_sure || !has_terminal()) return code;
-        fmt::print(stderr, "You can now correct it in the editor.\n");
-        if (!ask_admin(/*is_sure=*/false)) return code;
+        if (code != ExitCode::kBadConfig || !session.wants("You can now correct it in the editor."))
+            return code;
     }
 }
 

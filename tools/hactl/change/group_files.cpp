@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <fstream>
 #include <iterator>
-#include <thread>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -16,7 +15,6 @@
 #include "common/config/host/load.hpp"
 #include "common/config/shown_names.hpp"
 #include "common/model/file_tree.hpp"
-#include "common/runtime/system_clock.hpp"
 #include "common/status/files_problems.hpp"
 #include "proto/codec.hpp"
 #include "tools/control/names.hpp"
@@ -43,12 +41,9 @@ std::uint64_t key_of_group(const std::string& config_dir, const ClusterStatus& s
 }
 
 // Returns the last status, also if it is not as wanted.
-std::optional<ClusterStatus> status_when(const std::string& run_dir, Duration patience,
-                                         bool (*is_wanted)(const ClusterStatus&)) {
-    for (const MonoTime end = runtime::now() + patience;; std::this_thread::sleep_for(20ms)) {
-        std::optional<ClusterStatus> status = control::present_status(run_dir);
-        if ((status && is_wanted(*status)) || runtime::now() >= end) return status;
-    }
+ClusterStatus status_when(const Session& session, Duration patience, const Session::Goal& goal) {
+    std::optional<ClusterStatus> status = session.await(patience, goal);
+    return status ? std::move(*status) : session.status();
 }
 
 // A line that has just been applied shows in the reports a moment later.
@@ -119,7 +114,7 @@ PathDifference difference_in(const TreeStep& step, const std::string& here,
     return found;
 }
 
-Result<TreeChange> comparison_with(const DiffOptions& options, const ClusterStatus& status,
+Result<TreeChange> comparison_with(const Session& session, const ClusterStatus& status,
                                    const GroupFilesState& own, NodeId peer) {
     const GroupFilesState* const there =
         status.nodes.at(rank(peer)).record.group_files.find(own.group);
@@ -133,7 +128,7 @@ Result<TreeChange> comparison_with(const DiffOptions& options, const ClusterStat
     if (known != own.differences.end() && known->count == 0)
         return failure("they differ, but " + known->text);
     std::ifstream file(config::comparison_path(
-        options.run_dir, key_of_group(options.config_dir, status, own.group), peer));
+        session.run_dir, key_of_group(session.config_dir, status, own.group), peer));
     auto change = proto::decode<TreeChange>(std::string(std::istreambuf_iterator<char>(file), {}));
     if (!change || change->from != own.digest || change->to.digest != there->digest)
         return failure("they differ, and are still changing; try again");
@@ -145,31 +140,29 @@ std::string shown_name(const ClusterStatus& status, const GroupName& group) {
     return summary == status.groups.end() ? group : summary->shown();
 }
 
-control::Outcome<ReloadOutcome> send_files(const ApplyOptions& options, const ClusterStatus& status,
-                                           const GroupName& group) {
+ReloadOutcome send_files(const Session& session, const ClusterStatus& status,
+                         const GroupName& group) {
     using enum config::GroupOffer::Urge;
-    auto client = control::Client::connect(options.run_dir);
-    if (!client) return std::unexpected(client.error());
     config::FileSet proposal;
-    proposal.group = {.key = key_of_group(options.config_dir, status, group),
-                      .urge = options.group.empty() ? kAmongAll
-                              : options.force       ? kForced
-                              : options.resolve     ? kResolving
+    proposal.group = {.key = key_of_group(session.config_dir, status, group),
+                      .urge = session.group.empty() ? kAmongAll
+                              : session.force       ? kForced
+                              : session.resolve     ? kResolving
                                                     : kAsked,
-                      .is_dry_run = options.dry_run};
-    return apply_proposal(*client, options.run_dir, proposal, options.dry_run, {});
+                      .is_dry_run = session.dry_run};
+    return must(offer_files(session, proposal, {}, session.dry_run));
 }
 
 // A node that has accepted the files may have kept some of its own. A conflict counts as a refusal,
 // because a change of this node has not arrived.
-void add_what_stays(const ApplyOptions& options, const GroupName& group, ReloadOutcome& sent) {
-    const auto status = status_when(options.run_dir, kComparedWithin, all_are_compared);
-    const GroupFilesState* const own = status ? own_files(*status).find(group) : nullptr;
-    const bool overrules = options.resolve || (options.force && !options.group.empty());
-    if (own == nullptr || !own->is_by_file || (options.dry_run && overrules)) return;
-    const std::string apply = "hactl apply --files " + shell_word(shown_name(*status, group));
+void add_what_stays(const Session& session, const GroupName& group, ReloadOutcome& sent) {
+    const auto status = status_when(session, kComparedWithin, all_are_compared);
+    const GroupFilesState* const own = own_files(status).find(group);
+    const bool overrules = session.resolve || (session.force && !session.group.empty());
+    if (own == nullptr || !own->is_by_file || (session.dry_run && overrules)) return;
+    const std::string apply = "hactl apply --files " + shell_word(shown_name(status, group));
     for (const TreeDifference& found : own->differences) {
-        const NodeSummary& peer = status->nodes.at(rank(found.node));
+        const NodeSummary& peer = status.nodes.at(rank(found.node));
         const GroupFilesState* const there = peer.record.group_files.find(group);
         if (there == nullptr || there->digest != found.digest) continue;
         if (found.conflicts == 0) {
@@ -197,12 +190,12 @@ void add_what_stays(const ApplyOptions& options, const GroupName& group, ReloadO
 }
 
 // certbot may have been installed after the line was written, and its files would stay behind.
-void name_files_left_out(const ApplyOptions& options, const ClusterStatus& status) {
+void name_files_left_out(const Session& session, const ClusterStatus& status) {
     const config::Loaded loaded =
-        config::load_directory(options.config_dir, status.nodes.at(rank(status.self)).name, {});
+        config::load_directory(session.config_dir, status.nodes.at(rank(status.self)).name, {});
     config::Diagnostics found;
     if (loaded.ok())
-        suggest_files_lines(loaded.settings, {config::agent_directories(options.config_dir)},
+        suggest_files_lines(loaded.settings, {config::agent_directories(session.config_dir)},
                             found);
     for (const config::Diagnostic& note : found.sorted())
         fmt::print(stderr, "{}: note: {}\n", to_string(note.at), note.text);
@@ -210,32 +203,19 @@ void name_files_left_out(const ApplyOptions& options, const ClusterStatus& statu
 
 }  // namespace
 
-std::string why_no_files_lines(const config::Settings& settings, const ClusterStatus& status) {
-    for (const NodeSummary& node : status.nodes)
-        if (!settings.files.empty() && !keeps_group_files(node.release))
-            return fmt::format(
-                "{} runs ha-suite {}, which does not know the files line at {}. Upgrade and "
-                "restart ha-suite on that node first, or remove the line",
-                node.name, node.release.version, to_string(settings.files.front().position));
-    return {};
-}
-
-control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
-                                                  ReloadOutcome outcome) {
-    const auto status = status_when(options.run_dir, kReportedWithin, all_have_reported);
-    if (!status)
-        return std::unexpected(control::Trouble{ExitCode::kLost, "ha-suite does not answer"});
+ReloadOutcome apply_group_files(const Session& session, ReloadOutcome outcome) {
+    const auto status = status_when(session, kReportedWithin, all_have_reported);
     std::vector<GroupName> groups;
-    for (const GroupFilesState& state : own_files(*status).groups)
+    for (const GroupFilesState& state : own_files(status).groups)
         groups.push_back(state.group);
-    if (!options.group.empty()) {
-        const auto named = control::find_group(*status, options.group);
+    if (!session.group.empty()) {
+        const auto named = control::find_group(status, session.group);
         if (!named) return ReloadOutcome{.text = named.error()};
         if (std::ranges::count(groups, (*named)->name) == 0)
             return ReloadOutcome{
                 .text =
                     fmt::format("no files line for {} is in effect; 'hactl check' may suggest one",
-                                options.group)};
+                                session.group)};
         groups = {(*named)->name};
     } else if (!groups.empty() && ::geteuid() != 0) {
         outcome.text += "; the files of groups were not sent, because only root may send them";
@@ -247,36 +227,35 @@ control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
     if (!outcome.text.empty())
         done.push_back((groups.empty() ? "" : "the suite's own files: ") + outcome.text);
     for (const GroupName& group : groups) {
-        auto sent = send_files(options, *status, group);
-        if (!sent) return sent;
-        if (sent->ok) add_what_stays(options, group, *sent);
-        std::ranges::move(sent->findings, std::back_inserter(outcome.findings));
-        (sent->ok ? done : refused)
-            .push_back(fmt::format("the files of {}: {}", shown_name(*status, group), sent->text));
+        auto sent = send_files(session, status, group);
+        if (sent.ok) add_what_stays(session, group, sent);
+        std::ranges::move(sent.findings, std::back_inserter(outcome.findings));
+        (sent.ok ? done : refused)
+            .push_back(fmt::format("the files of {}: {}", shown_name(status, group), sent.text));
     }
-    if (!groups.empty() && !options.json) name_files_left_out(options, *status);
+    if (!groups.empty() && !session.json) name_files_left_out(session, status);
     outcome.ok = refused.empty();
     std::ranges::move(done, std::back_inserter(refused));
     outcome.text = fmt::format("{}", fmt::join(refused, "\n"));
     return outcome;
 }
 
-bool group_files_have_changed(const ApplyOptions& options, const ClusterStatus& before) {
-    if (!options.names.empty() || !options.texts.files.empty()) return false;
-    const ClusterStatus now = control::present_status(options.run_dir).value_or(before);
-    const auto named = control::find_group(now, options.group);
+bool group_files_have_changed(const Session& session, const ClusterStatus& before) {
+    if (!session.names.empty()) return false;
+    const ClusterStatus now = control::present_status(session.run_dir).value_or(before);
+    const auto named = control::find_group(now, session.group);
     for (const GroupFilesState& own : own_files(now).groups) {
-        if (!options.group.empty() && (!named || (*named)->name != own.group)) continue;
+        if (!session.group.empty() && (!named || (*named)->name != own.group)) continue;
         const auto would_travel = [&](const TreeDifference& found) {
             return !own.is_by_file || found.own_changes > 0 ||
-                   (options.force && !options.group.empty()) ||
-                   (options.resolve && found.conflicts > 0);
+                   (session.force && !session.group.empty()) ||
+                   (session.resolve && found.conflicts > 0);
         };
-        if (options.dry_run && std::ranges::any_of(own.differences, would_travel)) return true;
+        if (session.dry_run && std::ranges::any_of(own.differences, would_travel)) return true;
         for (std::size_t r = 0; r < std::min(now.nodes.size(), before.nodes.size()); ++r) {
             const GroupFilesState* const was = before.nodes[r].record.group_files.find(own.group);
             const GroupFilesState* const is = now.nodes[r].record.group_files.find(own.group);
-            if (was == nullptr || is == nullptr || options.dry_run) continue;
+            if (was == nullptr || is == nullptr || session.dry_run) continue;
             // With no other node up, only the applied version changes.
             const bool is_alone = std::ranges::count_if(now.nodes, &NodeSummary::in_view) == 1;
             if (is == &own ? is_alone && was->agreed != is->agreed : was->digest != is->digest)
@@ -291,21 +270,20 @@ void name_missing_paths(const ClusterStatus& status) {
         fmt::print(stderr, "warning: {}\n", sentence);
 }
 
-GroupDifferences compare_group_files(const DiffOptions& options) {
+GroupDifferences compare_group_files(const Session& session) {
     GroupDifferences all;
-    const auto status = status_when(options.run_dir, kComparedWithin, all_are_compared);
-    if (!status) return all;
-    name_missing_paths(*status);
-    const std::string& here = status->nodes.at(rank(status->self)).name;
-    for (const GroupFilesState& own : own_files(*status).groups)
-        for (std::size_t r = 0; r < status->nodes.size(); ++r) {
-            const NodeSummary& peer = status->nodes[r];
-            if (node_id(r) == status->self || !peer.in_view) continue;
-            const Result<TreeChange> change = comparison_with(options, *status, own, node_id(r));
+    const auto status = status_when(session, kComparedWithin, all_are_compared);
+    name_missing_paths(status);
+    const std::string& here = status.nodes.at(rank(status.self)).name;
+    for (const GroupFilesState& own : own_files(status).groups)
+        for (std::size_t r = 0; r < status.nodes.size(); ++r) {
+            const NodeSummary& peer = status.nodes[r];
+            if (node_id(r) == status.self || !peer.in_view) continue;
+            const Result<TreeChange> change = comparison_with(session, status, own, node_id(r));
             if (!change) {
                 all.failures.emplace_back(
                     peer.name,
-                    fmt::format("{}: {}", shown_name(*status, own.group), change.error().text));
+                    fmt::format("{}: {}", shown_name(status, own.group), change.error().text));
                 continue;
             }
             for (const TreeStep& step : change->steps)
@@ -315,8 +293,8 @@ GroupDifferences compare_group_files(const DiffOptions& options) {
     return all;
 }
 
-void await_tests_of_files(const std::string& run_dir) {
-    status_when(run_dir, kComparedWithin, [](const ClusterStatus& status) {
+void await_tests_of_files(const Session& session) {
+    session.await(kComparedWithin, [](const ClusterStatus& status) {
         return std::ranges::none_of(status.nodes, [](const NodeSummary& node) {
             return std::ranges::any_of(node.record.group_files.groups, &GroupFilesState::is_busy);
         });

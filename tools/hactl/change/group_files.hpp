@@ -7,31 +7,22 @@
 #include <utility>
 #include <vector>
 
-#include "common/config/settings.hpp"
-#include "daemons/control/client.hpp"
-#include "tools/hactl/commands.hpp"
-#include "tools/hactl/files.hpp"
+#include "tools/hactl/frame/session.hpp"
 
 namespace hb::hactl {
 
-// Returns the empty text if every node that is heard knows the `files` lines of these settings.
-[[nodiscard]] std::string why_no_files_lines(const config::Settings& settings,
-                                             const ClusterStatus& status);
-
-// Sends the files of `options.group`, or of each group in turn, and adds what happened to
+// Sends the files of `session.group`, or of each group in turn, and adds what happened to
 // `outcome`.
-[[nodiscard]] control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
-                                                                ReloadOutcome outcome);
+[[nodiscard]] ReloadOutcome apply_group_files(const Session& session, ReloadOutcome outcome);
 
 // Whether that apply has changed the files of a group, or would.
-[[nodiscard]] bool group_files_have_changed(const ApplyOptions& options,
-                                            const ClusterStatus& before);
+[[nodiscard]] bool group_files_have_changed(const Session& session, const ClusterStatus& before);
 
 // Prints a warning for each path of a `files` line that exists nowhere.
 void name_missing_paths(const ClusterStatus& status);
 
 // Waits until the nodes have tested the edits that they have noticed.
-void await_tests_of_files(const std::string& run_dir);
+void await_tests_of_files(const Session& session);
 
 struct PathDifference {
     std::string node;
@@ -45,6 +36,6 @@ struct GroupDifferences {
     std::vector<std::pair<std::string, std::string>> failures;  // a node, and why
 };
 // It waits a moment for comparisons that hb-master has not finished yet.
-[[nodiscard]] GroupDifferences compare_group_files(const DiffOptions& options);
+[[nodiscard]] GroupDifferences compare_group_files(const Session& session);
 
 }  // namespace hb::hactl

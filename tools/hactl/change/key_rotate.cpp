@@ -6,10 +6,9 @@
 // repeats the step that the mark stands for, because other nodes may have missed it.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
+#include <filesystem>
 #include <optional>
 #include <sstream>
 #include <utility>
@@ -19,21 +18,16 @@
 #include "common/config/host/load.hpp"
 #include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
-#include "common/runtime/state_file.hpp"
-#include "daemons/control/client.hpp"
+#include "tools/hactl/change/commands.hpp"
 #include "tools/hactl/change/proposal.hpp"
-#include "tools/hactl/files.hpp"
+#include "tools/hactl/frame/errand.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
 
 namespace {
 
 using config::kRotationMark;
-
-ExitCode cannot_rotate(ExitCode code, const std::string& text) {
-    fmt::print(stderr, "hactl key rotate: {}\n", text);
-    return code;
-}
 
 // A comment goes with a key if it quotes that key, as a line does that was commented out.
 std::string comments_in(const std::string& text, const config::AuthKeys& keys) {
@@ -66,8 +60,6 @@ std::uint8_t free_index(const config::AuthKeys& keys) {
 
 // Why the nodes cannot change their key now; empty if they can.
 std::string why_nodes_are_not_ready(const ClusterStatus& status) {
-    if (const auto upgraded = expect_upgraded_daemons(status); !upgraded)
-        return upgraded.error().text;
     std::vector<std::string_view> away;
     std::vector<std::string_view> old;
     for (std::size_t r = 0; r < status.nodes.size(); ++r) {
@@ -88,111 +80,95 @@ std::string why_nodes_are_not_ready(const ClusterStatus& status) {
     return {};
 }
 
+// Those that a killed hactl has left behind may hold a key.
+void remove_proposals(const std::string& run_dir) {
+    std::error_code ignored;
+    for (const auto& entry : std::filesystem::directory_iterator(run_dir, ignored))
+        if (entry.path().filename().string().starts_with(config::kProposalPrefix))
+            std::filesystem::remove(entry.path(), ignored);
+}
+
 class Rotation {
   public:
-    Rotation(std::string run_dir, control::Client client, std::string comments, bool dry_run)
-        : run_dir_(std::move(run_dir)),
-          client_(std::move(client)),
-          comments_(std::move(comments)),
-          dry_run_(dry_run) {}
+    explicit Rotation(const Session& session) : session_(session) {}
+    Rotation(const Rotation&) = delete;
+    Rotation& operator=(const Rotation&) = delete;
+    ~Rotation() { config::wipe(keys_); }
 
-    // False: not every node has these keys.
-    bool step(const config::AuthKeys& keys, std::optional<unsigned> fresh,
-              const std::string& what) {
-        // The nodes can try only the first step, because each one builds on the one before.
-        if (dry_run_ && std::exchange(has_tried_, true)) return true;
-        config::FileSet proposal;
-        proposal.put({.name = config::kAuthkeysFile,
-                      .text = (fresh ? fmt::format("{}{}\n", kRotationMark, *fresh) : "") +
-                              comments_ + config::print_authkeys(keys)});
-        const auto outcome =
-            apply_proposal(client_, run_dir_, proposal, dry_run_, {config::kAuthkeysFile});
-        wipe(proposal);
-        if (!outcome)
-            return no(outcome.error().text +
-                      ". Run the command again to continue the key rotation");
-        if (outcome->ok && outcome->findings.empty()) {
-            fmt::print("{}\n",
-                       dry_run_ ? "Dry run: all nodes would accept a new key. Nothing has changed."
-                                : what);
-            return true;
+    // The nodes can try only the first step, because each one builds on the one before.
+    [[nodiscard]] Plan plan() {
+        const ClusterStatus status = session_.status();
+        config::LoadedKeys loaded = config::load_authkeys(session_.config_dir);
+        keys_ = std::move(loaded.keys);
+        for (const config::Diagnostic& d : loaded.diagnostics)
+            if (d.severity == config::Severity::kError) fail(ExitCode::kBadConfig, to_string(d));
+        refuse_if(config::why_no_files_travel(keys_));
+        expect_upgraded_daemons(status);
+        refuse_if(why_nodes_are_not_ready(status));
+        std::string text = must(text_of_file(session_.config_dir + "/authkeys"));
+        comments_ = comments_in(text, keys_);
+        const std::optional<std::uint8_t> marked = fresh_key_in(text, keys_);
+        config::wipe(text);
+        fresh_ = marked.value_or(free_index(keys_));
+        if (!marked && fresh_ == keys_.sign_with)
+            refuse("cannot add a new key, because all key numbers in authkeys are in use");
+        if (!marked) keys_.keys[fresh_] = {keys_.keys.at(keys_.sign_with).method, new_key()};
+        send(/*is_marked=*/true, /*is_trial=*/true);
+        return {.would = "all nodes would accept a new key"};
+    }
+
+    void carry_out() {
+        remove_proposals(session_.run_dir);
+        if (keys_.sign_with != fresh_) {
+            send(/*is_marked=*/true);
+            fmt::print("all nodes have received the new key (number {})\n", fresh_);
         }
-        std::string why = outcome->ok
-                              ? "the key rotation is unfinished on some nodes. The nodes "
-                                "can still communicate. Run the command again when all nodes are up"
-                              : outcome->text;
-        for (const ReloadFinding& f : outcome->findings)
-            if (outcome->ok || f.severity == Severity::kError)
-                why += fmt::format("\n  {}: {}", f.at, f.text);
-        return no(why);
+        keys_.sign_with = fresh_;
+        send(/*is_marked=*/true);
+        fmt::print("all nodes now sign their heartbeats with key {}\n", fresh_);
+        config::AuthKeys last{fresh_, {{fresh_, keys_.keys.at(fresh_)}}, {}};
+        config::wipe(keys_);
+        keys_ = std::move(last);
+        send(/*is_marked=*/false);
+        fmt::print("the old key has been removed from all nodes\n");
     }
 
   private:
-    static bool no(const std::string& why) {
-        static_cast<void>(cannot_rotate(ExitCode::kRefused, why));
-        return false;
+    void send(bool is_marked, bool is_trial = false) const {
+        const std::string mark = is_marked ? fmt::format("{}{}\n", kRotationMark, fresh_) : "";
+        config::FileSet offer;
+        offer.put({.name = config::kAuthkeysFile,
+                   .text = mark + comments_ + config::print_authkeys(keys_)});
+        const auto outcome = offer_files(session_, offer, {config::kAuthkeysFile}, is_trial);
+        wipe(offer);
+        if (!outcome)
+            fail(ExitCode::kRefused,
+                 outcome.error().text + ". Run the command again to continue the key rotation");
+        expect_accepted(*outcome);
+        std::string missing;
+        for (const ReloadFinding& finding : outcome->findings)
+            missing += fmt::format("\n  {}: {}", finding.at, finding.text);
+        if (!missing.empty())
+            fail(ExitCode::kRefused,
+                 "the key rotation is unfinished on some nodes. The nodes can still communicate. "
+                 "Run the command again when all nodes are up" +
+                     missing);
     }
 
-    std::string run_dir_;
-    control::Client client_;
+    const Session& session_;
+    config::AuthKeys keys_;
+    std::uint8_t fresh_ = 0;
     std::string comments_;
-    bool dry_run_;
-    bool has_tried_ = false;
 };
-
-ExitCode rotate(Rotation& rotation, config::AuthKeys& keys, std::optional<std::uint8_t> marked) {
-    const std::uint8_t fresh = marked.value_or(free_index(keys));
-    if (!marked) {
-        if (fresh == keys.sign_with)
-            return cannot_rotate(
-                ExitCode::kRefused,
-                "cannot add a new key, because all key numbers in authkeys are in use");
-        keys.keys[fresh] = {keys.keys.at(keys.sign_with).method, new_key()};
-        if (keys.keys[fresh].key.empty())
-            return cannot_rotate(ExitCode::kLost,
-                                 "the cryptography library libsodium does not work");
-    }
-    if (keys.sign_with != fresh &&
-        !rotation.step(keys, fresh,
-                       fmt::format("all nodes have received the new key (number {})", fresh)))
-        return ExitCode::kRefused;
-    keys.sign_with = fresh;
-    if (!rotation.step(keys, fresh,
-                       fmt::format("all nodes now sign their heartbeats with key {}", fresh)))
-        return ExitCode::kRefused;
-    config::AuthKeys last{fresh, {{fresh, keys.keys.at(fresh)}}, {}};
-    const bool is_done =
-        rotation.step(last, std::nullopt, "the old key has been removed from all nodes");
-    config::wipe(last);
-    return is_done ? ExitCode::kDone : ExitCode::kRefused;
-}
 
 }  // namespace
 
-ExitCode run_key_rotate(const KeyRotateOptions& options) {
-    if (::geteuid() != 0)
-        return cannot_rotate(ExitCode::kRefused, "this command must be run as root");
-    auto client = control::Client::connect(options.run_dir);
-    if (!client) return cannot_rotate(client.error().code, client.error().text);
-    const auto status = client->status();
-    if (!status) return cannot_rotate(status.error().code, status.error().text);
-    config::LoadedKeys loaded = config::load_authkeys(options.config_dir);
-    for (const config::Diagnostic& d : loaded.diagnostics)
-        if (d.severity == config::Severity::kError)
-            return cannot_rotate(ExitCode::kBadConfig, to_string(d));
-    for (const std::string& why :
-         {config::why_no_files_travel(loaded.keys), why_nodes_are_not_ready(*status)})
-        if (!why.empty()) return cannot_rotate(ExitCode::kRefused, why);
-    std::string text = runtime::read_state_file(options.config_dir + "/authkeys")
-                           .value_or(std::nullopt)
-                           .value_or("");
-    if (!options.dry_run) remove_proposals(options.run_dir);
-    Rotation rotation(options.run_dir, std::move(*client), comments_in(text, loaded.keys),
-                      options.dry_run);
-    const ExitCode code = rotate(rotation, loaded.keys, fresh_key_in(text, loaded.keys));
-    config::wipe(loaded.keys);
-    config::wipe(text);
-    return code;
+ExitCode run_key_rotate(const Session& session) {
+    Rotation rotation(session);
+    if (!session.decide([&] { return rotation.plan(); })) return ExitCode::kDone;
+    rotation.carry_out();
+    forget_errand(session, kKeyErrand);
+    return ExitCode::kDone;
 }
 
 }  // namespace hb::hactl

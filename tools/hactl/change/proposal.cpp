@@ -1,54 +1,345 @@
 #include "tools/hactl/change/proposal.hpp"
 
+#include <fmt/format.h>
 #include <sodium.h>
 #include <unistd.h>
 
-#include <filesystem>
+#include <algorithm>
+#include <set>
 #include <utility>
 
+#include "common/change/cluster_change.hpp"
 #include "common/compat/releases.hpp"
+#include "common/config/checks/assess.hpp"
+#include "common/config/data_guards.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/state_file.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "common/status/verdict.hpp"
+#include "tools/hactl/host/address_in_use.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
+namespace {
 
-using control::ExitCode;
-using control::Trouble;
+constexpr Duration kChangeBeginsWithin = 15s;
+constexpr Duration kChangeEndsWithin = 10min;
+constexpr Duration kRestAfterChange = 30s;
+constexpr Duration kRepairedWithin = 5min;
 
-control::Outcome<void> expect_upgraded_daemons(const ClusterStatus& status) {
-    if (follows_changes(status.nodes.at(rank(status.self)).release)) return {};
-    return std::unexpected(Trouble{ExitCode::kRefused,
-                                   "refused: this node is still running the daemons of ha-suite "
-                                   "0.1.0. Run 'hactl upgrade' to finish the upgrade"});
-}
-
-control::Outcome<ReloadOutcome> apply_proposal(control::Client& client, const std::string& run_dir,
-                                               const config::FileSet& proposal, bool dry_run,
-                                               std::vector<std::string> names) {
-    if (::geteuid() != 0)
-        return std::unexpected(
-            Trouble{ExitCode::kRefused, "refused: this command must be run as root"});
+std::uint64_t random_id() {
     if (::sodium_init() < 0)
-        return std::unexpected(Trouble{
-            ExitCode::kLost, "the cryptography library libsodium could not be initialised"});
+        fail(ExitCode::kLost, "the cryptography library libsodium could not be initialised");
     std::uint64_t number = 0;
     while (number == 0)
         ::randombytes_buf(&number, sizeof number);
-    const std::string path = config::proposal_path(run_dir, number);
-    std::string text = to_text(proposal);
+    return number;
+}
+
+bool needs_restart(const ReloadChange& change) {
+    return !change.refused.empty();
+}
+
+std::string why_no_change(const ClusterStatus& status, const config::ChangeNotice& notice,
+                          bool has_files) {
+    for (const NodeSummary& node : status.nodes) {
+        if (node.name == notice.leaving && notice.is_leaver_away) continue;
+        if (!node.in_view || node.leaving)
+            return fmt::format(
+                "{} is unreachable or shutting down, and this change needs all nodes to be up",
+                node.name);
+        if (is_open(node.record.change_phase))
+            return fmt::format("an earlier configuration change is still in progress on {}",
+                               node.name);
+        if (!follows_changes(node.release))
+            return fmt::format("{} runs ha-suite 0.1.0 and must be upgraded first", node.name);
+        if (node.standby && node.name != notice.leaving && forgets_orders_in_change(node.release))
+            return fmt::format(
+                "{0} is on standby, and this change would end the standby by restarting ha-suite. "
+                "Run 'hactl active' on {0} first",
+                node.name);
+    }
+    for (const GroupSummary& group : status.groups)
+        if (group.maintenance && (has_files || !group.maintenance_by_admin))
+            return fmt::format("{} is in maintenance: run 'hactl maintenance off' first",
+                               group.shown());
+    return {};
+}
+
+std::string why_no_files_lines(const config::Settings& settings, const ClusterStatus& status) {
+    for (const NodeSummary& node : status.nodes)
+        if (!settings.files.empty() && !keeps_group_files(node.release))
+            return fmt::format(
+                "{} runs ha-suite {}, which does not know the files line at {}. Upgrade and "
+                "restart ha-suite on that node first, or remove the line",
+                node.name, node.release.version, to_string(settings.files.front().position));
+    return {};
+}
+
+bool is_repaired(const ClusterStatus& before, const ClusterStatus& now, bool sends_all) {
+    return std::ranges::equal(before.nodes, now.nodes, [=](const auto& was, const auto& is) {
+        const bool differs =
+            sends_all ? is.config_differs.any()
+                      : was.config_differs.any() && is.config_differs == was.config_differs;
+        return !was.in_view || (is.in_view && !is.leaving && !differs);
+    });
+}
+
+void expect_not_rolled_back(const ClusterStatus& status) {
+    if (own_node(status).record.change_phase == ChangePhase::kDone) return;
+    std::string why = "The log says why.";
+    for (const NodeSummary& node : status.nodes)
+        if (!node.leftover.empty())
+            why = fmt::format("{} could not stop {}.", node.name, node.leftover);
+    fail(ExitCode::kRefused,
+         fmt::format("the change was rolled back. {} Where a new file had to be replaced again, it "
+                     "was saved with the suffix .not-applied",
+                     why));
+}
+
+}  // namespace
+
+Proposal::Proposal(const Session& session, Proposed proposed)
+    : session_(session), proposed_(std::move(proposed)) {
+    proposed_.texts.is_forced = session.force;
+    for (config::SharedFile& file : proposed_.texts.files)
+        file.edited_ms = runtime::wall_time().seconds * 1000 + 999;
+    offer_ = proposed_.texts;
+}
+
+Plan Proposal::try_out() {
+    before_ = session_.status();
+    offer_ = proposed_.texts;
+    const config::Settings fresh =
+        config::load_directory(session_.config_dir, own_node(before_).name, {&offer_}).settings;
+    if (sends("ha.cf")) refuse_if(why_no_files_lines(fresh, before_));
+    const auto try_on_nodes = [&] {
+        if (offer_.change && sends("haresources"))
+            refuse_if(config::why_copies_must_stay(before_, fresh));
+        outcome_ = send(/*is_trial=*/true);
+    };
+    try_on_nodes();
+    const bool is_restart_chosen = !outcome_.ok && !offer_.change && choose_restart();
+    if (has_files()) probe(fresh);
+    if (is_restart_chosen) try_on_nodes();
+    expect_accepted(outcome_, proposed_.if_wrong);
+    if (offer_.change)
+        outcome_.text =
+            "all nodes would accept these files, but ha-suite would have to be restarted";
+    Plan plan{consequences(fresh), Consent::kOnTerminal};
+    plan.terms = plan.consequences + text_of_file(session_.config_dir + "/ha.cf").value_or("") +
+                 text_of_file(session_.config_dir + "/haresources").value_or("");
+    return plan;
+}
+
+void Proposal::begin() {
+    ReloadOutcome begun = send(/*is_trial=*/false);
+    expect_accepted(begun, proposed_.if_wrong);
+    if (!offer_.change) outcome_ = std::move(begun);
+}
+
+void Proposal::finish() {
+    if (offer_.change) {
+        expect_not_rolled_back(end_of_change(session_, change()));
+        const bool all_stay = std::ranges::all_of(
+            outcome_.changes, [](const ReloadChange& each) { return each.stops.empty(); });
+        outcome_.text = fmt::format(
+            "the new configuration is in effect on all nodes; ha-suite was restarted, and the {} "
+            "kept running",
+            all_stay ? "groups" : "other resources");
+    } else if (offer_.is_repair) {
+        const auto is_done = [this](const ClusterStatus& now) {
+            return is_repaired(before_, now, proposed_.names.empty());
+        };
+        if (!session_.await(kRepairedWithin, is_done))
+            fail(ExitCode::kNotYet,
+                 "a node has not come back from its restart yet: see 'hactl status'");
+        outcome_.findings.clear();
+        outcome_.text =
+            "in effect on all nodes that are up; ha-suite was restarted where the files differed";
+    }
+}
+
+bool Proposal::sends(const char* name) const {
+    return proposed_.names.empty() || std::ranges::count(proposed_.names, name) > 0;
+}
+
+bool Proposal::has_files() const {
+    return std::ranges::count(proposed_.names, kNoFile) == 0;
+}
+
+ReloadOutcome Proposal::send(bool is_trial) {
+    if (offer_ == config::FileSet{}) return must(session_.suite().apply(is_trial, proposed_.names));
+    const ClusterStatus now = session_.status();
+    if (offer_.change) {
+        refuse_if(why_no_change(now, *offer_.change, has_files()));
+        offer_.change->id = random_id();
+        offer_.change->author = own_node(now).name;
+    }
+    expect_upgraded_daemons(now);
+    auto answer = offer_files(session_, offer_, proposed_.names, is_trial);
+    // The restart can come sooner than the answer. finish() finds out whether it was that.
+    if (offer_.change && !is_trial && !answer && answer.error().passing) return {.ok = true};
+    return must(std::move(answer));
+}
+
+// A warning may be the only sign that an edit has no effect, such as a udpport below all links. The
+// nodes name the errors, because they use the running text of the other files.
+void Proposal::probe(const config::Settings& fresh) {
+    // The nodes' answer lacks the warnings, and after a peer's refusal also the changes.
+    ReloadOutcome here = offer_.files.empty() ? must(session_.suite().reload(true)) : outcome_;
+    if (!outcome_.changes.empty()) here.changes = outcome_.changes;
+    if (!session_.force && sends("haresources")) {
+        ReloadOutcome wrong{
+            .text =
+                "a new address in haresources is already in use, or is not valid on this host's "
+                "networks. Use --force to apply the configuration anyway"};
+        for (std::string& problem : problems_of_gained(here.changes, fresh, session_.config_dir))
+            wrong.findings.push_back({Severity::kError, "haresources", std::move(problem)});
+        if (!wrong.findings.empty()) expect_accepted(wrong, proposed_.if_wrong);
+    }
+    if (session_.json || std::exchange(has_warned_, true)) return;
+    std::set<std::string> said;
+    const auto warn = [&](Severity severity, const std::string& at, const std::string& text) {
+        if (severity == Severity::kWarning && said.insert(at + text).second)
+            fmt::print(stderr, "{}: warning: {}\n", at, text);
+    };
+    for (const ReloadFinding& finding : here.findings)
+        warn(finding.severity, finding.at, finding.text);
+    if (::geteuid() != 0) return;
+    config::Inquiry inquiry{.purpose = config::Purpose::kCheck,
+                            .config_dir = session_.config_dir,
+                            .node = own_node(before_).name,
+                            .run_dir = session_.run_dir,
+                            .texts = {&offer_}};
+    // The probes take time, which a script that changes nothing should not have to spend.
+    if (!here.changes.empty() && !session_.force)
+        inquiry.probe = [this](const config::Loaded& loaded, config::Diagnostics& to) {
+            probe_this_host(loaded, session_.config_dir, /*asks_all_agents=*/false, to);
+        };
+    const config::Loaded loaded = config::assess(inquiry).loaded;
+    for (const config::Diagnostic& finding : loaded.diagnostics)
+        warn(finding.severity, to_string(finding.at), finding.text);
+}
+
+// The nodes have refused a reload. Returns whether a restart may help.
+bool Proposal::choose_restart() {
+    const std::vector<ReloadChange>& changes = outcome_.changes;
+    if (std::ranges::any_of(changes, needs_restart) &&
+        std::ranges::count(changes, "node", &ReloadChange::what) == 0) {
+        // A new address is meant to be one edit and one command, so it needs no option.
+        const auto needs_option = [](const ReloadChange& each) {
+            return needs_restart(each) && !each.is_new_address;
+        };
+        if (proposed_.may_restart || std::ranges::none_of(changes, needs_option))
+            offer_.change = ChangeNotice{};
+        else
+            outcome_.text += ". Try 'hactl apply --restart', which keeps the groups running";
+    } else if (proposed_.may_repair && is_refused_by_peers(outcome_, before_) && ::geteuid() == 0) {
+        // This node may run with the new files already, so that only its peers need a restart. F9:
+        // groups run on through a restart of all nodes only if these know them by the same names.
+        const auto differs = [this](const NodeSummary& node) {
+            return proposed_.may_restart ? node.config_differs.haresources
+                                         : node.config_differs.any();
+        };
+        offer_.is_repair = std::ranges::none_of(before_.groups, &GroupSummary::maintenance) &&
+                           std::ranges::any_of(before_.nodes, differs);
+        if (!offer_.is_repair && proposed_.may_restart) offer_.change = ChangeNotice{};
+    }
+    return offer_.change || offer_.is_repair;
+}
+
+std::string Proposal::consequences(const config::Settings& fresh) const {
+    std::string text;
+    const bool changes_checks =
+        std::ranges::count(outcome_.changes, "health", &ReloadChange::what) > 0 &&
+        std::ranges::any_of(fresh.health, &config::HealthCheck::on_owner);
+    for (const NodeSummary& node : before_.nodes) {
+        if (changes_checks && obeys_untried_checks(node.release))
+            text += fmt::format(
+                "{} runs ha-suite 0.2.0, which restarts a service also for an on=owner check that "
+                "has never passed.\n",
+                node.name);
+        if (offer_.is_repair && node.config_differs.any())
+            text += fmt::format("ha-suite has to restart on {}, which stops the groups there.\n",
+                                node.name);
+    }
+    for (const ReloadChange& each : outcome_.changes) {
+        const auto group = std::ranges::find(before_.groups, each.stops, &GroupSummary::name);
+        if (group != before_.groups.end() && group->state != GroupState::kStopped)
+            text += fmt::format("This will stop {}the running group {}.\n",
+                                each.after.empty() ? "" : "resources of ", group->shown());
+    }
+    return text;
+}
+
+void expect_upgraded_daemons(const ClusterStatus& status) {
+    if (!follows_changes(own_node(status).release))
+        refuse(
+            "this node is still running the daemons of ha-suite 0.1.0. Run 'hactl upgrade' to "
+            "finish the upgrade");
+}
+
+control::Outcome<ReloadOutcome> offer_files(const Session& session, const config::FileSet& offer,
+                                            std::vector<std::string> names, bool is_trial) {
+    expect_root();
+    control::Client client = session.suite();
+    const std::uint64_t number = random_id();
+    const std::string path = config::proposal_path(session.run_dir, number);
+    std::string text = to_text(offer);
     const Result<void> written = runtime::replace_durably(path, text);
     config::wipe(text);
-    if (!written) return std::unexpected(Trouble{ExitCode::kRefused, written.error().text});
-    auto outcome = client.apply(dry_run, std::move(names), number);
+    must(written);
+    auto outcome = client.apply(is_trial, std::move(names), number);
     ::unlink(path.c_str());
     return outcome;
 }
 
-void remove_proposals(const std::string& run_dir) {
-    std::error_code ignored;
-    for (const auto& entry : std::filesystem::directory_iterator(run_dir, ignored))
-        if (entry.path().filename().string().starts_with(config::kProposalPrefix))
-            std::filesystem::remove(entry.path(), ignored);
+void expect_accepted(const ReloadOutcome& outcome, ExitCode if_wrong) {
+    if (outcome.ok) return;
+    std::string text = "refused: " + outcome.text;
+    for (const ReloadFinding& finding : outcome.findings)
+        if (finding.severity == Severity::kError)
+            text += fmt::format("\n  {}: {}", finding.at, finding.text);
+    for (const ReloadChange& change : outcome.changes)
+        text += "\n  " + in_words(change);
+    throw Stop(has_finding(outcome, Severity::kError) ? if_wrong : ExitCode::kRefused, text,
+               outcome);
+}
+
+bool has_finding(const ReloadOutcome& outcome, Severity severity) {
+    return std::ranges::count(outcome.findings, severity, &ReloadFinding::severity) > 0;
+}
+
+bool is_refused_by_peers(const ReloadOutcome& outcome, const ClusterStatus& status) {
+    return !outcome.ok && std::ranges::any_of(outcome.findings, [&](const auto& finding) {
+        return std::ranges::count(status.nodes, finding.at, &NodeSummary::name) > 0;
+    });
+}
+
+ClusterStatus end_of_change(const Session& session, std::uint64_t id) {
+    MonoTime begins_by = runtime::now() + kChangeBeginsWithin;
+    const auto ended = session.await(kChangeEndsWithin, [&](const ClusterStatus& now) {
+        const HostRecord& own = own_node(now).record;
+        if (own.change == id) begins_by = kForever;
+        if (runtime::now() > begins_by)
+            fail(ExitCode::kLost,
+                 "timed out while waiting for the configuration change to start on this node");
+        return own.change == id && !is_open(own.change_phase);
+    });
+    if (!ended)
+        fail(ExitCode::kNotYet,
+             "the configuration change has not finished yet: see 'hactl status'");
+    await_rest(session);
+    return *ended;
+}
+
+void await_rest(const Session& session) {
+    session.await(kRestAfterChange, [](const auto& now) { return judge(now).in_progress.empty(); });
+}
+
+void cancel_change(const Session& session, std::uint64_t id) {
+    must(runtime::replace_state_file(config::cancel_path(session.run_dir, {.id = id}), "cancel\n"));
 }
 
 }  // namespace hb::hactl

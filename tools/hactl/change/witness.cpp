@@ -1,31 +1,27 @@
-#include "tools/hactl/change/witness.hpp"
-
+// `hactl witness add` and `remove`. They either propose their edit to both nodes, or write only
+// this node's files.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <cstdio>
 #include <iterator>
 #include <optional>
 #include <sstream>
-#include <thread>
 #include <utility>
 
-#include "common/config/host/load.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/witness_key.hpp"
-#include "daemons/control/client.hpp"
-#include "tools/hactl/change/first_files.hpp"
+#include "tools/hactl/change/commands.hpp"
 #include "tools/hactl/change/node_edits.hpp"
-#include "tools/hactl/commands.hpp"
-#include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/change/proposal.hpp"
+#include "tools/hactl/frame/terminal.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
-
 namespace {
 
 constexpr Duration kWitnessIsSetUpWithin = 15min;
@@ -36,11 +32,6 @@ struct NewWitness {
     std::string port;
     std::string key;  // empty: to be made
 };
-
-ExitCode no(const std::string& why, ExitCode code) {
-    fmt::print(stderr, "hactl witness: {}\n", why);
-    return code;
-}
 
 // HOST [PORT], or the line that the other node printed: [hb-witness add] HOST[,PORT] NODES KEY.
 std::optional<NewWitness> understand(std::vector<std::string> words) {
@@ -78,14 +69,6 @@ std::string with_line(const std::string& ha_cf, const std::string& line) {
     return fmt::format("{}{}\n{}\n", text, kWitnessComment, line);
 }
 
-// False: the file says that already.
-Result<bool> change_file(const std::string& path, const std::string& text, mode_t most) {
-    if (runtime::read_state_file(path).value_or(std::nullopt) == text) return false;
-    if (const auto done = runtime::rewrite_file(path, text, most); !done)
-        return std::unexpected(done.error());
-    return true;
-}
-
 std::string host_and_port(const config::WitnessHost& witness, char between) {
     return witness.port == config::WitnessHost{}.port
                ? witness.host
@@ -101,57 +84,137 @@ void print_removal_of_entry(const config::Loaded& old) {
         wire::witness_cluster(old.keys.witness));
 }
 
-// A script is not asked, and changes only this node's files.
-bool wants_to_apply(const WitnessOptions& options, const char* question) {
-    if (options.applies) return true;
-    if (!has_terminal() || ::isatty(STDOUT_FILENO) != 1 || options.config_dir != kConfigDir ||
-        !control::present_status(options.run_dir))
-        return false;
-    fmt::print("{}\n", question);
-    return ask_admin(/*is_sure=*/false).has_value();
-}
-
-ExitCode apply_witness_line(const WitnessOptions& options) {
-    std::fflush(stdout);
-    return run_apply(
-        {.run_dir = options.run_dir, .names = {"ha.cf"}, .config_dir = options.config_dir});
-}
-
 // What the status says for a moment may still stem from the key or the process before, and the
 // other node takes each step a little later.
-bool witness_comes_to(bool (*holds)(const ClusterStatus&), const std::string& run_dir,
-                      Duration patience, Duration steady) {
-    std::fflush(stdout);
+bool witness_comes_to(const Session& session, const Session::Goal& holds, Duration patience,
+                      Duration steady) {
     MonoTime since = runtime::now();
-    for (const MonoTime end = since + patience + steady; runtime::now() < end;
-         std::this_thread::sleep_for(100ms)) {
-        const auto status = control::present_status(run_dir);
-        if (!status || !holds(*status))
-            since = runtime::now();
-        else if (runtime::now() >= since + steady)
-            return true;
+    return poll_until(patience + steady, [&] {
+        const auto status = control::present_status(session.run_dir);
+        if (!status || !holds(*status)) since = runtime::now();
+        return runtime::now() >= since + steady;
+    });
+}
+
+// A new text of ha.cf, and the key that goes with it. The key is empty if the witness goes.
+class WitnessEdit {
+  public:
+    WitnessEdit(const Session& session, const std::string& line, const std::string& key)
+        : session_(session),
+          key_(key.empty() ? "" : key + "\n"),
+          edited_(with_line(original_, line)),
+          proposal_(session, proposed()) {}
+
+    [[nodiscard]] bool decide(const std::string& would) {
+        return session_.decide([&] {
+            if (edited_ != original_ || key_ != old_key_.value_or(""))
+                must(check_writable(key_file_));
+            Plan plan = session_.applies ? try_out() : Plan{};
+            plan.would = would;
+            return plan;
+        });
     }
-    return false;
-}
 
-ExitCode finish_adding(const WitnessOptions& options, const config::Loaded& old,
-                       const NewWitness& wanted) {
-    if (const ExitCode code = apply_witness_line(options); code != ExitCode::kDone) return code;
-    if (!await_witness(options.config_dir, options.run_dir, kWitnessIsSetUpWithin))
-        return ExitCode::kNotYet;
-    if (old.keys.witness != wanted.key) print_removal_of_entry(old);
-    return ExitCode::kDone;
-}
+    // A script is not asked, and changes only this node's files.
+    [[nodiscard]] bool is_for_both(const char* offer) {
+        if (session_.applies) return true;
+        if (::isatty(STDOUT_FILENO) != 1 || session_.config_dir != kConfigDir ||
+            !control::present_status(session_.run_dir))
+            return false;
+        // Each node may have an ha.cf of its own, and then the edit of this one is what is wanted.
+        if (const auto stop = stop_of([this] { std::ignore = try_out(); }))
+            fmt::print("An apply to both nodes would fail: {}\n", stop->what());
+        else if (session_.wants(offer))
+            return session_.decide([this] { return try_out(); });
+        fmt::print("The change is not applied; only the files of this node are edited.\n");
+        return false;
+    }
 
-ExitCode finish_removing(const WitnessOptions& options, const config::Loaded& old) {
-    if (const ExitCode code = apply_witness_line(options); code != ExitCode::kDone) return code;
-    if (!witness_comes_to([](const ClusterStatus& status) { return !status.witness; },
-                          options.run_dir, kWitnessIsLeftWithin, old.settings.deadtime))
-        return no("the nodes still rely on the witness, so keep it running: see 'hactl status'",
-                  ExitCode::kNotYet);
-    fmt::print("The nodes no longer use a witness.\n");
-    print_removal_of_entry(old);
-    return ExitCode::kDone;
+    [[nodiscard]] ExitCode apply() {
+        const ClusterStatus before = session_.status();
+        with_key_file(/*is_trial=*/false, [this] { proposal_.carry_out(); });
+        if (key_.empty()) ::unlink(key_file_.c_str());
+        return report_applied(session_, before, proposal_.outcome());
+    }
+
+    // With a line and no key the suite would not start. Returns whether a file has changed.
+    bool write_here() const {
+        expect_untouched();
+        const Uninterrupted both;
+        const bool has_new_key = !key_.empty() && key_ != old_key_.value_or("");
+        if (has_new_key) write_key(key_);
+        const auto written = edited_ == original_
+                                 ? Result<void>()
+                                 : runtime::rewrite_file(ha_cf_, edited_, ACCESSPERMS);
+        if (!written && has_new_key) write_key(old_key_.value_or(""));
+        must(written);
+        if (key_.empty()) write_key("");
+        if (has_new_key)
+            fmt::print("The secret key for the witness has been written to {}.\n", key_file_);
+        return has_new_key || edited_ != original_;
+    }
+
+  private:
+    [[nodiscard]] Proposed proposed() const {
+        Proposed wanted{.names = {"ha.cf"}, .may_repair = true, .if_wrong = ExitCode::kBadConfig};
+        if (edited_ != original_) wanted.texts.put({.name = "ha.cf", .text = edited_});
+        if (!key_.empty() && key_ != old_key_.value_or(""))
+            wanted.texts.put({.name = config::kWitnessKeyFile, .text = key_});
+        return wanted;
+    }
+
+    void expect_untouched() const {
+        if (must(text_of_file(ha_cf_)) != original_)
+            refuse("someone else has changed the file meanwhile, so nothing was changed");
+    }
+
+    [[nodiscard]] Plan try_out() {
+        expect_untouched();
+        Plan plan;
+        with_key_file(/*is_trial=*/true, [&] { plan = proposal_.try_out(); });
+        return plan;
+    }
+
+    void write_key(const std::string& text) const {
+        if (text.empty())
+            ::unlink(key_file_.c_str());
+        else
+            must(runtime::rewrite_file(key_file_, text, runtime::kClosedFile));
+    }
+
+    // hb-master sends a key only if its file exists. Without the line, that file has no effect.
+    void with_key_file(bool is_trial, const std::function<void()>& step) const {
+        if (old_key_ || key_.empty()) return step();
+        const Uninterrupted until_removed;
+        write_key(key_);
+        const auto stop = stop_of(step);
+        if (is_trial || (stop && stop->outcome)) write_key("");
+        if (stop) throw Stop(*stop);
+    }
+
+    const Session& session_;
+    std::string ha_cf_ = session_.config_dir + "/ha.cf";
+    std::string key_file_ = session_.config_dir + "/" + config::kWitnessKeyFile;
+    std::string original_ = must(text_of_file(ha_cf_), ExitCode::kBadConfig);
+    Result<std::string> old_key_ = text_of_file(key_file_);
+    std::string key_;
+    std::string edited_;
+    Proposal proposal_;
+};
+
+std::string checked_witness_line(const NewWitness& wanted, const config::Settings& settings) {
+    if (settings.nodes.size() != 2)
+        fail(ExitCode::kBadConfig,
+             fmt::format("a witness requires exactly two nodes, but ha.cf lists {}",
+                         settings.nodes.size()));
+    std::string line =
+        fmt::format("witness {}{}{}", wanted.host, wanted.port.empty() ? "" : " ", wanted.port);
+    for (const config::Diagnostic& d :
+         config::parse_ha_cf(with_line("", line)).diagnostics.sorted())
+        if (d.severity == config::Severity::kError)
+            fail(ExitCode::kUsage,
+                 fmt::format("the line '{}' would not be valid in ha.cf: {}", line, d.text));
+    return line;
 }
 
 }  // namespace
@@ -161,8 +224,8 @@ std::string witness_words(const std::string& config_dir) {
         config::load_directory(config_dir).settings.witness.value_or(config::WitnessHost{}), ' ');
 }
 
-bool await_witness(const std::string& config_dir, const std::string& run_dir, Duration patience) {
-    const config::Loaded loaded = config::load_directory(config_dir);
+bool await_witness(const Session& session, Duration patience) {
+    const config::Loaded loaded = config::load_directory(session.config_dir);
     if (!loaded.settings.witness) return true;
     const config::WitnessHost& witness = *loaded.settings.witness;
     fmt::print("Waiting for the witness {}. The nodes go on if you interrupt this.\n",
@@ -170,11 +233,11 @@ bool await_witness(const std::string& config_dir, const std::string& run_dir, Du
     const auto counts = [](const ClusterStatus& status) {
         return status.witness && status.witness->heard && status.witness->counts();
     };
-    if (witness_comes_to(counts, run_dir, patience, loaded.settings.deadtime)) {
+    if (witness_comes_to(session, counts, patience, loaded.settings.deadtime)) {
         fmt::print("The witness {} is in use.\n", witness.host);
         return true;
     }
-    if (const auto status = control::present_status(run_dir);
+    if (const auto status = control::present_status(session.run_dir);
         status && status->witness && status->witness->heard)
         fmt::print("The witness answers, but is not in use yet: see 'hactl status'.\n");
     else
@@ -186,109 +249,91 @@ bool await_witness(const std::string& config_dir, const std::string& run_dir, Du
     return false;
 }
 
-ExitCode run_witness_add(const WitnessOptions& options) {
-    std::optional<NewWitness> wanted = understand(options.words);
+ExitCode run_witness_add(const Session& session) {
+    std::optional<NewWitness> wanted = understand(session.names);
     if (!wanted)
-        return no(
-            "specify the witness's host name or address, optionally followed by a port. If you "
-            "have already added the witness on the other node, use the 'hactl witness add' command "
-            "that was printed there",
-            ExitCode::kUsage);
-    const std::string ha_cf = options.config_dir + "/ha.cf";
-    const auto text = runtime::read_state_file(ha_cf);
-    if (!text || !*text)
-        return no(text ? ha_cf + ": no such file" : text.error().text, ExitCode::kBadConfig);
-    const config::Loaded loaded = config::load_directory(options.config_dir);
-    if (loaded.settings.nodes.size() != 2)
-        return no(fmt::format("a witness requires exactly two nodes, but ha.cf lists {}",
-                              loaded.settings.nodes.size()),
-                  ExitCode::kBadConfig);
-    const std::string line =
-        fmt::format("witness {}{}{}", wanted->host, wanted->port.empty() ? "" : " ", wanted->port);
-    for (const config::Diagnostic& d :
-         config::parse_ha_cf(with_line("", line)).diagnostics.sorted())
-        if (d.severity == config::Severity::kError)
-            return no(fmt::format("the line '{}' would not be valid in ha.cf: {}", line, d.text),
-                      ExitCode::kUsage);
+        fail(ExitCode::kUsage,
+             "specify the witness's host name or address, optionally followed by a port. If you "
+             "have already added the witness on the other node, use the 'hactl witness add' "
+             "command that was printed there");
+    const std::string ha_cf = session.config_dir + "/ha.cf";
+    must(text_of_file(ha_cf), ExitCode::kBadConfig);
+    const config::Loaded old = config::load_directory(session.config_dir);
+    const std::string line = checked_witness_line(*wanted, old.settings);
     const bool is_first_node = wanted->key.empty();
-    const bool is_same_witness =
-        loaded.settings.witness && loaded.settings.witness->host == wanted->host;
-    if (is_first_node && is_same_witness && !options.new_key) wanted->key = loaded.keys.witness;
+    const bool is_same_witness = old.settings.witness && old.settings.witness->host == wanted->host;
+    if (is_first_node && is_same_witness && !session.new_key) wanted->key = old.keys.witness;
     if (wanted->key.empty()) wanted->key = wire::new_witness_key();
-    if (options.dry_run) {
-        fmt::print("Dry run: {} would have the line '{}', with {} key. Nothing has changed.\n",
-                   ha_cf, line, wanted->key == loaded.keys.witness ? "the same" : "a new");
+    WitnessEdit edit(session, line, wanted->key);
+    if (!edit.decide(fmt::format("{} would have the line '{}', with {} key", ha_cf, line,
+                                 wanted->key == old.keys.witness ? "the same" : "a new")))
         return ExitCode::kDone;
-    }
-    const std::string key_file = options.config_dir + "/" + config::kWitnessKeyFile;
-    const Result<bool> has_new_key =
-        change_file(key_file, wanted->key + "\n", runtime::kClosedFile);
-    if (!has_new_key) return no(has_new_key.error().text, ExitCode::kRefused);
-    const Result<bool> has_new_line = change_file(ha_cf, with_line(**text, line), ACCESSPERMS);
-    if (!has_new_line) return no(has_new_line.error().text, ExitCode::kRefused);
-    if (*has_new_line) fmt::print("The line '{}' has been written to {}.\n", line, ha_cf);
-    if (*has_new_key)
-        fmt::print("The secret key for the witness has been written to {}.\n", key_file);
-    if (!*has_new_line && !*has_new_key)
-        fmt::print("Nothing has changed: this witness is already configured on this node.\n");
-    if (!is_first_node) {
-        if (options.applies) return finish_adding(options, loaded, *wanted);
-        fmt::print("Now run on each node: hactl reload\n");
-        return ExitCode::kDone;
-    }
     const std::string words =
         fmt::format("{}{}{} {} {}", wanted->host, wanted->port.empty() ? "" : ",", wanted->port,
-                    fmt::join(loaded.settings.nodes, ","), wanted->key);
-    fmt::print(
-        "\nInstall the package ha-suite-witness on the witness host, then run there as root:\n\n"
-        "  hb-witness add {}\n\n",
-        words);
-    if (wants_to_apply(options,
-                       "When you have done that, this node's ha.cf can be applied to both nodes."))
-        return finish_adding(options, loaded, *wanted);
-    fmt::print(
-        "If both nodes use the same ha.cf, finish by running on this node:\n\n"
-        "  hactl apply ha.cf\n\n"
-        "If each node has a different ha.cf, run this command on the other node instead:\n\n"
-        "  hactl witness add {}\n\n"
-        "That command tells you how to finish.\n",
-        words);
+                    fmt::join(old.settings.nodes, ","), wanted->key);
+    if (is_first_node)
+        fmt::print(
+            "Install the package ha-suite-witness on the witness host, then run there as root:\n\n"
+            "  hb-witness add {}\n\n",
+            words);
+    if ((is_first_node || session.applies) &&
+        edit.is_for_both(
+            "When you have done that, this node's ha.cf can be applied to both nodes.")) {
+        if (const ExitCode code = edit.apply(); code != ExitCode::kDone) return code;
+        if (!await_witness(session, kWitnessIsSetUpWithin)) return ExitCode::kNotYet;
+        if (old.keys.witness != wanted->key) print_removal_of_entry(old);
+        return ExitCode::kDone;
+    }
+    if (edit.write_here())
+        fmt::print("The line '{}' has been written to {}.\n", line, ha_cf);
+    else
+        fmt::print("Nothing has changed: this witness is already configured on this node.\n");
+    if (is_first_node)
+        fmt::print(
+            "If both nodes use the same ha.cf, finish by running on this node:\n\n"
+            "  hactl apply ha.cf\n\n"
+            "If each node has a different ha.cf, run this command on the other node instead:\n\n"
+            "  hactl witness add {}\n\n"
+            "That command tells you how to finish.\n",
+            words);
+    else
+        fmt::print("Now run on each node: hactl reload\n");
     return ExitCode::kDone;
 }
 
-ExitCode run_witness_remove(const WitnessOptions& options) {
-    const std::string ha_cf = options.config_dir + "/ha.cf";
-    const auto read = runtime::read_state_file(ha_cf);
-    if (!read) return no(read.error().text, ExitCode::kBadConfig);
-    const std::optional<std::string>& text = *read;
-    if (!text) return no(ha_cf + ": no such file", ExitCode::kBadConfig);
-    const config::Loaded old = config::load_directory(options.config_dir);
-    if (!config::parse_ha_cf(*text).settings.witness && !text->contains(kWitnessAside)) {
-        if (options.applies && !options.dry_run) return finish_removing(options, old);
+ExitCode run_witness_remove(const Session& session) {
+    const std::string ha_cf = session.config_dir + "/ha.cf";
+    const std::string text = must(text_of_file(ha_cf), ExitCode::kBadConfig);
+    const config::Loaded old = config::load_directory(session.config_dir);
+    if (!config::parse_ha_cf(text).settings.witness && !text.contains(kWitnessAside) &&
+        !session.applies) {
         fmt::print("Nothing has changed: no witness is configured in {}.\n", ha_cf);
         return ExitCode::kDone;
     }
-    if (options.dry_run) {
-        fmt::print(
-            "Dry run: the witness would be removed from {}, and its key deleted. Nothing has "
-            "changed.\n",
-            ha_cf);
+    WitnessEdit edit(session, "", "");
+    if (!edit.decide(
+            fmt::format("the witness would be removed from {}, and its key deleted", ha_cf)))
+        return ExitCode::kDone;
+    if (edit.is_for_both(
+            "This node's ha.cf can now be applied to both nodes, without the witness.")) {
+        if (const ExitCode code = edit.apply(); code != ExitCode::kDone) return code;
+        const auto is_gone = [](const ClusterStatus& status) { return !status.witness; };
+        if (!witness_comes_to(session, is_gone, kWitnessIsLeftWithin, old.settings.deadtime))
+            fail(ExitCode::kNotYet,
+                 "the nodes still rely on the witness, so keep it running: see 'hactl status'");
+        fmt::print("The nodes no longer use a witness.\n");
+        print_removal_of_entry(old);
         return ExitCode::kDone;
     }
-    // The line goes first: with a line and no key the suite would not start.
-    if (const auto done = change_file(ha_cf, with_line(*text, ""), ACCESSPERMS); !done)
-        return no(done.error().text, ExitCode::kRefused);
-    ::unlink((options.config_dir + "/" + config::kWitnessKeyFile).c_str());
-    fmt::print("The witness has been removed from {}, and the witness key has been deleted.\n",
-               ha_cf);
-    if (wants_to_apply(options, "This node's ha.cf can now be applied to both nodes."))
-        return finish_removing(options, old);
+    edit.write_here();
     fmt::print(
+        "The witness has been removed from {}, and the witness key has been deleted.\n"
         "Now run on this node: hactl apply ha.cf\n"
         "Wait until the witness has disappeared from 'hactl status' on both nodes. Then, on the "
         "witness\n"
         "host, look up this cluster's name with 'hb-witness list' and run: hb-witness remove "
-        "NAME\n");
+        "NAME\n",
+        ha_cf);
     return ExitCode::kDone;
 }
 

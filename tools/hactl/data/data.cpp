@@ -1,56 +1,55 @@
 #include "tools/hactl/data/data.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
-#include <thread>
 
 #include "common/config/host/load.hpp"
-#include "common/runtime/system_clock.hpp"
 #include "common/status/data_problems.hpp"
-#include "daemons/control/client.hpp"
 #include "tools/control/names.hpp"
-#include "tools/hactl/frame/consent.hpp"
 #include "tools/hactl/show/json.hpp"
 #include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {
 namespace {
 
-using control::ExitCode;
+// The node whose copy it is says what is at stake. Returns nothing in a dry run.
+std::optional<ipc::AdminRequest> change_data(const Session& session, const ClusterStatus& before,
+                                             ipc::RequestKind kind, Consent consent) {
+    const GroupSummary* const group = must(control::find_group(before, session.group));
+    if (std::ranges::count(before.data, group->name, &DataSummary::group) == 0)
+        refuse(fmt::format("{} has no replicated data", group->shown()));
+    ipc::AdminRequest request = request_about(group->name, kind, /*acts=*/false);
+    request.node = must(control::find_node_if_named(before, session.node));
+    if (!session.decide([&] { return Plan{session.request(request) + "\n", consent}; }))
+        return std::nullopt;
+    request.force = true;
+    session.request(request);
+    return request;
+}
 
-constexpr Duration kLookAtDataAgain = 50ms;
-
-ExitCode wait_for_force(control::Client& client, const ClusterStatus& before,
-                        const GroupSummary& group, std::optional<NodeId> node, Duration patience) {
-    const MonoTime until = runtime::now() + patience;
-    for (;; std::this_thread::sleep_for(kLookAtDataAgain)) {
-        const auto status = client.status();
-        if (!status) return data_fails(status.error());
-        const auto now = std::ranges::find(status->groups, group.name, &GroupSummary::name);
-        if (now == status->groups.end()) return ExitCode::kNotYet;
-        const bool is_written = is_forced(before, *status, group.name, node);
-        if (is_written && now->state == GroupState::kRunning && now->owner) {
-            fmt::print("{} runs on {}.\n", group.shown(), name_of(*status, *now->owner));
-            return ExitCode::kDone;
-        }
-        if (is_written && now->is_stopped) return ExitCode::kDone;
-        if (runtime::now() < until) continue;
-        return data_fails(
-            {ExitCode::kNotYet, is_written
-                                    ? fmt::format("this node's copy of the data is now marked as "
-                                                  "up to date. The group {} is not running yet: {}",
-                                                  group.shown(), now->reason)
-                                    : "the decision to use this node's copy of the data has not "
-                                      "been saved to disk yet. See 'journalctl -u ha-suite'"});
-    }
+void wait_for_force(const Session& session, const ClusterStatus& before,
+                    const ipc::AdminRequest& request) {
+    std::string missing =
+        "the decision to use this node's copy of the data has not been saved to disk yet. See "
+        "'journalctl -u ha-suite'";
+    const auto is_over = [&](const ClusterStatus& now) {
+        const GroupSummary* const group =
+            must(control::find_group(now, request.group), ExitCode::kNotYet);
+        if (!is_forced(before, now, group->name, request.node)) return false;
+        missing = fmt::format(
+            "this node's copy of the data is now marked as up to date. The group {} is not running "
+            "yet: {}",
+            group->shown(), group->reason);
+        if (group->state != GroupState::kRunning || !group->owner) return group->is_stopped;
+        fmt::print("{} runs on {}.\n", group->shown(), name_of(now, *group->owner));
+        return true;
+    };
+    if (!session.await(session.patience(), is_over)) fail(ExitCode::kNotYet, missing);
 }
 
 // A wish that has expired leaves the servers as they were.
-ExitCode wait_for_restart(const DataOptions& options, const ClusterStatus& before,
-                          const GroupName& group) {
+void wait_for_restart(const Session& session, const ClusterStatus& before, const GroupName& group) {
     const auto was_running = [&](std::uint64_t server) {
         return std::ranges::any_of(before.data, [&](const DataSummary& data) {
             return std::ranges::any_of(data.copies, [&](const CopySummary& copy) {
@@ -76,23 +75,15 @@ ExitCode wait_for_restart(const DataOptions& options, const ClusterStatus& befor
                                           name_of(now, copy.node), copy.report->server.no_restart);
         return !refused.empty() || std::ranges::all_of(now.data, is_restarted);
     };
-    if (!await_status(options.run_dir, std::chrono::seconds(options.timeout), is_over))
-        return data_fails(
-            {ExitCode::kNotYet,
-             "the restart is not complete: see 'hactl status'. A primary that has "
-             "not been restarted yet waits for its replica, for five minutes at most"});
-    if (!refused.empty()) return data_fails(refusal(refused).error());
+    if (!session.await(session.patience(), is_over))
+        fail(ExitCode::kNotYet,
+             "the restart is not complete: see 'hactl status'. A primary that has not been "
+             "restarted yet waits for its replica, for five minutes at most");
+    refuse_if(refused);
     fmt::print("The servers have been restarted.\n");
-    return ExitCode::kDone;
 }
 
 }  // namespace
-
-ExitCode data_fails(const control::Trouble& trouble) {
-    std::fflush(stdout);
-    fmt::print(stderr, "hactl data: {}\n", trouble.text);
-    return trouble.code;
-}
 
 bool is_forced(const ClusterStatus& before, const ClusterStatus& now, const GroupName& group,
                std::optional<NodeId> node) {
@@ -104,110 +95,64 @@ bool is_forced(const ClusterStatus& before, const ClusterStatus& now, const Grou
     });
 }
 
-std::unexpected<control::Trouble> refusal(const std::string& why) {
-    return std::unexpected(control::Trouble{ExitCode::kRefused, "refused: " + why});
-}
-
 ipc::AdminRequest request_about(const GroupName& group, ipc::RequestKind kind, bool acts) {
     return {.kind = kind, .scope = ipc::Scope::kGroup, .group = group, .target = {}, .force = acts};
 }
 
-control::Outcome<std::string> ask_suite(const std::string& run_dir,
-                                        const ipc::AdminRequest& request) {
-    auto client = control::Client::connect(run_dir);
-    if (!client) return std::unexpected(client.error());
-    const auto answer = client->request(request);
-    if (!answer) return std::unexpected(answer.error());
-    if (!answer->ok) return refusal(answer->text);
-    return answer->text;
-}
-
-bool await_status(const std::string& run_dir, Duration patience,
-                  const std::function<bool(const ClusterStatus&)>& is_wanted) {
-    std::fflush(stdout);
-    for (const MonoTime end = runtime::now() + patience; runtime::now() < end;
-         std::this_thread::sleep_for(kLookAtDataAgain))
-        if (const auto now = control::present_status(run_dir); now && is_wanted(*now)) return true;
-    return false;
-}
-
-control::Outcome<OwnDatabase> own_database(const DataOptions& options) {
-    if (::geteuid() != 0) return refusal("this command must be run as root");
-    auto client = control::Client::connect(options.run_dir);
-    if (!client) return std::unexpected(client.error());
-    const auto status = client->status();
-    if (!status) return std::unexpected(status.error());
-    const auto group = control::find_group(*status, options.group);
-    if (!group) return refusal(group.error());
+OwnDatabase own_database(const Session& session) {
+    const ClusterStatus status = session.reported_status();
+    const GroupSummary* const group = must(control::find_group(status, session.group));
     const config::Loaded loaded =
-        config::load_directory(options.config_dir, name_of(*status, status->self));
+        config::load_directory(session.config_dir, name_of(status, status.self));
     std::vector<config::DataSpec> specs = config::data_specs(loaded.settings);
-    std::erase_if(specs,
-                  [&](const config::DataSpec& spec) { return spec.group != (*group)->name; });
+    std::erase_if(specs, [&](const config::DataSpec& spec) { return spec.group != group->name; });
     if (specs.size() != 1 || &specs.front().row() != &config::kPostgresqlRow)
-        return refusal(fmt::format(
+        refuse(fmt::format(
             "this command needs a group whose only replicated data is a PostgreSQL database, and "
             "{} in {}/haresources is none",
-            (*group)->shown(), options.config_dir));
-    if (!specs.front().nodes.contains(status->self))
-        return refusal("this node keeps no copy of the database");
-    return OwnDatabase{*status, loaded.settings, specs.front()};
+            group->shown(), session.config_dir));
+    if (!specs.front().nodes.contains(status.self))
+        refuse("this node keeps no copy of the database");
+    return OwnDatabase{status, loaded.settings, specs.front()};
 }
 
-ExitCode run_data(const DataOptions& options) {
-    auto client = control::Client::connect(options.run_dir);
-    if (!client) return data_fails(client.error());
-    const auto status = client->status();
-    if (!status) return data_fails(status.error());
+ExitCode run_data(const Session& session) {
+    const ClusterStatus status = session.status();
     Problems problems;
-    for (const DataSummary& data : status->data)
-        add_data_problems(*status, data, problems);
-    const bool has_primaries = std::ranges::all_of(status->data, [&](const DataSummary& data) {
-        const auto group = std::ranges::find(status->groups, data.group, &GroupSummary::name);
-        return data.primary() != nullptr || (group != status->groups.end() && group->is_stopped);
+    for (const DataSummary& data : status.data)
+        add_data_problems(status, data, problems);
+    const bool has_primaries = std::ranges::all_of(status.data, [&](const DataSummary& data) {
+        const auto group = std::ranges::find(status.groups, data.group, &GroupSummary::name);
+        return data.primary() != nullptr || (group != status.groups.end() && group->is_stopped);
     });
-    fmt::print("{}", options.json ? data_json(*status) + "\n" : show_data(*status, problems));
+    fmt::print("{}", session.json ? data_json(status) + "\n" : show_data(status, problems));
     return problems.empty() && has_primaries ? ExitCode::kDone : ExitCode::kTrouble;
 }
 
-ExitCode run_data_change(const DataOptions& options, ipc::RequestKind kind) {
-    auto client = control::Client::connect(options.run_dir);
-    if (!client) return data_fails(client.error());
-    const auto before = client->status();
-    if (!before) return data_fails(before.error());
-    const auto group = control::find_group(*before, options.group);
-    if (!group) return data_fails({ExitCode::kRefused, "refused: " + group.error()});
-    if (std::ranges::find(before->data, (*group)->name, &DataSummary::group) == before->data.end())
-        return data_fails({ExitCode::kRefused,
-                           fmt::format("refused: {} has no replicated data", (*group)->shown())});
-    ipc::AdminRequest request = request_about((*group)->name, kind, false);
-    const auto node = control::find_node_if_named(*before, options.node);
-    if (!node) return data_fails(refusal(node.error()).error());
-    request.node = *node;
-    const auto stake = client->request(request);
-    if (!stake) return data_fails(stake.error());
-    if (!stake->ok) return data_fails({ExitCode::kRefused, "refused: " + stake->text});
-    fmt::print("{}\n", stake->text);
-    if (options.dry_run) return ExitCode::kDone;
-    const bool is_restart = kind == ipc::RequestKind::kDataRestart;
-    if (const auto agreed = ask_admin(options.is_sure || is_restart); !agreed)
-        return data_fails(agreed.error());
-    // The admin may have thought for long, and agreed to something else than is at stake now.
-    const auto again = client->request(request);
-    if (!again) return data_fails(again.error());
-    if (again->text != stake->text)
-        return data_fails(
-            {ExitCode::kRefused,
-             "the state of the cluster has changed in the meantime; run the command again"});
-    request.force = true;
-    const auto done = client->request(request);
-    if (!done) return data_fails(done.error());
-    if (!done->ok) return data_fails({ExitCode::kRefused, "refused: " + done->text});
-    if (kind == ipc::RequestKind::kDataForce)
-        return wait_for_force(*client, *before, **group, request.node,
-                              std::chrono::seconds(options.timeout));
-    if (is_restart) return wait_for_restart(options, *before, (*group)->name);
-    fmt::print("The rebuild has begun; 'hactl data' shows its progress.\n");
+ExitCode run_data_rebuild(const Session& session) {
+    using enum ipc::RequestKind;
+    if (change_data(session, session.status(),
+                    session.deletes_first ? kDataRebuildInPlace : kDataRebuild,
+                    Consent::kDataAtStake))
+        fmt::print("The rebuild has begun; 'hactl data' shows its progress.\n");
+    return ExitCode::kDone;
+}
+
+ExitCode run_data_force(const Session& session) {
+    // This is the way out of every trouble, so a node that never reports must not block it.
+    const ClusterStatus first = session.status();
+    const ClusterStatus before = session.await(10s, has_all_reports).value_or(first);
+    if (const auto made =
+            change_data(session, before, ipc::RequestKind::kDataForce, Consent::kDataAtStake))
+        wait_for_force(session, before, *made);
+    return ExitCode::kDone;
+}
+
+ExitCode run_data_restart(const Session& session) {
+    const ClusterStatus before = session.reported_status();
+    if (const auto made =
+            change_data(session, before, ipc::RequestKind::kDataRestart, Consent::kNone))
+        wait_for_restart(session, before, made->group);
     return ExitCode::kDone;
 }
 

@@ -1,18 +1,19 @@
 // `hactl data remove`: takes a database out of the suite, and gives it back to the distribution.
 #include <fmt/format.h>
-#include <unistd.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
 
+#include "common/base/secret_values.hpp"
 #include "common/base/text.hpp"
 #include "common/runtime/program.hpp"
-#include "common/runtime/state_file.hpp"
-#include "common/runtime/system_clock.hpp"
-#include "tools/hactl/change/apply.hpp"
+#include "tools/hactl/change/proposal.hpp"
 #include "tools/hactl/data/data.hpp"
-#include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/data/other_copies.hpp"
+#include "tools/hactl/frame/errand.hpp"
 #include "tools/hactl/host/ask_driver.hpp"
+#include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
 
 namespace hb::hactl {
@@ -32,8 +33,7 @@ std::string commented_out(std::string_view text, const std::set<unsigned>& lines
     return edited;
 }
 
-control::Outcome<config::FileSet> files_without(const OwnDatabase& database,
-                                                const std::string& config_dir) {
+config::FileSet files_without(const OwnDatabase& database, const std::string& config_dir) {
     const config::Settings& settings = database.settings;
     const auto group =
         std::ranges::find(settings.groups, database.spec.group, &config::Group::name);
@@ -46,60 +46,40 @@ control::Outcome<config::FileSet> files_without(const OwnDatabase& database,
     for (const config::HealthCheck& check : settings.health)
         if (!check.groups.empty() && std::ranges::all_of(check.groups, is_group))
             of_ha_cf.insert(check.position.line);
-    config::FileSet files;
-    for (const std::string name : {"ha.cf", "haresources"}) {
-        const auto text = runtime::read_state_file(fmt::format("{}/{}", config_dir, name));
-        if (!text || !*text) return refusal(fmt::format("{}/{} cannot be read", config_dir, name));
-        files.put({.name = name,
-                   .text = name == "ha.cf" ? commented_out(**text, of_ha_cf, false)
-                                           : commented_out(**text, {group->position.line}, true),
-                   .edited_ms = (runtime::wall_time().seconds * 1000) + 999});
-    }
-    return files;
-}
-
-control::Outcome<void> apply_removal(const DataOptions& options, const config::FileSet& files,
-                                     bool dry_run) {
-    auto client = control::Client::connect(options.run_dir);
-    if (!client) return std::unexpected(client.error());
-    const auto status = client->status();
-    if (!status) return std::unexpected(status.error());
-    const auto outcome = apply_files(*client, *status,
-                                     {.run_dir = options.run_dir,
-                                      .names = {"ha.cf", "haresources"},
-                                      .dry_run = dry_run,
-                                      .config_dir = options.config_dir,
-                                      .is_sure = true,
-                                      .texts = files});
-    if (!outcome) return std::unexpected(outcome.error());
-    if (outcome->ok) return {};
-    for (const ReloadFinding& finding : outcome->findings)
-        if (finding.severity == Severity::kError)
-            fmt::print(stderr, "{}: {}\n", finding.at, finding.text);
-    return refusal(outcome->text);
-}
-
-// Nothing looks after the other copies afterwards, and a major upgrade deletes them.
-control::Outcome<void> await_other_copies(const DataOptions& options, const OwnDatabase& database) {
-    std::string weakness;
-    const auto has_none = [&](const ClusterStatus& now) {
-        weakness.clear();
-        for (const DataSummary& data : now.data)
-            for (const CopySummary& copy : data.copies)
-                if (data.group == database.spec.group && copy.node != now.self && copy.report)
-                    weakness += copy.report->weakness;
-        return weakness.empty();
+    const auto without = [&](const std::string& name, const std::set<unsigned>& lines) {
+        const std::string text = must(text_of_file(config_dir + "/" + name));
+        return config::SharedFile{.name = name,
+                                  .text = commented_out(text, lines, name == "haresources")};
     };
-    if (await_status(options.run_dir, 60s, has_none) || weakness.empty()) return {};
-    return refusal(weakness + ". Try again later, or see 'hactl status'");
+    return {.files = {without("ha.cf", of_ha_cf), without("haresources", {group->position.line})}};
+}
+
+// Nothing looks after the other copies afterwards, and a major upgrade deletes them. Returns what
+// the admin has to know about those that cannot be asked.
+std::string await_other_copies(const Session& session, const DataName& name) {
+    std::string left = "ha-suite does not answer";
+    std::string unasked;
+    const auto are_done = [&](const ClusterStatus& now) {
+        const auto data = std::ranges::find(now.data, name, &DataSummary::name);
+        if (data == now.data.end()) refuse("the database has been removed from haresources");
+        left = work_left_on_other_copies(now, *data);
+        for (const CopySummary& copy : data->copies)
+            if (const NodeSummary& node = now.nodes.at(rank(copy.node));
+                left.empty() && !node.in_view)
+                unasked += node.name +
+                           " is unreachable. WAL that it has not archived stays missing from the "
+                           "archive.\n";
+        return left.empty();
+    };
+    if (!session.await(session.patience(), are_done))
+        refuse(left + ". Try again later, or see 'hactl status'");
+    return unasked;
 }
 
 // D27: the replica will lack all later writes, and must not pass for in sync if the database is
 // added again.
-control::Outcome<void> go_on_alone(const DataOptions& options, const OwnDatabase& database) {
-    const auto request = request_about(database.spec.group, ipc::RequestKind::kDataPart, true);
-    if (const auto answer = ask_suite(options.run_dir, request); !answer)
-        return std::unexpected(answer.error());
+void go_on_alone(const Session& session, const OwnDatabase& database) {
+    session.request(request_about(database.spec.group, ipc::RequestKind::kDataPart, true));
     const auto is_alone = [&](const ClusterStatus& now) {
         return std::ranges::all_of(now.data, [&](const DataSummary& data) {
             return data.group != database.spec.group ||
@@ -109,13 +89,13 @@ control::Outcome<void> go_on_alone(const DataOptions& options, const OwnDatabase
                     }));
         });
     };
-    if (await_status(options.run_dir, 10s, is_alone)) return {};
-    return refusal("the primary cannot go on without its replica: see 'hactl status'");
+    if (!session.await(10s, is_alone))
+        refuse("the primary cannot go on without its replica: see 'hactl status'");
 }
 
-control::Outcome<void> give_back(const config::DataSpec& spec) {
+void give_back(const config::DataSpec& spec) {
     const std::string unit = unit_of_database(spec);
-    const bool has_unit = !unit.empty() && ::access("/run/systemd/system", F_OK) == 0;
+    const bool has_unit = !unit.empty() && has_systemd();
     const auto systemctl = [](std::vector<std::string> words) {
         words.insert(words.begin(), {"systemctl", "--quiet"});
         return runtime::run_program(std::move(words)) == 0;
@@ -128,70 +108,114 @@ control::Outcome<void> give_back(const config::DataSpec& spec) {
     };
     if (!run_driver({"release"}, spec) || (has_unit && !start_unit()) ||
         !run_driver({"forget"}, spec))
-        return std::unexpected(control::Trouble{
-            ExitCode::kNotYet,
-            fmt::format("ha-suite no longer manages the database, but has not given it back. When "
-                        "the cause is repaired, run 'hactl data remove {}'",
-                        spec.name)});
+        fail(ExitCode::kNotYet,
+             fmt::format("ha-suite no longer manages the database, but has not given it back. When "
+                         "the cause is repaired, run 'hactl data remove {}'",
+                         spec.name));
     fmt::print("{} runs on this host without ha-suite{}.\n", spec.name,
                has_unit ? ", as " + unit : ", and nothing starts it at boot");
-    return {};
+}
+
+// The note keeps the resource's arguments, because haresources is about to lose them.
+config::ErrandNote note_of_removal(const Session& session, const DataName& name,
+                                   const std::string& arguments) {
+    return {"remove " + name, "data remove " + log::without_secret_values(session.group),
+            arguments};
+}
+
+std::string arguments_of_data(const OwnDatabase& database) {
+    const auto group =
+        std::ranges::find(database.settings.groups, database.spec.group, &config::Group::name);
+    return fmt::to_string(
+        fmt::join(std::ranges::find_if(group->resources, config::is_replicated)->args, "::"));
+}
+
+config::DataSpec spec_of_arguments(std::string_view arguments, const config::Settings& settings) {
+    config::Resource resource;
+    while (!arguments.empty()) {
+        const std::size_t end = std::min(arguments.find("::"), arguments.size());
+        resource.args.emplace_back(arguments.substr(0, end));
+        arguments.remove_prefix(std::min(end + 2, arguments.size()));
+    }
+    return must(config::parse_data_spec(resource, settings));
+}
+
+void await_stopped_server(const config::DataSpec& spec, Duration patience) {
+    poll_until(patience, [&] {
+        const auto copy = status_of_copy(spec, "");
+        return copy && copy->role == DataRole::kStopped;
+    });
 }
 
 // An earlier call was interrupted, or an admin has deleted the line.
-control::Outcome<void> give_back_unlisted(const DataOptions& options) {
-    if (::geteuid() != 0) return refusal("this command must be run as root");
-    config::Resource resource;
-    for (std::string_view rest = options.group; !rest.empty();) {
-        const std::size_t end = std::min(rest.find("::"), rest.size());
-        resource.args.emplace_back(rest.substr(0, end));
-        rest.remove_prefix(std::min(end + 2, rest.size()));
-    }
-    const auto spec = config::parse_data_spec(resource, {});
-    if (!spec) return refusal(spec.error().text);
-    if (const auto status = control::present_status(options.run_dir);
-        status && std::ranges::count(status->data, spec->name, &DataSummary::name) > 0)
-        return refusal(fmt::format("haresources still has {}. Name its group instead", spec->name));
-    fmt::print("{} will be started on this host, without ha-suite.\n", spec->name);
-    if (options.dry_run) return {};
-    if (auto agreed = ask_admin(options.is_sure); !agreed) return agreed;
-    return give_back(*spec);
+void give_back_unlisted(const Session& session, const config::DataSpec& spec,
+                        const std::string& arguments) {
+    constexpr Duration kLineLeavesWithin = 10s;
+    const auto is_unlisted = [&] {
+        const auto status = session.status_if_running();
+        return !status || std::ranges::count(status->data, spec.name, &DataSummary::name) == 0;
+    };
+    const auto plan = [&] {
+        if (!poll_until(kLineLeavesWithin, is_unlisted))
+            refuse(fmt::format("haresources still has {}. Name its group instead", spec.name));
+        return Plan{spec.name + " will be started on this host, without ha-suite.\n",
+                    Consent::kNeeded};
+    };
+    if (!session.decide(plan)) return;
+    const Errand errand(session, note_of_removal(session, spec.name, arguments));
+    // The server may also run because the earlier call has started it already.
+    await_stopped_server(spec, kLineLeavesWithin);
+    give_back(spec);
 }
 
-control::Outcome<void> remove_database(const DataOptions& options) {
-    if (options.group.starts_with(fmt::format("{}::", config::kPostgresqlRow.name)))
-        return give_back_unlisted(options);
-    const auto database = own_database(options);
-    if (!database) return std::unexpected(database.error());
-    const auto asked = ask_suite(
-        options.run_dir, request_about(database->spec.group, ipc::RequestKind::kDataPart, false));
-    if (!asked) return std::unexpected(asked.error());
-    if (auto done = await_other_copies(options, *database); !done) return done;
-    const auto files = files_without(*database, options.config_dir);
-    if (!files) return std::unexpected(files.error());
-    if (auto tried = apply_removal(options, *files, true); !tried) return tried;
-    fmt::print(
-        "The group {} will be stopped, with its addresses, and its lines in ha.cf and haresources "
-        "become comments. The database is then started on this host with its own settings. The "
-        "other nodes keep their copies, stopped.\n",
-        options.group);
-    if (options.dry_run) return {};
-    if (auto agreed = ask_admin(options.is_sure); !agreed) return agreed;
-    if (auto alone = go_on_alone(options, *database); !alone) return alone;
-    if (auto applied = apply_removal(options, *files, false); !applied) return applied;
-    std::ignore =
-        await_status(options.run_dir, database->spec.times.stop + 10s, [&](const ClusterStatus&) {
-            const auto copy = status_of_copy(database->spec, options.config_dir);
-            return copy && copy->role == DataRole::kStopped;
-        });
-    return give_back(database->spec);
+void remove_database(const Session& session) {
+    OwnDatabase database;
+    std::optional<Proposal> proposal;
+    const auto plan = [&] {
+        database = own_database(session);
+        session.request(request_about(database.spec.group, ipc::RequestKind::kDataPart, false));
+        const std::string unasked = await_other_copies(session, database.spec.name);
+        proposal.emplace(session, Proposed{files_without(database, session.config_dir),
+                                           {"ha.cf", "haresources"}});
+        const Plan tried = proposal->try_out();
+        return Plan{
+            .consequences = fmt::format(
+                "The group {} will be stopped, with its addresses, and its lines in ha.cf and "
+                "haresources become comments. The database is then started on this host with its "
+                "own settings. The other nodes keep their copies, stopped.\n{}",
+                session.group, unasked),
+            .consent = unasked.empty() ? Consent::kNeeded : Consent::kDataAtStake,
+            .terms = tried.terms.value_or("") + unasked};
+    };
+    if (!session.decide(plan)) return;
+    Errand errand(session,
+                  note_of_removal(session, database.spec.name, arguments_of_data(database)));
+    go_on_alone(session, database);
+    const auto stop = stop_of([&] { proposal->carry_out(); });
+    if (!stop || stop->code != ExitCode::kRefused) errand.must_finish();
+    if (stop) throw Stop(*stop);
+    await_stopped_server(database.spec, database.spec.times.stop + 10s);
+    give_back(database.spec);
 }
 
 }  // namespace
 
-ExitCode run_data_remove(const DataOptions& options) {
-    const auto done = remove_database(options);
-    return done ? ExitCode::kDone : data_fails(done.error());
+ExitCode run_data_remove(const Session& session) {
+    const bool names_database =
+        session.group.starts_with(fmt::format("{}::", config::kPostgresqlRow.name));
+    const auto begun = unfinished(session, note_of_removal(session, {}, {}).command);
+    if (names_database || begun) {
+        const config::Settings settings = config::load_directory(session.config_dir).settings;
+        const std::string arguments = begun ? begun->detail : session.group;
+        const config::DataSpec spec = spec_of_arguments(arguments, settings);
+        if (names_database || std::ranges::count(config::data_specs(settings), spec.name,
+                                                 &config::DataSpec::name) == 0) {
+            give_back_unlisted(session, spec, arguments);
+            return ExitCode::kDone;
+        }
+    }
+    remove_database(session);
+    return ExitCode::kDone;
 }
 
 }  // namespace hb::hactl

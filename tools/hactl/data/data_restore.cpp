@@ -1,143 +1,144 @@
 // `hactl data restore`: the database goes back to an earlier state. The backup is recovered beside
 // the running database, so a restore that fails has changed nothing.
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 
 #include "common/compat/releases.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/group_down.hpp"
-#include "tools/hactl/commands.hpp"
+#include "common/status/verdict.hpp"
+#include "tools/control/names.hpp"
 #include "tools/hactl/data/data.hpp"
 #include "tools/hactl/data/restore_rival.hpp"
-#include "tools/hactl/frame/consent.hpp"
-#include "tools/hactl/frame/uninterrupted.hpp"
+#include "tools/hactl/frame/errand.hpp"
 #include "tools/hactl/host/ask_driver.hpp"
 #include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {
 namespace {
 
-control::Outcome<void> expect_place_for_restore(const ClusterStatus& status, const DataName& name) {
+void expect_place_for_restore(const ClusterStatus& status, const DataName& name) {
     const auto data = std::ranges::find(status.data, name, &DataSummary::name);
-    if (data == status.data.end()) return refusal("the database has been removed from haresources");
+    if (data == status.data.end()) refuse("the database has been removed from haresources");
     if (const CopySummary* const primary = data->primary();
         primary != nullptr && primary->node != status.self)
-        return refusal(fmt::format("run this command on the primary, which is {}",
-                                   name_of(status, primary->node)));
+        refuse(fmt::format("run this command on the primary, which is {}",
+                           name_of(status, primary->node)));
     for (const CopySummary& copy : data->copies)
         if (copy.report && !keeps_group_files(status.nodes.at(rank(copy.node)).release))
-            return refusal(fmt::format(
+            refuse(fmt::format(
                 "{0} runs an older version of ha-suite, which would overwrite its newer data. "
                 "Upgrade {0} first",
                 name_of(status, copy.node)));
-    return {};
+    expect_no_change(status);
 }
 
 // The suite accepts this once it has seen that the primary has stopped.
-control::Outcome<void> declare_wanted(const DataOptions& options, const OwnDatabase& database) {
-    const auto request = request_about(database.spec.group, ipc::RequestKind::kDataForce, true);
-    std::string refused;
-    const auto accepted = await_status(options.run_dir, 30s, [&](const ClusterStatus&) {
-        const auto answer = ask_suite(options.run_dir, request);
-        if (!answer) refused = answer.error().text;
-        return answer.has_value();
-    });
-    const auto is_saved = [&](const ClusterStatus& now) {
-        return is_forced(database.status, now, database.spec.group);
+void declare_wanted(const Session& session, const ClusterStatus& before, const GroupName& group) {
+    std::optional<Stop> refused;
+    const auto is_accepted = [&] {
+        refused = stop_of(
+            [&] { session.request(request_about(group, ipc::RequestKind::kDataForce, true)); });
+        return !refused;
     };
-    if (accepted && await_status(options.run_dir, 30s, is_saved)) return {};
-    return std::unexpected(control::Trouble{
-        ExitCode::kNotYet,
-        fmt::format("the restored data is in place, but the cluster has not accepted it ({1}). Run "
-                    "'hactl data force {0}', and then 'hactl maintenance off {0}'",
-                    options.group, refused)});
+    const auto is_saved = [&](const ClusterStatus& now) { return is_forced(before, now, group); };
+    if (poll_until(30s, is_accepted) && session.await(30s, is_saved)) return;
+    fail(ExitCode::kNotYet,
+         fmt::format("the restored data is in place, but the cluster has not accepted it ({1}). "
+                     "Run 'hactl data force {0}', and then 'hactl maintenance off {0}'",
+                     session.group, refused ? refused->what() : "it is not saved yet"));
 }
 
-control::Outcome<void> serve_restored(const DataOptions& options, const OwnDatabase& database) {
+void serve_restored(const Session& session, const config::DataSpec& spec) {
+    using enum ipc::RequestKind;
+    const ClusterStatus before = session.status();
+    const GroupSummary* const group = must(control::find_group(before, spec.group));
+    // An interruption in these few seconds would leave the database stopped.
+    const Uninterrupted all_steps;
+    const Errand errand(session, {"restore " + spec.name, "data restore " + group->shown()});
     const auto maintenance = [&](ipc::RequestKind kind) {
-        return run_request({.run_dir = options.run_dir,
-                            .kind = kind,
-                            .scope = ipc::Scope::kGroup,
-                            .group = options.group}) == ExitCode::kDone;
+        return !stop_of([&] {
+            const ipc::AdminRequest request = request_about(spec.group, kind, false);
+            session.request(request);
+            session.await_wish(request, before, 60s);
+        });
     };
-    // The replica must not take over with the newer data while the primary is stopped.
-    if (!maintenance(ipc::RequestKind::kMaintenanceOn))
-        return refusal("the maintenance has not begun, so the database is unchanged");
-    const auto now = control::present_status(options.run_dir);
-    auto placed =
-        now ? expect_place_for_restore(*now, database.spec.name) : refusal("ha-suite has stopped");
-    if (const auto rival = placed ? rival_of_restore(*now, database.spec.group) : std::nullopt)
-        placed =
-            refusal(fmt::format("{} is starting on {}, so the database is unchanged. Run the "
-                                "command again when that start has ended",
-                                options.group, name_of(*now, *rival)));
-    if (placed && !run_driver({"use-restored"}, database.spec))
-        placed = refusal("the restored data has not been put in place");
-    if (placed)
-        if (auto declared = declare_wanted(options, database); !declared) return declared;
-    if (!maintenance(ipc::RequestKind::kMaintenanceOff) && placed)
-        return std::unexpected(control::Trouble{
-            ExitCode::kNotYet, "the restored data will be served when the maintenance has ended"});
+    auto stop = stop_of([&] {
+        // The replica must not take over with the newer data while the primary is stopped.
+        if (!maintenance(kMaintenanceOn))
+            refuse("the maintenance has not begun, so the database is unchanged");
+        const ClusterStatus now = session.reported_status();
+        expect_place_for_restore(now, spec.name);
+        if (const auto rival = rival_of_restore(now, spec.group))
+            refuse(
+                fmt::format("{} is starting on {}, so the database is unchanged. Run the command "
+                            "again when that start has ended",
+                            session.group, name_of(now, *rival)));
+    });
+    if (stop)
+        std::ignore = run_driver({"drop-restored"}, spec);
+    else if (!run_driver({"use-restored"}, spec))
+        stop.emplace(ExitCode::kRefused, "refused: the restored data has not been put in place");
+    if (stop && !group->maintenance) maintenance(kMaintenanceOff);
+    if (stop) throw Stop(*stop);
+    declare_wanted(session, before, spec.group);
+    if (!maintenance(kMaintenanceOff))
+        fail(ExitCode::kNotYet, "the restored data will be served when the maintenance has ended");
     // The starts that have failed with the old data must not delay this one.
-    if (placed)
-        std::ignore = ask_suite(
-            options.run_dir, request_about(database.spec.group, ipc::RequestKind::kCleanup, true));
-    return placed;
+    std::ignore = stop_of([&] { session.request(request_about(spec.group, kCleanup, true)); });
 }
 
-control::Outcome<void> await_restored(const DataOptions& options, const config::DataSpec& spec) {
+void await_restored(const Session& session, const config::DataSpec& spec) {
     constexpr Duration kTimeForVote = 10s;
     const MonoTime began = runtime::now();
-    std::string obstacle = "see 'hactl status'";
-    bool serves = false;
-    const auto is_decided = [&](const ClusterStatus& now) {
+    const std::string not_yet = "the restored database is not running yet: ";
+    const auto serves = [&](const ClusterStatus& now) {
         const auto data = std::ranges::find(now.data, spec.name, &DataSummary::name);
         const auto group = std::ranges::find(now.groups, spec.group, &GroupSummary::name);
         if (data == now.data.end() || group == now.groups.end()) return false;
-        serves = data->primary() != nullptr && group->state == GroupState::kRunning;
-        if (serves || runtime::now() < began + kTimeForVote || !lacks_majority(now, *group))
-            return serves;
-        obstacle = why_down(now, *group).remedy;
-        return true;
+        // The group counts as running while its resources restart. With two copies required, writes
+        // wait for the whole rebuild of the replica.
+        const Verdict verdict = judge(now);
+        const CopySummary* const primary = data->primary();
+        if (primary != nullptr && primary->report->server.id != 0 &&
+            group->state == GroupState::kRunning &&
+            (verdict.of(*group).is_served() || data->needs_two))
+            return true;
+        if (runtime::now() >= began + kTimeForVote && lacks_majority(now, *group))
+            fail(ExitCode::kNotYet, not_yet + why_down(now, *group).remedy);
+        return false;
     };
-    if (await_status(options.run_dir, std::chrono::seconds(options.timeout), is_decided) && serves)
-        return {};
-    return std::unexpected(control::Trouble{
-        ExitCode::kNotYet, "the restored database is not running yet: " + obstacle});
-}
-
-control::Outcome<void> restore_database(const DataOptions& options) {
-    const auto database = own_database(options);
-    if (!database) return std::unexpected(database.error());
-    if (auto fits = expect_place_for_restore(database->status, database->spec.name); !fits)
-        return fits;
-    if (!options.dry_run && !options.is_sure && !has_terminal()) return ask_admin(false);
-    if (!run_driver({"restore", options.command, options.time}, database->spec))
-        return refusal("the backup could not be restored, and the database is unchanged");
-    fmt::print(
-        "All later commits will no longer be served. Each node keeps its newer data until you "
-        "delete it.\n");
-    const auto agreed = options.dry_run ? control::Outcome<void>() : ask_admin(options.is_sure);
-    if (options.dry_run || !agreed) {
-        std::ignore = run_driver({"drop-restored"}, database->spec);
-        return agreed;
-    }
-    // An interruption in these few seconds would leave the database stopped.
-    auto served = uninterrupted([&] { return serve_restored(options, *database); });
-    if (!served) return served;
-    if (auto started = await_restored(options, database->spec); !started) return started;
-    fmt::print("{} serves the restored data. 'hactl data' shows how far the replica is.\n",
-               options.group);
-    return {};
+    if (!session.await(session.patience(), serves))
+        fail(ExitCode::kNotYet, not_yet + "see 'hactl status'");
 }
 
 }  // namespace
 
-ExitCode run_data_restore(const DataOptions& options) {
-    const auto done = restore_database(options);
-    return done ? ExitCode::kDone : data_fails(done.error());
+ExitCode run_data_restore(const Session& session) {
+    const OwnDatabase database = own_database(session);
+    const config::DataSpec& spec = database.spec;
+    expect_place_for_restore(database.status, spec.name);
+    session.expect_admin();
+    if (!run_driver({"restore", session.command, session.time}, spec))
+        refuse("the backup could not be restored, and the database is unchanged");
+    const auto plan = [&] {
+        expect_place_for_restore(session.reported_status(), spec.name);
+        return Plan{
+            "All later commits will no longer be served. Each node keeps its newer data until you "
+            "delete it.\n",
+            Consent::kDataAtStake};
+    };
+    bool is_wanted = false;
+    const auto stop = stop_of([&] { is_wanted = session.decide(plan); });
+    if (!is_wanted) std::ignore = run_driver({"drop-restored"}, spec);
+    if (stop) throw Stop(*stop);
+    if (!is_wanted) return ExitCode::kDone;
+    serve_restored(session, spec);
+    await_restored(session, spec);
+    fmt::print("{} serves the restored data. 'hactl data' shows how far the replica is.\n",
+               session.group);
+    return ExitCode::kDone;
 }
 
 }  // namespace hb::hactl

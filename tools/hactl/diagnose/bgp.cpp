@@ -1,5 +1,5 @@
-#include "tools/hactl/diagnose/bgp.hpp"
-
+// hactl bgp: prints the configuration that a routing daemon needs for this cluster. It changes
+// nothing.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,6 +10,7 @@
 #include "common/net/local_interfaces.hpp"
 #include "common/runtime/program.hpp"
 #include "tools/hactl/diagnose/bgp_lines.hpp"
+#include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
 
 namespace hb::hactl {
@@ -44,7 +45,7 @@ unsigned version_of_frr() {
 
 }  // namespace
 
-control::ExitCode run_bgp(const BgpOptions& options) {
+ExitCode run_bgp(const Options& options) {
     const config::Loaded loaded = config::load_directory(options.config_dir);
     BgpWishes wishes{.addresses = config::routed_addresses(loaded.settings),
                      .own_as = options.own_as,
@@ -52,38 +53,32 @@ control::ExitCode run_bgp(const BgpOptions& options) {
                      .router_id = first_own_address(loaded.settings),
                      .bfd = options.bfd,
                      .frr_version = options.daemon == "frr" ? version_of_frr() : 0};
-    if (!loaded.ok() || wishes.addresses.empty()) {
-        fmt::print(stderr, "hactl bgp: {}\n",
-                   loaded.ok()
-                       ? "there is no address to announce, because haresources contains no routed "
-                         "address (such as RoutedAddress::192.0.2.10)"
-                       : "the configuration has errors or cannot be read; run 'hactl check'");
-        return control::ExitCode::kBadConfig;
-    }
+    if (!loaded.ok() || wishes.addresses.empty())
+        fail(ExitCode::kBadConfig,
+             loaded.ok()
+                 ? "there is no address to announce, because haresources contains no routed "
+                   "address (such as RoutedAddress::192.0.2.10)"
+                 : "the configuration has errors or cannot be read; run 'hactl check'");
     for (const std::string& word : options.neighbors) {
-        if (const auto address = IpAddress::parse(word);
-            address && !config::is_link_local(*address))
-            wishes.neighbors.push_back(*address);
-        else
-            fmt::print(stderr,
-                       "hactl bgp: cannot use '{}' as --neighbor. The value must be an IP address, "
-                       "and must not be link-local. Configure other kinds of BGP session by hand\n",
-                       word);
+        const auto address = IpAddress::parse(word);
+        if (!address || config::is_link_local(*address))
+            fail(ExitCode::kUsage,
+                 fmt::format("cannot use '{}' as --neighbor. The value must be an IP address, and "
+                             "must not be link-local. Configure other kinds of BGP session by hand",
+                             word));
+        wishes.neighbors.push_back(*address);
     }
-    if (wishes.neighbors.size() != options.neighbors.size()) return control::ExitCode::kUsage;
     for (const IpAddress& address : wishes.addresses)
         if (!wishes.neighbors.empty() &&
-            std::ranges::count(wishes.neighbors, address.family, &IpAddress::family) == 0) {
-            fmt::print(stderr,
-                       "hactl bgp: to announce {}, add a --neighbor option with the IPv{} address "
-                       "of a router\n",
-                       address.to_string(), address.is_v4() ? 4 : 6);
-            return control::ExitCode::kUsage;
-        }
+            std::ranges::count(wishes.neighbors, address.family, &IpAddress::family) == 0)
+            fail(ExitCode::kUsage,
+                 fmt::format("to announce {}, add a --neighbor option with the IPv{} address "
+                             "of a router",
+                             address.to_string(), address.is_v4() ? 4 : 6));
     const std::string lines = options.daemon == "frr" ? frr_lines(wishes) : bird_lines(wishes);
     fmt::print("{}",
                options.json ? bgp_lines_json(options.daemon, wishes.addresses, lines) : lines);
-    return control::ExitCode::kDone;
+    return ExitCode::kDone;
 }
 
 }  // namespace hb::hactl

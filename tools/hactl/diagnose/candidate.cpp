@@ -4,7 +4,7 @@
 
 #include "common/config/lexer.hpp"
 #include "common/config/values.hpp"
-#include "common/runtime/state_file.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
 
@@ -21,10 +21,8 @@ std::string kind_of_file(std::string_view text) {
 Result<config::Loaded> assess_candidate(config::Inquiry inquiry, const std::string& path,
                                         std::string as) {
     namespace fs = std::filesystem;
-    const auto read = runtime::read_state_file(path);
-    if (!read) return std::unexpected(read.error());
-    const std::optional<std::string>& text = *read;
-    if (!text) return failure(path + ": there is no such file");
+    const Result<std::string> text = text_of_file(path);
+    if (!text) return std::unexpected(text.error());
     if (as.empty()) as = kind_of_file(*text);
     const config::FileSet files{.files = {{.name = as, .text = *text}}};
     inquiry.texts = {.files = &files,

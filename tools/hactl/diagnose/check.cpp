@@ -1,6 +1,5 @@
 // hactl check.
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <cstdio>
 #include <filesystem>
@@ -9,19 +8,13 @@
 #include "common/base/event.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/checks/assess.hpp"
-#include "common/config/checks/boot_links.hpp"
-#include "common/config/checks/check_exposure.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/coverage.hpp"
-#include "common/config/host/find_agent.hpp"
-#include "common/runtime/program.hpp"
 #include "tools/hactl/diagnose/candidate.hpp"
-#include "tools/hactl/files.hpp"
-#include "tools/hactl/host/ask_driver.hpp"
+#include "tools/hactl/diagnose/commands.hpp"
+#include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/host/check_agents.hpp"
-#include "tools/hactl/host/check_pings.hpp"
-#include "tools/hactl/host/check_rights.hpp"
-#include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
 
@@ -100,10 +93,8 @@ void say_what_is_not_covered(const config::Loaded& loaded, Report& report) {
 // `with`: "NODE=DIRECTORY".
 ExitCode compare_with(const std::string& with, const config::Loaded& here, std::FILE* to) {
     const std::size_t equals = with.find('=');
-    if (equals == 0 || equals == std::string::npos || equals + 1 == with.size()) {
-        fmt::print(stderr, "hactl check: --peer takes NODE=DIRECTORY\n");
-        return ExitCode::kUsage;
-    }
+    if (equals == 0 || equals == std::string::npos || equals + 1 == with.size())
+        fail(ExitCode::kUsage, "--peer takes NODE=DIRECTORY");
     const std::string node = with.substr(0, equals);
     const std::string directory = with.substr(equals + 1);
     const config::Loaded there = config::load_directory(directory, node);
@@ -124,7 +115,7 @@ ExitCode compare_with(const std::string& with, const config::Loaded& here, std::
 }
 
 // One of the three files beside an ha.cf stands for its directory, as it always has.
-bool is_candidate(const CheckOptions& options) {
+bool is_candidate(const Options& options) {
     const std::filesystem::path path(options.path);
     if (path.empty() || std::filesystem::is_directory(path)) return false;
     const bool has_own_name =
@@ -134,44 +125,21 @@ bool is_candidate(const CheckOptions& options) {
            !std::filesystem::exists(path.parent_path() / "haresources");
 }
 
-// Adds what `assess` cannot know without asking systemd.
-void check_boot_starts(const config::Settings& settings, const std::string& config_dir,
-                       config::Diagnostics& to) {
-    const config::AgentDirectories directories = config::agent_directories(config_dir);
-    std::string answer;
-    if (config::units_of_groups(settings, directories).empty() ||
-        runtime::run_program(config::boot_question(), &answer) != 0)
-        return;
-    const std::vector<config::BootStart> known = config::boot_starts(settings, directories);
-    for (const config::BootStart& start : config::boot_starts(settings, directories, answer))
-        if (std::ranges::count(known, start.warning, &config::BootStart::warning) == 0)
-            to.warning(start.at, start.warning);
-}
-
-// These checks wait for the network or run programs, which the suite itself must not do.
-void probe_this_host(const CheckOptions& options, const config::Loaded& loaded,
+// Of another node, only the agents can be asked here.
+void probe_for_check(const Options& options, const config::Loaded& loaded,
                      config::Diagnostics& to) {
     if (options.node.empty()) {
-        name_absent_paths(loaded.settings, to);
-        check_pings(loaded.settings, to);
-        check_rights_of_checks(loaded.settings, to);
-        check_drivers(loaded, options.config_dir, to);
-        check_boot_starts(loaded.settings, options.config_dir, to);
-        config::check_exposure(loaded, options.config_dir, to);
+        probe_this_host(loaded, options.config_dir, options.agents, to);
         if (loaded.ok())
-            suggest_files_lines(loaded.settings, {config::agent_directories(options.config_dir)},
-                                to);
+            check_new_addresses(loaded.settings, options.config_dir, options.run_dir, to);
+    } else if (options.agents && loaded.ok() && loaded.self) {
+        check_agents(loaded.settings, *loaded.self, options.config_dir, WhichAgents::kAll, to);
     }
-    const bool may_ask_engines = options.node.empty() && ::geteuid() == 0;
-    if ((options.agents || may_ask_engines) && loaded.ok() && loaded.self)
-        check_agents(loaded.settings, *loaded.self, options.config_dir,
-                     options.agents ? WhichAgents::kAll : WhichAgents::kOfContainers, to);
 }
 
 }  // namespace
 
-ExitCode run_check(const CheckOptions& given) {
-    CheckOptions options = given;
+ExitCode run_check(Options options) {
     const bool has_candidate = is_candidate(options);
     if (!options.path.empty() && !has_candidate) {
         const std::filesystem::path path(options.path);
@@ -187,15 +155,11 @@ ExitCode run_check(const CheckOptions& given) {
                                   .node = options.node,
                                   .run_dir = options.run_dir,
                                   .texts = {.lacks_haresources = has_candidate && options.alone},
-                                  .probe = std::bind_front(probe_this_host, options)};
-    const Result<config::Loaded> read = has_candidate
-                                            ? assess_candidate(inquiry, options.path, options.as)
-                                            : config::assess(inquiry).loaded;
-    if (!read) {
-        fmt::print(stderr, "hactl check: {}\n", read.error().text);
-        return ExitCode::kBadConfig;
-    }
-    const config::Loaded& loaded = *read;
+                                  .probe = std::bind_front(probe_for_check, options)};
+    const config::Loaded loaded =
+        has_candidate
+            ? must(assess_candidate(inquiry, options.path, options.as), ExitCode::kBadConfig)
+            : config::assess(inquiry).loaded;
     std::FILE* to = options.json ? nullptr : options.print.empty() ? stdout : stderr;
     Report report(to);
     for (const config::Diagnostic& diagnostic : loaded.diagnostics)

@@ -9,8 +9,8 @@
 #include "common/config/directives.hpp"
 #include "common/config/reload_plan.hpp"
 #include "common/config/suggest.hpp"
+#include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
-#include "tools/hactl/files.hpp"
 #include "tools/hactl/frame/usage.hpp"
 
 namespace hb::hactl {
@@ -62,8 +62,9 @@ std::string entry(const config::Directive& d) {
 
 }  // namespace
 
-ExitCode run_explain(const std::string& directive, bool json) {
-    if (directive.empty() && json) {
+ExitCode run_explain(const Options& options) {
+    const std::string& directive = options.directive;
+    if (directive.empty() && options.json) {
         fmt::print("{}", directives_json(config::directives()));
         return ExitCode::kDone;
     }
@@ -73,16 +74,16 @@ ExitCode run_explain(const std::string& directive, bool json) {
         return ExitCode::kDone;
     }
     if (const config::Directive* d = config::find_directive(directive)) {
-        fmt::print("{}", json ? directives_json({d, 1}) : entry(*d));
+        fmt::print("{}", options.json ? directives_json({d, 1}) : entry(*d));
         return ExitCode::kDone;
     }
     std::vector<std::string_view> names;
     for (const config::Directive& d : config::directives())
         names.push_back(d.name);
     const std::string similar = config::did_you_mean(directive, names);
-    fmt::print(stderr, "hactl explain: there is no directive '{}'{}\n", directive,
-               similar.empty() ? "; 'hactl explain' lists all directives" : similar);
-    return ExitCode::kUsage;
+    fail(ExitCode::kUsage,
+         fmt::format("there is no directive '{}'{}", directive,
+                     similar.empty() ? "; 'hactl explain' lists all directives" : similar));
 }
 
 }  // namespace hb::hactl

@@ -6,14 +6,12 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
 
-#include "common/base/version.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/shown_names.hpp"
 #include "common/model/group_name.hpp"
@@ -24,8 +22,8 @@
 #include "daemons/shared/checker_link.hpp"
 #include "daemons/shared/program_files.hpp"
 #include "daemons/skeleton/checker_start.hpp"
+#include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
-#include "tools/hactl/files.hpp"
 
 namespace hb::hactl {
 
@@ -83,9 +81,7 @@ bool is_about(const config::Settings& settings, const config::HealthCheck& check
 bool is_for_another_node(const config::Loaded& loaded, const config::HealthCheck& check,
                          const std::string& run_dir) {
     if (!check.on_owner) return false;
-    auto client = control::Client::connect(run_dir);
-    if (!client) return false;
-    const auto status = client->status();
+    const auto status = control::present_status(run_dir);
     if (!status) return false;
     const std::vector<GroupName> names = loaded.settings.groups_of(check);
     const config::ShownNames shown(loaded.settings);
@@ -97,21 +93,9 @@ bool is_for_another_node(const config::Loaded& loaded, const config::HealthCheck
 
 }  // namespace
 
-std::string own_libexec_dir() {
-    std::error_code error;
-    const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", error);
-    const std::string built = (self / "../../../daemons").lexically_normal();
-    const bool is_built = self.parent_path().filename() == "hactl" &&
-                          !master::find_program(built, "hb-health").empty();
-    return is_built ? built : kLibexecDir;
-}
-
-ExitCode run_health_test(const HealthOptions& options) {
+ExitCode run_health_test(const Options& options) {
     const config::Loaded loaded = config::load_directory(options.config_dir);
-    if (!loaded.ok()) {
-        fmt::print(stderr, "hactl health: the configuration has errors: run 'hactl check'\n");
-        return ExitCode::kBadConfig;
-    }
+    if (!loaded.ok()) fail(ExitCode::kBadConfig, "the configuration has errors: run 'hactl check'");
     const std::string program = master::find_program(options.libexec_dir, "hb-health");
     runtime::EventLoop loop;
     std::map<std::string, Checker> checkers;
@@ -136,11 +120,10 @@ ExitCode run_health_test(const HealthOptions& options) {
         wanted.push_back(check);
         const auto [checker, is_new] =
             checkers.try_emplace(check.user, loop, program, check.user, loaded.settings.health);
-        if (!checker->second.is_there()) {
-            fmt::print(stderr, "hactl health: cannot start {}/hb-health as user {}\n",
-                       options.libexec_dir, check.user.empty() ? skeleton::kSuiteUser : check.user);
-            return ExitCode::kNotRunning;
-        }
+        if (!checker->second.is_there())
+            fail(ExitCode::kNotRunning,
+                 fmt::format("cannot start {}/hb-health as user {}", options.libexec_dir,
+                             check.user.empty() ? skeleton::kSuiteUser : check.user));
     }
     if (wanted.empty() && !tested.empty()) return end_with(ExitCode::kDone);
     if (!wanted.empty() && ::geteuid() != 0)

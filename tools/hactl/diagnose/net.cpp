@@ -1,5 +1,5 @@
-#include "tools/hactl/diagnose/net.hpp"
-
+// hactl net: who answers for the addresses, what comes on the links, what stands in the way. It
+// changes nothing.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -15,6 +15,7 @@
 #include "common/wire/envelope.hpp"
 #include "common/wire/heartbeat_frame.hpp"
 #include "daemons/control/client.hpp"
+#include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/net_packets.hpp"
 #include "tools/hactl/diagnose/net_report.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
@@ -23,7 +24,6 @@
 namespace hb::hactl {
 
 namespace {
-
 
 constexpr Duration kBetweenQuestions = 300ms;
 constexpr unsigned kQuestions = 3;
@@ -40,7 +40,7 @@ struct Question {
 
 class NetLook {
   public:
-    NetLook(const NetOptions& options, config::Loaded loaded, std::vector<LocalInterface> here)
+    NetLook(const Options& options, config::Loaded loaded, std::vector<LocalInterface> here)
         : options_(options), loaded_(std::move(loaded)), here_(std::move(here)) {
         facts_.node = loaded_.own_node;
     }
@@ -63,16 +63,8 @@ class NetLook {
 
   private:
     void ask_suite() {
-        auto client = control::Client::connect(options_.run_dir);
-        if (!client) {
-            facts_.no_status = client.error().text;
-            return;
-        }
-        auto status = client->status();
-        if (status)
-            facts_.status = std::move(*status);
-        else
-            facts_.no_status = status.error().text;
+        if (const auto stop = stop_of([this] { facts_.status = Session{options_}.status(); }))
+            facts_.no_status = stop->what();
     }
 
     void find_addresses() {
@@ -281,7 +273,7 @@ class NetLook {
         }
     }
 
-    const NetOptions& options_;
+    const Options& options_;
     config::Loaded loaded_;
     const std::vector<LocalInterface> here_;
     std::vector<Question> questions_;
@@ -290,7 +282,7 @@ class NetLook {
 
 }  // namespace
 
-std::map<std::string, std::string> heartbeat_senders(const NetOptions& options) {
+std::map<std::string, std::string> heartbeat_senders(const Options& options) {
     NetLook look(options, config::load_directory(options.config_dir),
                  read_local_interfaces().value_or(std::vector<LocalInterface>()));
     std::map<std::string, std::string> nodes;
@@ -304,23 +296,16 @@ std::map<std::string, std::string> heartbeat_senders(const NetOptions& options) 
     return nodes;
 }
 
-control::ExitCode run_net(const NetOptions& options) {
+ExitCode run_net(const Options& options) {
     config::Loaded loaded = config::load_directory(options.config_dir);
-    if (!loaded.ok()) {
-        fmt::print(
-            stderr,
-            "hactl net: the configuration has errors, or is not readable: see 'hactl check'\n");
-        return control::ExitCode::kBadConfig;
-    }
-    auto here = read_local_interfaces();
-    if (!here) {
-        fmt::print(stderr, "hactl net: {}\n", here.error().text);
-        return control::ExitCode::kLost;
-    }
-    const NetFacts facts = NetLook(options, std::move(loaded), std::move(*here)).take();
+    if (!loaded.ok())
+        fail(ExitCode::kBadConfig,
+             "the configuration has errors, or is not readable: see 'hactl check'");
+    auto here = must(read_local_interfaces(), ExitCode::kLost);
+    const NetFacts facts = NetLook(options, std::move(loaded), std::move(here)).take();
     const NetReport found = report(facts);
     fmt::print("{}", options.json ? net_json(facts, found) : found.text);
-    return found.troubles == 0 ? control::ExitCode::kDone : control::ExitCode::kTrouble;
+    return found.troubles == 0 ? ExitCode::kDone : ExitCode::kTrouble;
 }
 
 }  // namespace hb::hactl

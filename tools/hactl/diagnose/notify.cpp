@@ -1,7 +1,6 @@
 #include "tools/hactl/diagnose/notify.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -13,17 +12,12 @@
 #include "common/runtime/privileges.hpp"
 #include "daemons/shared/clients.hpp"
 #include "daemons/shared/program_files.hpp"
+#include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
 
 namespace hb::hactl {
 
 namespace {
-
-using control::ExitCode;
-
-std::unexpected<control::Trouble> cannot_test_messages(ExitCode code, std::string why) {
-    return std::unexpected(control::Trouble{code, std::move(why)});
-}
 
 // hb-notify ends by itself in time, and has hidden the secrets in what it prints.
 TestMessage send_test_message(runtime::ChildSpec start, const std::string& line) {
@@ -44,24 +38,19 @@ TestMessage send_test_message(runtime::ChildSpec start, const std::string& line)
 
 }  // namespace
 
-control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOptions& options) {
-    if (::geteuid() != 0)
-        return cannot_test_messages(ExitCode::kRefused, "this test must be run as root");
+std::vector<TestMessage> send_test_messages(const Options& options) {
     config::Loaded loaded = config::load_directory(options.config_dir);
     config::wipe(loaded);
-    if (!loaded.ok())
-        return cannot_test_messages(ExitCode::kBadConfig,
-                                    "the configuration has errors: run 'hactl check'");
+    if (!loaded.ok()) fail(ExitCode::kBadConfig, "the configuration has errors: run 'hactl check'");
     const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
-    if (!accounts) return cannot_test_messages(ExitCode::kBadConfig, accounts.error().text);
+    if (!accounts) fail(ExitCode::kBadConfig, accounts.error().text);
     if (master::find_program(options.libexec_dir, "hb-notify").empty())
-        return cannot_test_messages(
-            ExitCode::kNotRunning, "the program hb-notify was not found in " + options.libexec_dir);
+        fail(ExitCode::kNotRunning,
+             "the program hb-notify was not found in " + options.libexec_dir);
     for (const config::NotifyLine& line : loaded.settings.notify)
         if (!line.user.empty() && !runtime::login_of(line.user))
-            return cannot_test_messages(ExitCode::kBadConfig,
-                                        fmt::format("{}: the user '{}' does not exist on this host",
-                                                    config::to_string(line.position), line.user));
+            fail(ExitCode::kBadConfig, fmt::format("{}: the user '{}' does not exist on this host",
+                                                   config::to_string(line.position), line.user));
     const master::Options suite{.config_dir = options.config_dir,
                                 .run_dir = options.run_dir,
                                 .libexec_dir = options.libexec_dir};
@@ -78,24 +67,19 @@ control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOption
     return messages;
 }
 
-ExitCode run_notify_test(const NotifyOptions& options) {
-    auto messages = send_test_messages(options);
-    if (messages && messages->empty())
-        messages = cannot_test_messages(
-            ExitCode::kRefused,
-            "there is nothing to test, because no 'notify' line in ha.cf runs hb-message");
-    if (!messages) {
-        fmt::print(stderr, "hactl notify test: {}\n", messages.error().text);
-        return messages.error().code;
-    }
+ExitCode run_notify_test(const Options& options) {
+    const auto messages = send_test_messages(options);
+    if (messages.empty())
+        fail(ExitCode::kRefused,
+             "there is nothing to test, because no 'notify' line in ha.cf runs hb-message");
     if (options.json)
-        fmt::print("{}", notify_test_json(*messages));
+        fmt::print("{}", notify_test_json(messages));
     else
-        for (const TestMessage& message : *messages)
+        for (const TestMessage& message : messages)
             fmt::print("the test message for {} was {}\n{}", message.line,
                        message.has_arrived ? "delivered" : "NOT delivered", message.output);
-    return std::ranges::all_of(*messages, &TestMessage::has_arrived) ? ExitCode::kDone
-                                                                     : ExitCode::kTrouble;
+    return std::ranges::all_of(messages, &TestMessage::has_arrived) ? ExitCode::kDone
+                                                                    : ExitCode::kTrouble;
 }
 
 }  // namespace hb::hactl

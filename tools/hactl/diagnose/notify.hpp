@@ -5,25 +5,15 @@
 #include <string>
 #include <vector>
 
-#include "daemons/control/client.hpp"
+#include "tools/hactl/frame/options.hpp"
 
 namespace hb::hactl {
-
-struct NotifyOptions {
-    std::string config_dir;
-    std::string libexec_dir;  // where hb-notify is
-    std::string run_dir;
-    bool json = false;
-};
 
 struct TestMessage {
     std::string line;  // its receiver, and its place in ha.cf
     bool has_arrived = false;
     std::string output;
 };
-[[nodiscard]] control::Outcome<std::vector<TestMessage>> send_test_messages(
-    const NotifyOptions& options);
-
-[[nodiscard]] control::ExitCode run_notify_test(const NotifyOptions& options);
+[[nodiscard]] std::vector<TestMessage> send_test_messages(const Options& options);
 
 }  // namespace hb::hactl

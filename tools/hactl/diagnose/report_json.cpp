@@ -111,14 +111,14 @@ std::string bgp_lines_json(const std::string& daemon, const std::vector<IpAddres
         {{"daemon", daemon}, {"addresses", json_addresses(addresses)}, {"configuration", lines}});
 }
 
-std::string node_change_json(const control::Outcome<void>& done, bool has_changed, bool dry_run,
+std::string node_change_json(const std::string& error, bool has_changed, bool dry_run,
                              const std::optional<ClusterStatus>& after) {
     const auto name = [](const NodeSummary& node) { return node.name; };
     return versioned_report(
-        {{"ok", done.has_value()},
+        {{"ok", error.empty()},
          {"changed", has_changed},
          {"dry_run", dry_run},
-         {"error", null_if_empty(done ? "" : done.error().text)},
+         {"error", null_if_empty(error)},
          {"nodes", after ? json_list(after->nodes, name) : ReportJson(nullptr)}});
 }
 

@@ -28,7 +28,7 @@ struct TestedCheck {
 [[nodiscard]] std::string bgp_lines_json(const std::string& daemon,
                                          const std::vector<IpAddress>& addresses,
                                          const std::string& lines);
-[[nodiscard]] std::string node_change_json(const control::Outcome<void>& done, bool has_changed,
-                                           bool dry_run, const std::optional<ClusterStatus>& after);
+[[nodiscard]] std::string node_change_json(const std::string& error, bool has_changed, bool dry_run,
+                                           const std::optional<ClusterStatus>& after);
 
 }  // namespace hb::hactl

@@ -1,6 +1,5 @@
 // hactl timeline: what happened lately, as one picture: what was seen, what was decided, how long
-// clients were without a group. From the journals of one host or several. All but run_timeline() is
-// pure.
+// clients were without a group. From the journals of one host or several. Pure.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +10,8 @@
 
 #include "common/status/downtime.hpp"
 #include "common/status/incident.hpp"
-#include "daemons/control/exit_code.hpp"
 
 namespace hb::hactl {
-
-using control::ExitCode;
 
 // Their episodes, with nothing in any text that steers a terminal or turns the direction of
 // writing.
@@ -36,16 +32,5 @@ using control::ExitCode;
 
 // "90min", "12h", "7d", "2026-12-24", "2026-12-24 03:00": since 1970. None: none of these.
 [[nodiscard]] std::optional<std::int64_t> parse_since(std::string_view text, std::int64_t now_ms);
-
-struct TimelineOptions {
-    std::string since = "7d";
-    std::vector<std::string> with;  // files of other nodes, from `--json`; "-": standard input
-    std::string html;               // to this file
-    bool json = false;
-    std::string log_file = {};  // empty: the journal, or without one the logfile of ha.cf
-    std::string config_dir = {};
-    std::string run_dir = {};
-};
-[[nodiscard]] ExitCode run_timeline(const TimelineOptions& options);
 
 }  // namespace hb::hactl

@@ -20,9 +20,11 @@
 #include "common/runtime/trusted_path.hpp"
 #include "daemons/control/client.hpp"
 #include "proto/codec.hpp"
+#include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/journal.hpp"
 #include "tools/hactl/diagnose/log_file.hpp"
 #include "tools/hactl/diagnose/timeline.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
 
@@ -56,7 +58,7 @@ Result<JournalPart> read_log_file(const std::string& path, std::int64_t since_ms
     return incidents_in_log(file, since_ms, now_ms, kMostEntries);
 }
 
-Result<JournalPart> read_own_log(const TimelineOptions& options, std::int64_t since_ms,
+Result<JournalPart> read_own_log(const Options& options, std::int64_t since_ms,
                                  std::int64_t now_ms) {
     if (!options.log_file.empty()) return read_log_file(options.log_file, since_ms, now_ms);
     Result<JournalPart> journal = read_journal(since_ms, kMostEntries);
@@ -84,7 +86,7 @@ std::optional<OutageRecord> stored_outages() {
 }
 
 // Returns the time at which this node's record of outages begins, if there is a record.
-std::optional<std::int64_t> add_outages(const TimelineOptions& options, Period period,
+std::optional<std::int64_t> add_outages(const Options& options, Period period,
                                         std::vector<Incident>& incidents) {
     // A file that the admin names may come from another host.
     if (!options.log_file.empty()) return std::nullopt;
@@ -107,35 +109,24 @@ std::optional<std::int64_t> add_outages(const TimelineOptions& options, Period p
 
 }  // namespace
 
-ExitCode run_timeline(const TimelineOptions& options) {
-    const auto fail = [](const std::string& why, ExitCode code) {
-        fmt::print(stderr, "hactl timeline: {}\n", why);
-        return code;
-    };
+ExitCode run_timeline(const Options& options) {
     const runtime::WallTime now = runtime::wall_time();
     const auto since = parse_since(options.since, now.seconds * 1000);
     if (!since)
-        return fail(fmt::format("'{}' is not a valid value for --since. Give a time such as 90min, "
-                                "12h, 7d or \"2026-12-24 03:00\"",
-                                options.since),
-                    ExitCode::kUsage);
+        fail(ExitCode::kUsage,
+             fmt::format("'{}' is not a valid value for --since. Give a time such as 90min, "
+                         "12h, 7d or \"2026-12-24 03:00\"",
+                         options.since));
     auto found = read_own_log(options, *since, now.seconds * 1000);
-    if (!found) return fail(found.error().text, ExitCode::kRefused);
+    if (!found) fail(ExitCode::kRefused, found.error().text);
     const Period period{*since, now.seconds * 1000 + now.nanoseconds / 1'000'000};
     const std::optional<std::int64_t> recorded_ms = add_outages(options, period, found->incidents);
-    for (const std::string& path : options.with) {
-        std::string text;
-        if (path == "-") {
-            text.assign(std::istreambuf_iterator<char>(std::cin), {});
-        } else {
-            auto read = runtime::read_state_file(path);
-            if (!read || !*read)
-                return fail(read ? path + ": there is no such file" : read.error().text,
-                            ExitCode::kUsage);
-            text = std::move(**read);
-        }
+    for (const std::string& path : options.names) {
+        const std::string text = path == "-"
+                                     ? std::string(std::istreambuf_iterator<char>(std::cin), {})
+                                     : must(text_of_file(path), ExitCode::kUsage);
         auto more = parse_episodes(text);
-        if (!more) return fail(path + ": " + more.error().text, ExitCode::kUsage);
+        if (!more) fail(ExitCode::kUsage, path + ": " + more.error().text);
         found->incidents.insert(found->incidents.end(), more->begin(), more->end());
     }
     const std::vector<Episode> episodes = timeline_of(std::move(found->incidents));
@@ -150,8 +141,7 @@ ExitCode run_timeline(const TimelineOptions& options) {
                                  ? show_timeline(episodes, begins_ms) + figures
                                  : timeline_html(episodes, period, begins_ms, recorded_ms);
     if (!options.html.empty() && !is_standard_output(options.html)) {
-        if (auto done = write_report(options.html, text); !done)
-            return fail(done.error().text, ExitCode::kRefused);
+        must(write_report(options.html, text));
         fmt::print("{}\n", options.html);
         return ExitCode::kDone;
     }

@@ -15,6 +15,8 @@
 namespace hb::hactl {
 namespace {
 
+unsigned uninterrupted_scopes = 0;
+
 // What is not UTF-8 counts as Latin-1, as it does for many terminals.
 std::string without_control_codes(std::string_view bytes) {
     if (bytes == "\r\n" || is_plain_text(bytes)) return std::string(bytes);
@@ -32,7 +34,7 @@ std::string without_control_codes(std::string_view bytes) {
 bool write_unfiltered(int fd, std::string_view text) {
     while (!text.empty()) {
         const ssize_t written = ::write(fd, text.data(), text.size());
-        if (written < 0 && errno != EINTR) return false;
+        if (written < 0 && errno != EINTR) return uninterrupted_scopes > 0;
         if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
     }
     return true;
@@ -95,6 +97,23 @@ void print_with_colours(std::string_view text) {
     }
     std::fflush(stdout);
     write_unfiltered(STDOUT_FILENO, shown);
+}
+
+bool has_terminal() {
+    return ::isatty(STDIN_FILENO) == 1 && ::isatty(STDERR_FILENO) == 1;
+}
+
+Uninterrupted::Uninterrupted(std::vector<int> signals) {
+    signals.push_back(SIGPIPE);
+    for (const int signal : signals)
+        before_[signal] = std::signal(signal, SIG_IGN);
+    ++uninterrupted_scopes;
+}
+
+Uninterrupted::~Uninterrupted() {
+    --uninterrupted_scopes;
+    for (const auto& [signal, handler] : before_)
+        std::ignore = std::signal(signal, handler);
 }
 
 }  // namespace hb::hactl

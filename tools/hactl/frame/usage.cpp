@@ -4,10 +4,13 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <filesystem>
+#include <map>
 #include <string_view>
 
 #include "common/base/text.hpp"
 #include "common/config/suggest.hpp"
+#include "tools/hactl/frame/command.hpp"
 
 namespace hb::hactl {
 
@@ -77,6 +80,98 @@ class NarrowFormatter final : public CLI::Formatter {
     }
 };
 
+// The help of hactl itself: its commands by task, beginning with those of everyday work.
+std::string list_of_commands(const CLI::App& app) {
+    std::string text = wrapped(app.get_description(), "") +
+                       fmt::format("Usage: {} COMMAND [OPTIONS]\n", app.get_name());
+    std::vector<const CLI::App*> left = app.get_subcommands([](const CLI::App*) { return true; });
+    for (const CommandsOfTask& task : kTasks) {
+        text += fmt::format("\n{}:\n", task.heading);
+        for (const std::string_view name : split(task.names, ' '))
+            if (const CLI::App* const command = subcommand(app, std::string(name))) {
+                text += help_entry(command->get_name(), command->get_description());
+                std::erase(left, command);
+            }
+    }
+    text += "\nSingle steps and older forms:\n";
+    for (const CLI::App* command : left)
+        text += help_entry(command->get_name(), command->get_description());
+    text += "\nOptions:\n";
+    for (const CLI::Option* option : app.get_options())
+        text += help_entry(option->get_name(), option->get_description());
+    return text;
+}
+
+std::unexpected<ExitCode> wrong_usage(const std::string& text) {
+    std::fputs(text.c_str(), stderr);
+    return std::unexpected(ExitCode::kUsage);
+}
+
+std::unexpected<ExitCode> print_help(const CLI::App& app, const std::vector<std::string>& command) {
+    const CLI::App* found = &app;
+    for (const std::string& word : command) {
+        found = subcommand(*found, word);
+        if (found == nullptr) return wrong_usage("hactl help: there is no such command\n");
+    }
+    fmt::print("{}", found == &app ? list_of_commands(app)
+                                   : found->help(whole_name(*found->get_parent())));
+    return std::unexpected(ExitCode::kDone);
+}
+
+// A file of that name in another directory is not the one that would be applied.
+std::string name_of_installed(const std::string& word) {
+    const std::filesystem::path path(word);
+    if (!path.has_parent_path()) return word;
+    if (std::error_code ignored;
+        !std::filesystem::equivalent(path.parent_path(), kConfigDir, ignored))
+        throw CLI::ValidationError(word + " is not in " + kConfigDir + ": copy it there first");
+    return path.filename();
+}
+
+std::vector<std::string> words_of_rule(std::string_view list) {
+    std::vector<std::string> words;
+    while (!list.empty())
+        words.emplace_back(take_until(list, ' '));
+    return words;
+}
+
+void add_option(CLI::App& app, const Option& option, Options& options) {
+    const auto bind = [&]<typename Value>(Value Options::* member) {
+        if constexpr (std::is_same_v<Value, bool>) {
+            return app.add_flag(option.name, options.*member, std::string(option.help));
+        } else {
+            CLI::Option* const bound = app.add_option(option.name, options.*member, option.help);
+            return options.*member == Value{} ? bound : bound->capture_default_str();
+        }
+    };
+    CLI::Option* const added = std::visit(bind, option.member);
+    const OptionRules& rules = option.rules;
+    added->required(rules.is_required);
+    if (rules.is_installed_file) added->transform(name_of_installed);
+    if (*rules.choices != '\0') added->check(CLI::IsMember(words_of_rule(rules.choices)));
+    if (rules.most > 0)
+        added->check(CLI::Range(rules.least, rules.most).description(""))->type_name("NUMBER");
+    if (*rules.value_name != '\0') added->type_name(rules.value_name);
+    if (rules.takes_one_value) added->allow_extra_args(false);
+}
+
+CLI::App& add_command(CLI::App& app, const Command& command, Options& options) {
+    const std::vector<std::string> words = words_of_rule(command.name);
+    CLI::App& parent = words.size() == 1 ? app : *app.get_subcommand(words.front());
+    CLI::App& added = *parent.add_subcommand(words.back(), command.purpose);
+    if (!command.run) added.require_subcommand(1);
+    options.timeout = command.needs.timeout;  // the help shows it
+    for (const Option& option : command.options)
+        add_option(added, option, options);
+    for (const Option& option : command.options) {
+        for (const std::string& other : words_of_rule(option.rules.needs))
+            added.get_option(option.name)->needs(other);
+        for (const std::string& other : words_of_rule(option.rules.excludes))
+            added.get_option(option.name)->excludes(other);
+    }
+    return added;
+}
+
 }  // namespace
 
 std::string wrapped(std::string_view text, std::string_view indent) {
@@ -101,31 +196,6 @@ std::string wrapped(std::string_view text, std::string_view indent) {
         text.remove_prefix(end == text.size() ? end : end + 1);
     }
     return result + '\n';
-}
-
-void wrap_help(CLI::App& app) {
-    app.formatter(std::make_shared<NarrowFormatter>());
-}
-
-std::string list_of_commands(const CLI::App& app) {
-    std::string text = wrapped(app.get_description(), "") +
-                       fmt::format("Usage: {} COMMAND [OPTIONS]\n", app.get_name());
-    std::vector<const CLI::App*> left = app.get_subcommands([](const CLI::App*) { return true; });
-    for (const CommandsOfTask& task : kTasks) {
-        text += fmt::format("\n{}:\n", task.heading);
-        for (const std::string_view name : split(task.names, ' '))
-            if (const CLI::App* const command = subcommand(app, std::string(name))) {
-                text += help_entry(command->get_name(), command->get_description());
-                std::erase(left, command);
-            }
-    }
-    text += "\nSingle steps and older forms:\n";
-    for (const CLI::App* command : left)
-        text += help_entry(command->get_name(), command->get_description());
-    text += "\nOptions:\n";
-    for (const CLI::Option* option : app.get_options())
-        text += help_entry(option->get_name(), option->get_description());
-    return text;
 }
 
 std::string unexpected_word(const CLI::App& app) {
@@ -155,13 +225,44 @@ std::string unexpected_word(const CLI::App& app) {
                        config::did_you_mean(word, names));
 }
 
-std::string help_of(const CLI::App& app, const std::vector<std::string>& command) {
-    const CLI::App* found = &app;
-    for (const std::string& word : command) {
-        found = subcommand(*found, word);
-        if (found == nullptr) return {};
+std::expected<const Command*, ExitCode> parse_command_line(const std::vector<Command>& table,
+                                                           int argc, const char* const* argv,
+                                                           Options& options) {
+    CLI::App app{
+        "Shows the state of the ha-suite cluster as this node sees it, and controls the cluster.",
+        "hactl"};
+    app.require_subcommand(0, 1);  // what is no command is named, below and by the parser
+    app.set_version_flag("--version", kVersion);
+    add_option(app,
+               {"--run-dir", &Options::run_dir, "the directory that contains ha-suite's sockets"},
+               options);
+    app.fallthrough();
+    app.formatter(std::make_shared<NarrowFormatter>());
+    std::map<const CLI::App*, const Command*> rows;
+    for (const Command& command : table)
+        rows[&add_command(app, command, options)] = &command;
+    std::vector<std::string> topic;
+    CLI::App* const help = app.add_subcommand("help", "describe a command and its options");
+    help->add_option("command", topic, "the command (default: list all)");
+    // Set last, because a command inherits the formatter that exists when it is added.
+    app.formatter_fn([](const CLI::App* all, const std::string&, CLI::AppFormatMode) {
+        return list_of_commands(*all);
+    });
+
+    options.timeout = 0;
+    try {
+        app.parse(argc, argv);
+    } catch (const CLI::ParseError& e) {
+        if (e.get_exit_code() != 0 && !app.remaining(true).empty())
+            return wrong_usage(unexpected_word(app) + "\n'hactl help' lists the commands.\n");
+        return std::unexpected(app.exit(e) == 0 ? ExitCode::kDone : ExitCode::kUsage);
     }
-    return found == &app ? list_of_commands(app) : found->help(whole_name(*found->get_parent()));
+    if (help->parsed()) return print_help(app, topic);
+    const auto row = rows.find(&parsed(app));
+    if (row == rows.end())
+        return wrong_usage("hactl: specify one of the commands below\n\n" + list_of_commands(app));
+    if (options.timeout == 0) options.timeout = row->second->needs.timeout;
+    return row->second;
 }
 
 }  // namespace hb::hactl

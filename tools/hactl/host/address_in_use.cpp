@@ -8,10 +8,12 @@
 #include <tuple>
 
 #include "common/config/checks/check_addresses.hpp"
+#include "common/config/groups_file.hpp"
 #include "common/config/host/load.hpp"
+#include "common/model/state_table.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/hactl/host/net_listen.hpp"
-#include "tools/hactl/setup/set_up.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
 
@@ -26,6 +28,22 @@ std::optional<IpAddress> asker_for(const IpAddress& address, const LocalInterfac
         if (address.is_v4() ? in_network(address, own) : config::is_link_local(own.address))
             return own.address;
     return address.is_v4() ? std::optional(IpAddress::v4(0)) : std::nullopt;
+}
+
+std::vector<config::AddressSpec> addresses_to_ask_for(const std::set<IpAddress>& gained,
+                                                      const config::Settings& fresh,
+                                                      const HostFacts& here) {
+    auto specs = config::group_addresses(fresh);
+    std::erase_if(specs, [&](const config::AddressSpec& spec) {
+        return !gained.contains(spec.address) || (spec.interface == "lo" && !spec.peer);
+    });
+    // A routed address is on lo, but it may belong to a neighbour, such as the gateway.
+    for (config::AddressSpec& spec : specs)
+        if (spec.peer) spec.interface.clear();
+    std::erase_if(specs, [&](const config::AddressSpec& spec) {
+        return spec.peer && interface_for(spec, here) == nullptr;
+    });
+    return specs;
 }
 
 }  // namespace
@@ -73,16 +91,7 @@ std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& cha
     }
     const auto here = facts_of_this_host(config_dir);
     if (gained.empty() || !here) return {};
-    auto specs = config::group_addresses(fresh);
-    std::erase_if(specs, [&](const config::AddressSpec& spec) {
-        return !gained.contains(spec.address) || (spec.interface == "lo" && !spec.peer);
-    });
-    // A routed address is on lo, but it may belong to a neighbour, such as the gateway.
-    for (config::AddressSpec& spec : specs)
-        if (spec.peer) spec.interface.clear();
-    std::erase_if(specs, [&](const config::AddressSpec& spec) {
-        return spec.peer && interface_for(spec, *here) == nullptr;
-    });
+    const auto specs = addresses_to_ask_for(gained, fresh, *here);
     std::vector<std::string> problems = addresses_in_use(specs, *here);
     for (const config::AddressSpec& spec : specs) {
         // An earlier resource of a new group may create the interface that the address names.
@@ -92,6 +101,23 @@ std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& cha
             problems.push_back(std::move(problem.text));
     }
     return problems;
+}
+
+void check_new_addresses(const config::Settings& fresh, const std::string& config_dir,
+                         const std::string& run_dir, config::Diagnostics& to) {
+    config::Settings running = fresh;
+    const std::string noted = text_of_file(state_path(run_dir, StateFile::kGroups)).value_or("");
+    running.groups = config::parse_groups(noted, fresh.nodes).value_or(fresh.groups);
+    const auto here = facts_of_this_host(config_dir);
+    // Before the first start, the software that the suite replaces may still have the addresses.
+    if (running.groups.empty() || !here) return;
+    std::set<IpAddress> gained;
+    for (const config::AddressSpec& spec : config::group_addresses(fresh))
+        gained.insert(spec.address);
+    for (const config::AddressSpec& spec : config::group_addresses(running))
+        gained.erase(spec.address);
+    for (std::string& problem : addresses_in_use(addresses_to_ask_for(gained, fresh, *here), *here))
+        to.warning({"haresources", 0, 0}, std::move(problem));
 }
 
 std::vector<std::string> conflicts_of_own_groups(const std::set<IpAddress>& gained,

@@ -9,7 +9,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/model/cluster_status.hpp"
 #include "common/model/reload_outcome.hpp"
-#include "tools/hactl/change/first_files.hpp"
+#include "common/net/local_interfaces.hpp"
 
 namespace hb::hactl {
 
@@ -30,6 +30,11 @@ struct AddressAnswer {
 [[nodiscard]] std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& changes,
                                                           const config::Settings& fresh,
                                                           const std::string& config_dir);
+
+// The same question for `hactl check`. It only warns, because the answer may come from a node that
+// has got the new files first.
+void check_new_addresses(const config::Settings& fresh, const std::string& config_dir,
+                         const std::string& run_dir, config::Diagnostics& to);
 
 // Asks for those of `gained` that the files give to groups which run on this node.
 [[nodiscard]] std::vector<std::string> conflicts_of_own_groups(const std::set<IpAddress>& gained,

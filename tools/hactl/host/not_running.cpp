@@ -5,6 +5,7 @@
 
 #include "common/config/checks/assess.hpp"
 #include "common/runtime/program.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -39,7 +40,7 @@ std::string last_errors_of_suite() {
 }  // namespace
 
 std::string why_not_running(const std::string& config_dir) {
-    if (::geteuid() != 0 || ::access("/run/systemd/system", F_OK) != 0) return {};
+    if (::geteuid() != 0 || !has_systemd()) return {};
     if (::access((config_dir + "/ha.cf").c_str(), F_OK) != 0)
         return fmt::format(
             "There is no {}/ha.cf. Run 'hactl init' to create a cluster, or 'hactl import' if you "

@@ -1,20 +1,18 @@
-#include "tools/hactl/operate/lost.hpp"
-
+// `hactl lost`: makes sure that hosts are off, shows what waits for them, asks once, and goes on
+// without them. Each step can be repeated, so a second call finishes an interrupted one.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 
 #include "common/config/host/load.hpp"
 #include "common/status/remedies.hpp"
 #include "tools/control/names.hpp"
-#include "tools/hactl/change/change_run.hpp"
+#include "tools/hactl/change/proposal.hpp"
 #include "tools/hactl/data/data.hpp"
-#include "tools/hactl/frame/consent.hpp"
-#include "tools/hactl/frame/uninterrupted.hpp"
+#include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/frame/usage.hpp"
+#include "tools/hactl/operate/commands.hpp"
 #include "tools/hactl/operate/lost_plan.hpp"
 #include "tools/hactl/operate/sign_of_life.hpp"
 #include "tools/hactl/show/show.hpp"
@@ -22,40 +20,24 @@
 namespace hb::hactl {
 namespace {
 
-using control::ExitCode;
-using control::Outcome;
-using control::Trouble;
-
 bool may_lose_data(const ipc::AdminRequest& request) {
     return request.kind == ipc::RequestKind::kDataForce;
 }
 
 class LostCommand {
   public:
-    explicit LostCommand(const LostOptions& options) : options_(options) {}
+    explicit LostCommand(const Session& session) : session_(session) {}
 
-    [[nodiscard]] Outcome<void> run() {
-        if (auto ready = prepare(); !ready) return ready;
-        if (auto seen = look(); !seen) return seen;
-        if (auto shown = show_plan(); !shown) return shown;
-        if (risks_data() && !options_.accepts_data_loss)
-            return refusal(fmt::format(
-                "acknowledged writes may be lost, so nothing was changed. Bring {0} back if you "
-                "can. Otherwise run 'hactl lost {0}{1} --accept-data-loss'",
-                names(), options_.force ? " --force" : ""));
-        if (options_.dry_run) return {};
-        if (auto agreed = ask_admin(options_.is_sure); !agreed) return agreed;
-        // The host may have come back while the admin was thinking.
-        const LostPlan agreed = plan_;
-        if (auto seen = look_again(agreed); !seen) return seen;
-        if (plan_.cancels_change)
-            if (auto cancelled = cancel(agreed); !cancelled) return cancelled;
+    void run() {
+        prepare();
+        if (!session_.decide([this] { return plan(); })) return;
+        if (plan_.cancels_change) cancel();
         // Forced data without the declaration would not start, yet outrank that of the lost node.
-        auto done = may_lose_data(plan_.requests.front())
-                        ? uninterrupted([this] { return carry_out(); })
-                        : carry_out();
-        if (!done) return done;
-        return finish();
+        std::optional<Uninterrupted> together;
+        if (may_lose_data(plan_.requests.front())) together.emplace();
+        carry_out();
+        together.reset();
+        finish();
     }
 
   private:
@@ -64,12 +46,13 @@ class LostCommand {
         const auto found = std::ranges::find(status_.groups, name, &GroupSummary::name);
         return found == status_.groups.end() ? GroupSummary{.name = name} : *found;
     }
-    [[nodiscard]] Duration patience() const { return std::chrono::seconds(options_.timeout); }
+    [[nodiscard]] Duration patience() const { return session_.patience(); }
     [[nodiscard]] bool await(Duration most, const std::function<bool()>& holds) {
-        return await_status(options_.run_dir, most, [&](const ClusterStatus& now) {
+        const auto goal = [&](const ClusterStatus& now) {
             status_ = now;
             return holds();
-        });
+        };
+        return session_.await(most, goal).has_value();
     }
     [[nodiscard]] bool risks_data() const {
         return std::ranges::any_of(plan_.requests, may_lose_data) || !plan_.doubted.empty();
@@ -82,21 +65,14 @@ class LostCommand {
         return all;
     }
 
-    [[nodiscard]] Outcome<void> prepare() {
-        if (::geteuid() != 0) return refusal("this command must be run as root");
-        auto client = control::Client::connect(options_.run_dir);
-        const auto status = client ? client->status() : std::unexpected(client.error());
-        if (!status) return std::unexpected(status.error());
-        for (const std::string& word : options_.nodes) {
-            const auto node = control::find_node(*status, word);
-            if (!node) return refusal(node.error());
-            names_.push_back(name_of(*status, *node));
-        }
-        loaded_ = config::load_directory(options_.config_dir, name_of(*status, status->self));
-        if (!status->view)
+    void prepare() {
+        status_ = session_.status();
+        for (const std::string& word : session_.names)
+            names_.push_back(name_of(status_, must(control::find_node(status_, word))));
+        loaded_ = config::load_directory(session_.config_dir, own_node(status_).name);
+        if (!status_.view)
             fmt::print("This node has just started, and listens for its peers for up to {}.\n",
                        people_time(loaded_.settings.initdead));
-        return {};
     }
 
     // A plan that is made before the agents and drivers have answered would force needlessly.
@@ -104,42 +80,53 @@ class LostCommand {
         const auto is_undecided = [](const GroupSummary& each) {
             return each.by_node.empty() || each.cause.kind == CauseKind::kAsking;
         };
-        const auto is_unread = [this](const DataSummary& data) {
-            return std::ranges::any_of(data.copies, [this](const CopySummary& copy) {
-                return status_.nodes.at(rank(copy.node)).in_view &&
-                       (!copy.report || (copy.report->state == CopyState::kUnknown &&
-                                         copy.report->problem.empty()));
-            });
-        };
         return status_.installed && std::ranges::none_of(status_.groups, is_undecided) &&
-               std::ranges::none_of(status_.data, is_unread);
+               has_all_reports(status_);
     }
 
-    [[nodiscard]] Outcome<void> look() {
+    void look() {
         if (!await(loaded_.settings.initdead + patience(),
                    [this] { return has_examined_itself(); }))
-            return refusal("this node has not finished starting; see 'hactl status'");
+            refuse("this node has not finished starting; see 'hactl status'");
         plan_ = plan_without(status_, lost());
-        if (!plan_.refusal.empty()) return refusal(plan_.refusal);
-        if (options_.force) return {};
-        const std::string sign = sign_of_life(loaded_, options_.config_dir, status_, lost());
+        refuse_if(plan_.refusal);
+        if (session_.force) return;
+        const std::string sign = sign_of_life(loaded_, session_.config_dir, status_, lost());
         if (!sign.empty())
-            return refusal(fmt::format(
+            refuse(fmt::format(
                 "{0}, so {1} seems to be running. Switch it off, or start ha-suite there. If "
                 "another machine answers in its place, add --force",
                 sign, names()));
-        return {};
     }
 
-    [[nodiscard]] Outcome<void> look_again(const LostPlan& agreed) {
-        if (auto seen = look(); !seen) return seen;
+    // The plan may change while the admin thinks, but it must not come to risk more data.
+    void expect_no_new_risk() const {
         const auto is_agreed = [&](const ipc::AdminRequest& request) {
-            return !may_lose_data(request) || std::ranges::count(agreed.requests, request) > 0;
+            return !may_lose_data(request) || std::ranges::count(shown_->requests, request) > 0;
         };
-        if (std::ranges::all_of(plan_.requests, is_agreed) &&
-            (options_.accepts_data_loss || !risks_data()))
-            return {};
-        return refusal("the state of the data has changed in the meantime; run the command again");
+        if (!std::ranges::all_of(plan_.requests, is_agreed) ||
+            (risks_data() && !session_.accepts_data_loss))
+            refuse("the state of the data has changed in the meantime; run the command again");
+    }
+
+    [[nodiscard]] Plan plan() {
+        look();
+        if (shown_) {
+            expect_no_new_risk();
+            return {.terms = names()};
+        }
+        shown_ = plan_;
+        const std::string steps = steps_in_words();
+        if (risks_data() && !session_.accepts_data_loss) {
+            fmt::print("{}", steps);
+            refuse(
+                fmt::format("acknowledged writes may be lost, so nothing was changed. Bring {0} "
+                            "back if you can. Otherwise run 'hactl lost {0}{1} --accept-data-loss'",
+                            names(), session_.force ? " --force" : ""));
+        }
+        return {.consequences = steps,
+                .consent = risks_data() ? Consent::kDataAtStake : Consent::kNeeded,
+                .terms = names()};
     }
 
     [[nodiscard]] std::string lack_of_data() const {
@@ -154,8 +141,8 @@ class LostCommand {
     }
 
     // The nodes themselves say whether they would take each step, and what is at stake.
-    [[nodiscard]] Outcome<void> show_plan() const {
-        if (plan_.waiting.empty() && !plan_.without_data.empty()) return refusal(lack_of_data());
+    [[nodiscard]] std::string steps_in_words() const {
+        if (plan_.waiting.empty() && !plan_.without_data.empty()) refuse(lack_of_data());
         std::vector<std::string> steps;
         if (plan_.cancels_change)
             steps.emplace_back("The unfinished change of the configuration is rolled back.");
@@ -163,14 +150,13 @@ class LostCommand {
         if (plan_.lacks_vote) steps.emplace_back("The groups do not wait for the witness's vote.");
         for (ipc::AdminRequest request : plan_.requests) {
             request.dry_run = true;
-            const auto answer = ask_suite(options_.run_dir, request);
-            if (!answer) return std::unexpected(answer.error());
+            const std::string answer = session_.request(request);
             if (request.kind == ipc::RequestKind::kActive)
                 steps.emplace_back("The standby of this node ends.");
             else if (request.kind == ipc::RequestKind::kMaintenanceOff)
                 steps.push_back("The maintenance of " + group(request.group).shown() + " ends.");
             else if (may_lose_data(request) || request.node == status_.self)
-                steps.push_back(*answer);
+                steps.push_back(answer);
         }
         for (const GroupName& name : plan_.waiting)
             steps.push_back(group(name).shown() + " goes back into service.");
@@ -180,21 +166,22 @@ class LostCommand {
                 fmt::format("If the copy of {} becomes usable again, it may start without the "
                             "newest writes of {}.",
                             group(name).shown(), names()));
-        fmt::print("To go on without {}:\n", names());
+        std::string text = fmt::format("To go on without {}:\n", names());
         for (const std::string& step : steps)
-            fmt::print("{}", wrapped(step, "    ").replace(2, 1, "*"));
-        fmt::print("If {} is only cut off, two hosts may then run the same service.\n", names());
-        return {};
+            text += wrapped(step, "    ").replace(2, 1, "*");
+        return text +
+               fmt::format("If {} is only cut off, two hosts may then run the same service.\n",
+                           names());
     }
 
-    [[nodiscard]] Outcome<void> cancel(const LostPlan& agreed) {
+    void cancel() {
         const auto own = [this] { return status_.nodes.at(rank(status_.self)).record; };
-        if (auto asked = ask_to_cancel(options_.run_dir, own().change); !asked) return asked;
+        cancel_change(session_, own().change);
         if (!await(loaded_.settings.initdead + patience(),
                    [&] { return !is_open(own().change_phase) && status_.view; }))
-            return std::unexpected(Trouble{
-                ExitCode::kNotYet, "the change is not rolled back yet; run the command again"});
-        return look_again(agreed);
+            fail(ExitCode::kNotYet, "the change is not rolled back yet; run the command again");
+        look();
+        expect_no_new_risk();
     }
 
     // The witness may have voted since the plan was made.
@@ -206,26 +193,26 @@ class LostCommand {
     }
 
     // A node refuses this while it writes a vote to its disk.
-    [[nodiscard]] Outcome<void> force(ipc::AdminRequest request) {
+    void force(ipc::AdminRequest request) {
         request.force = true;
         const ClusterStatus before = status_;
-        std::optional<Outcome<std::string>> answer;
+        bool is_needed = false;
+        std::optional<Stop> refused;
         const bool is_settled = await(std::min<Duration>(patience(), 30s), [&] {
-            answer.reset();
-            if (needs_force(request.group)) answer = ask_suite(options_.run_dir, request);
-            return !answer || answer->has_value();
+            is_needed = needs_force(request.group);
+            refused = is_needed ? stop_of([&] { session_.request(request); }) : std::nullopt;
+            return !refused;
         });
-        if (answer && !answer->has_value()) return std::unexpected(answer->error());
+        if (refused) throw Stop(*refused);
         const auto is_saved = [&] {
-            return !answer || is_forced(before, status_, request.group, request.node);
+            return !is_needed || is_forced(before, status_, request.group, request.node);
         };
-        if (is_settled && await(patience(), is_saved)) return {};
-        return std::unexpected(
-            Trouble{ExitCode::kNotYet,
-                    "the decision about the data is not saved yet; run the command again"});
+        if (is_settled && await(patience(), is_saved)) return;
+        fail(ExitCode::kNotYet,
+             "the decision about the data is not saved yet; run the command again");
     }
 
-    [[nodiscard]] Outcome<void> carry_out() {
+    void carry_out() {
         const auto are_off = [this] {
             return std::ranges::all_of(status_.nodes, [this](const NodeSummary& node) {
                 return node.is_lost || std::ranges::count(names_, node.name) == 0;
@@ -234,18 +221,15 @@ class LostCommand {
         bool has_declared = false;
         for (const ipc::AdminRequest& request : plan_.requests) {
             if (!may_lose_data(request)) {
-                if (const auto done = ask_suite(options_.run_dir, request); !done)
-                    return std::unexpected(done.error());
+                session_.request(request);
                 has_declared = has_declared || request.kind == ipc::RequestKind::kLost;
                 continue;
             }
             if (has_declared && !await(patience(), are_off))
-                return std::unexpected(
-                    Trouble{ExitCode::kNotYet,
-                            names() + " is not confirmed to be off; see 'hactl status'"});
-            if (auto forced = force(request); !forced) return forced;
+                fail(ExitCode::kNotYet,
+                     names() + " is not confirmed to be off; see 'hactl status'");
+            force(request);
         }
-        return {};
     }
 
     // Q14. A witness that has just started listens for the lost node for a deadtime.
@@ -271,7 +255,7 @@ class LostCommand {
                 names());
     }
 
-    [[nodiscard]] Outcome<void> finish() {
+    void finish() {
         const auto is_decided = [this](const GroupName& name) {
             return goes_on(status_, name) || group(name).state == GroupState::kFailed;
         };
@@ -289,26 +273,23 @@ class LostCommand {
         say_what_holds_it_back();
         for (const std::string& name : names_)
             fmt::print("If {0} is gone for good, run 'hactl node replace {0}'.\n", name);
-        if (left.empty()) return {};
-        return std::unexpected(
-            Trouble{ExitCode::kNotYet, fmt::format("{}", fmt::join(left, "\n"))});
+        if (left.empty()) return;
+        fail(ExitCode::kNotYet, fmt::format("{}", fmt::join(left, "\n")));
     }
 
-    const LostOptions& options_;
+    const Session& session_;
     std::vector<std::string> names_;
     config::Loaded loaded_;
     ClusterStatus status_;
     LostPlan plan_;
+    std::optional<LostPlan> shown_;  // to the admin
 };
 
 }  // namespace
 
-ExitCode run_lost(const LostOptions& options) {
-    const Outcome<void> done = LostCommand(options).run();
-    if (done) return ExitCode::kDone;
-    std::fflush(stdout);
-    fmt::print(stderr, "hactl lost: {}\n", done.error().text);
-    return done.error().code;
+ExitCode run_lost(const Session& session) {
+    LostCommand(session).run();
+    return ExitCode::kDone;
 }
 
 }  // namespace hb::hactl

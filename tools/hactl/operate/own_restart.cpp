@@ -5,35 +5,23 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <csignal>
-#include <thread>
-#include <tuple>
-#include <utility>
 
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
-#include "common/runtime/system_clock.hpp"
+#include "tools/hactl/frame/errand.hpp"
 
 namespace hb::hactl {
 namespace {
 
-using control::ExitCode;
-using control::Trouble;
-
 constexpr Duration kRestartStepWithin = 2min;
 
-control::Outcome<void> await_restart_step(const std::string& run_dir, const char* what,
-                                          const auto& is_done) {
-    for (const MonoTime end = runtime::now() + kRestartStepWithin; runtime::now() < end;
-         std::this_thread::sleep_for(50ms))
-        if (const auto status = control::present_status(run_dir); status && is_done(*status))
-            return {};
-    return std::unexpected(
-        Trouble{ExitCode::kNotYet, fmt::format("timed out while waiting for {}. See 'hactl "
-                                               "status', and then run 'hactl upgrade' again",
-                                               what)});
+void await_restart_step(const Session& session, const char* what, const Session::Goal& is_done) {
+    if (!session.await(kRestartStepWithin, is_done))
+        fail(ExitCode::kNotYet, fmt::format("timed out while waiting for {}. See 'hactl status', "
+                                            "and then run 'hactl upgrade' again",
+                                            what));
 }
 
 bool has_rejoined(const ClusterStatus& before, const ClusterStatus& now) {
@@ -46,61 +34,49 @@ bool has_rejoined(const ClusterStatus& before, const ClusterStatus& now) {
 }  // namespace
 
 // The version in the name keeps a forgotten note from counting in the next upgrade.
-OwnRestart::OwnRestart(std::string run_dir)
-    : run_dir_(std::move(run_dir)), note_path_(fmt::format("{}/upgrade-{}", run_dir_, kVersion)) {
+OwnRestart::OwnRestart(const Session& session)
+    : session_(session), note_path_(fmt::format("{}/upgrade-{}", session.run_dir, kVersion)) {
     const std::string note =
         runtime::read_state_file(note_path_).value_or(std::nullopt).value_or("");
     for (const std::string_view line : split(note, '\n'))
         if (!line.empty()) held_.emplace(line);
 }
 
-control::Outcome<void> OwnRestart::run(const ClusterStatus& before) {
-    std::signal(SIGHUP, SIG_IGN);  // a lost terminal must not leave the groups in maintenance
+void OwnRestart::run(const ClusterStatus& before) {
+    Errand errand(session_, {kUpgradeErrand, kUpgradeErrand});
     for (const GroupSummary& group : before.groups)
         if (!group.maintenance) held_.insert(group.name);
-    if (const auto noted =
-            runtime::replace_state_file(note_path_, fmt::format("{}\n", fmt::join(held_, "\n")));
-        !noted)
-        return std::unexpected(Trouble{ExitCode::kRefused, noted.error().text});
-    if (auto begun = set_maintenance(true); !begun) {
-        std::ignore = end_maintenance();
-        return begun;
+    must(runtime::replace_state_file(note_path_, fmt::format("{}\n", fmt::join(held_, "\n"))));
+    if (const auto stop = stop_of([this] { set_maintenance(true); })) {
+        if (stop_of([this] { end_maintenance(); })) errand.must_finish();
+        throw Stop(*stop);
     }
+    errand.must_finish();
     if (runtime::run_program({"systemctl", "restart", "ha-suite.service"}) != 0)
-        return std::unexpected(Trouble{
-            ExitCode::kLost,
-            "'systemctl restart ha-suite' has failed. The groups keep running, but they are in "
-            "maintenance. Restart ha-suite yourself, and then run 'hactl upgrade' again"});
-    if (auto back =
-            await_restart_step(run_dir_, "this node to rejoin the cluster",
-                               [&](const ClusterStatus& now) { return has_rejoined(before, now); });
-        !back)
-        return back;
-    return end_maintenance();
+        fail(ExitCode::kLost,
+             "'systemctl restart ha-suite' has failed. The groups keep running, but they are in "
+             "maintenance. Restart ha-suite yourself, and then run 'hactl upgrade' again");
+    await_restart_step(session_, "this node to rejoin the cluster",
+                       [&](const ClusterStatus& now) { return has_rejoined(before, now); });
+    end_maintenance();
 }
 
-control::Outcome<void> OwnRestart::end_maintenance() {
-    if (auto ended = set_maintenance(false); !ended) return ended;
+void OwnRestart::end_maintenance() {
+    set_maintenance(false);
     ::unlink(note_path_.c_str());
     held_.clear();
-    return {};
 }
 
-control::Outcome<void> OwnRestart::set_maintenance(bool on) const {
-    auto client = control::Client::connect(run_dir_);
-    const auto status = client ? client->status() : std::unexpected(client.error());
-    if (!status) return std::unexpected(status.error());
-    for (const GroupSummary& group : status->groups) {
+void OwnRestart::set_maintenance(bool on) const {
+    const ClusterStatus status = session_.status();
+    for (const GroupSummary& group : status.groups) {
         if (!held_.contains(group.name)) continue;
-        const auto answer = client->request(
+        session_.request(
             {.kind = on ? ipc::RequestKind::kMaintenanceOn : ipc::RequestKind::kMaintenanceOff,
              .scope = ipc::Scope::kGroup,
              .group = group.name,
              .target = {},
              .is_of_change = true});  // so it ends at a boot, as the note does
-        if (!answer) return std::unexpected(answer.error());
-        if (!answer->ok)
-            return std::unexpected(Trouble{ExitCode::kRefused, "refused: " + answer->text});
     }
     const auto is_settled = [&](const GroupSummary& group) {
         const bool is_moving =
@@ -109,8 +85,8 @@ control::Outcome<void> OwnRestart::set_maintenance(bool on) const {
                (group.maintenance == on || group.maintenance_by_admin ||
                 !held_.contains(group.name));
     };
-    return await_restart_step(
-        run_dir_, on ? "maintenance to begin" : "maintenance to end",
+    await_restart_step(
+        session_, on ? "maintenance to begin" : "maintenance to end",
         [&](const ClusterStatus& now) { return std::ranges::all_of(now.groups, is_settled); });
 }
 

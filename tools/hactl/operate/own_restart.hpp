@@ -8,22 +8,24 @@
 #include <set>
 #include <string>
 
-#include "daemons/control/client.hpp"
+#include "tools/hactl/frame/session.hpp"
 
 namespace hb::hactl {
 
+inline constexpr const char* kUpgradeErrand = "upgrade";
+
 class OwnRestart {
   public:
-    explicit OwnRestart(std::string run_dir);
+    explicit OwnRestart(const Session& session);
 
     [[nodiscard]] bool is_unfinished() const { return !held_.empty(); }
-    [[nodiscard]] control::Outcome<void> run(const ClusterStatus& before);
-    [[nodiscard]] control::Outcome<void> end_maintenance();
+    void run(const ClusterStatus& before);
+    void end_maintenance();
 
   private:
-    [[nodiscard]] control::Outcome<void> set_maintenance(bool on) const;
+    void set_maintenance(bool on) const;
 
-    std::string run_dir_;
+    const Session& session_;
     std::string note_path_;
     std::set<GroupName> held_;
 };

@@ -12,7 +12,7 @@
 #include "common/config/shown_names.hpp"
 #include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/host/check_pings.hpp"
-#include "tools/hactl/setup/set_up.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
 namespace {

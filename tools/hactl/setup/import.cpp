@@ -18,7 +18,9 @@
 #include "common/net/local_interfaces.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
-#include "tools/hactl/files.hpp"
+#include "tools/hactl/change/commands.hpp"
+#include "tools/hactl/host/this_host.hpp"
+#include "tools/hactl/setup/commands.hpp"
 #include "tools/hactl/setup/set_up.hpp"
 
 namespace hb::hactl {
@@ -66,7 +68,7 @@ std::string find_program(const std::string& name) {
 // Reads the keepalived.conf of each node.
 class ConfReader {
   public:
-    const ConfTree& of_this_host(const ImportOptions& options, const std::string& node) {
+    const ConfTree& of_this_host(const Options& options, const std::string& node) {
         own_file_ = noted(read_conf_file(std::filesystem::absolute(options.file)));
         if (!options.instance.empty()) return read(own_file_, options.instance);
         struct utsname host{};
@@ -79,7 +81,7 @@ class ConfReader {
     }
 
     // Without a file of its own, a peer shares that of this host if lines there are meant for it.
-    const ConfTree* of_peer(const ImportOptions& options, std::size_t index, const ConfTree& ours) {
+    const ConfTree* of_peer(const Options& options, std::size_t index, const ConfTree& ours) {
         const std::string instance = keepalived::instance_of_host(options.peers[index]);
         if (index < options.peer_files.size())
             return &read(
@@ -118,89 +120,80 @@ class ConfReader {
     bool all_were_open_ = true;
 };
 
-ExitCode write_imported(const keepalived::Imported& imported, const ImportOptions& options,
+ExitCode write_imported(const keepalived::Imported& imported, const Session& session,
                         bool is_open) {
     Files files = {{"ha.cf", {imported.ha_cf, is_open}},
                    {"haresources", {imported.haresources, is_open}},
                    {"authkeys", {new_authkeys("hmac-sha256", 1), false}}};
     for (const auto& [name, text] : imported.balancers)
         files[name] = {text, is_open};
-    for (const auto& [name, file] : files)
-        if (::access((options.config_dir + "/" + name).c_str(), F_OK) == 0) {
-            fmt::print(stderr,
-                       "hactl import: {}/{} already exists and will not be overwritten. Use "
-                       "--print to see what the import would write\n",
-                       options.config_dir, name);
-            return ExitCode::kRefused;
-        }
-    if (options.dry_run) {
-        const std::vector<std::string> problems = write_problems(files, options.config_dir, "");
-        if (problems.empty())
-            fmt::print(
-                "Dry run: {} files would be written to {}; --print shows them. Nothing has "
-                "changed.\n",
-                files.size(), options.config_dir);
-        else
-            fmt::print(stderr, "hactl import: {}\n", problems.front());
-        return problems.empty() ? ExitCode::kDone : ExitCode::kBadConfig;
-    }
-    if (const auto written = write_files(files, options.config_dir); !written) {
-        fmt::print(stderr, "hactl import: {}\n", written.error().text);
-        return ExitCode::kBadConfig;
-    }
+    // authkeys is never the same twice. It is written last, so that an interrupted import can be
+    // repeated, and a complete one cannot.
+    const auto plan = [&] {
+        for (const auto& [name, file] : files)
+            if (const std::string path = session.config_dir + "/" + name;
+                ::access(path.c_str(), F_OK) == 0 && text_of_file(path).value_or("") != file.text)
+                refuse(path +
+                       " already exists and will not be overwritten. Use --print to see what the "
+                       "import would write");
+        if (const auto problems = write_problems(files, session.config_dir, ""); !problems.empty())
+            fail(ExitCode::kBadConfig, problems.front());
+        return Plan{.would = fmt::format("{} files would be written to {}; --print shows them",
+                                         files.size(), session.config_dir)};
+    };
+    if (!session.decide(plan)) return ExitCode::kDone;
+    Files keys;
+    keys.insert(files.extract("authkeys"));
+    must(write_files(files, session.config_dir), ExitCode::kBadConfig);
+    must(write_files(keys, session.config_dir), ExitCode::kBadConfig);
     fmt::print(
         "ha.cf, haresources and authkeys have been written to {}. Next, run 'hactl check', then {} "
         "to {}\n",
-        options.config_dir,
-        options.peers.size() == 1 ? "run 'hactl init --no-start' to send the files"
+        session.config_dir,
+        session.peers.size() == 1 ? "run 'hactl init --no-start' to send the files"
                                   : "copy the files",
-        fmt::join(options.peers, ", "));
+        fmt::join(session.peers, ", "));
     for (const auto& [name, text] : imported.balancers)
         fmt::print(
             "{}/{} contains your virtual_server definitions. Run keepalived with this file from "
             "now on, so that keepalived does only the load balancing\n",
-            options.config_dir, name);
+            session.config_dir, name);
     return ExitCode::kDone;
 }
 
 }  // namespace
 
-ExitCode run_import(const ImportOptions& options) {
-    if (options.peer_files.size() > options.peers.size()) {
-        fmt::print(stderr,
-                   "hactl import: give one --peer-file for each --peer, in the same order\n");
-        return ExitCode::kUsage;
-    }
+ExitCode run_import(const Session& session) {
+    if (session.peer_files.size() > session.peers.size())
+        fail(ExitCode::kUsage, "give one --peer-file for each --peer, in the same order");
     keepalived::Site site{.nodes = {},
                           .find_program = &find_program,
                           .find_files = &find_files,
-                          .libexec_dir = options.libexec_dir};
+                          .libexec_dir = session.role_dir};
     if (::getpwnam("keepalived_script") != nullptr) site.script_user = "keepalived_script";
     for (const LocalInterface& interface :
          read_local_interfaces().value_or(std::vector<LocalInterface>()))
         for (const LocalAddress& own : interface.addresses)
             site.own_addresses.emplace(interface.name, own.address.to_string());
     ConfReader reader;
-    const std::string here = config::load_directory(options.config_dir).own_node;
-    const ConfTree& ours = reader.of_this_host(options, here);
+    const std::string here = config::load_directory(session.config_dir).own_node;
+    const ConfTree& ours = reader.of_this_host(session, here);
     site.nodes.push_back({here, &ours});
-    for (std::size_t i = 0; i < options.peers.size(); ++i) {
-        const std::string name = config::to_lower(options.peers[i]);
-        if (std::ranges::find(site.nodes, name, &keepalived::Node::name) != site.nodes.end()) {
-            fmt::print(stderr,
-                       "hactl import: '--peer {}' refers to this host, or was given twice. Give "
-                       "each of the other hosts once\n",
-                       name);
-            return ExitCode::kUsage;
-        }
-        site.nodes.push_back({name, reader.of_peer(options, i, ours)});
+    for (std::size_t i = 0; i < session.peers.size(); ++i) {
+        const std::string name = config::to_lower(session.peers[i]);
+        if (std::ranges::find(site.nodes, name, &keepalived::Node::name) != site.nodes.end())
+            fail(ExitCode::kUsage,
+                 fmt::format("'--peer {}' refers to this host, or was given twice. Give "
+                             "each of the other hosts once",
+                             name));
+        site.nodes.push_back({name, reader.of_peer(session, i, ours)});
     }
 
     const keepalived::Imported imported = keepalived::import(site);
     for (const config::Diagnostic& d : imported.remarks.sorted())
         fmt::print(stderr, "{}\n", config::to_string(d));
     if (imported.remarks.has_errors()) return ExitCode::kBadConfig;
-    if (!options.print) return write_imported(imported, options, reader.all_were_open());
+    if (!session.only_prints) return write_imported(imported, session, reader.all_were_open());
     fmt::print("{}\n{}", imported.ha_cf, imported.haresources);
     for (const auto& [name, text] : imported.balancers)
         fmt::print("\n# {}\n{}", name, text);

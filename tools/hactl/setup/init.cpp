@@ -18,12 +18,14 @@
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/witness_key.hpp"
 #include "daemons/control/client.hpp"
+#include "tools/hactl/change/commands.hpp"
 #include "tools/hactl/change/node_edits.hpp"
-#include "tools/hactl/files.hpp"
 #include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/host/check_agents.hpp"
 #include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
+#include "tools/hactl/setup/commands.hpp"
 #include "tools/hactl/setup/invitation.hpp"
 #include "tools/hactl/setup/link_trial.hpp"
 #include "tools/hactl/setup/set_up.hpp"
@@ -32,11 +34,6 @@
 namespace hb::hactl {
 
 namespace {
-
-ExitCode cannot_init(const std::string& why, ExitCode code) {
-    fmt::print(stderr, "hactl init: {}\n", why);
-    return code;
-}
 
 void add_problems(std::vector<std::string>& all, const std::vector<std::string>& more) {
     all.insert(all.end(), more.begin(), more.end());
@@ -54,24 +51,35 @@ bool runs_in_virtual_machine() {
 
 class FirstHost {
   public:
-    FirstHost(const InitOptions& options, HostFacts here, Files there_already)
-        : options_(options), here_(std::move(here)), files_(std::move(there_already)) {}
+    FirstHost(const Session& session, Wanted wanted, HostFacts here, Files there_already)
+        : session_(session),
+          wanted_(std::move(wanted)),
+          here_(std::move(here)),
+          files_(std::move(there_already)) {}
 
     // What stands in the way before the other host is invited.
-    [[nodiscard]] std::vector<std::string> problems() {
-        if (const auto message = files_message(files_); !message) return {message.error().text};
+    [[nodiscard]] Plan plan() {
+        must(files_message(files_), ExitCode::kBadConfig);
         std::vector<std::string> all = is_new() ? problems_of_new_files() : problems_of_old_files();
-        if (options_.peer.empty())
+        if (session_.peer.empty())
             add_problems(all, LinkTrial(settings_, /*with_unicast=*/true).problems());
-        if (all.empty()) warn_of_containers(settings_, here_.name, options_.config_dir, "init");
-        return all;
+        if (!all.empty()) fail(ExitCode::kBadConfig, fmt::to_string(fmt::join(all, "\n")));
+        warn_of_containers(settings_, here_.name, session_.config_dir, "init");
+        if (session_.peer.empty())
+            must(Invitation::try_port(session_.port));
+        else
+            std::ignore = files_without_peer();
+        std::string would = fmt::format("this host would {} the configuration in {}",
+                                        is_new() ? "create" : "keep", session_.config_dir);
+        for (const config::Group& group : settings_.groups)
+            would += ". The cluster would run the group " + group.shown();
+        return {.would = would};
     }
 
-    ExitCode wait_for_the_other_host() {
-        Invitation invitation("init", here_, options_.config_dir, options_.port);
+    void wait_for_the_other_host() {
+        Invitation invitation("init", here_, session_.config_dir, session_.port);
         if (is_new()) invitation.drop_silent_links();
-        if (const auto opened = invitation.open(settings_); !opened)
-            return cannot_init(opened.error().text, ExitCode::kRefused);
+        must(invitation.open(settings_));
         for (const config::DataSpec& data : config::data_specs(settings_)) {
             fmt::print(
                 "To replicate {}, the two hosts must be able to connect to each other's "
@@ -96,54 +104,42 @@ class FirstHost {
                 if (!other.keeps_closed) warn_of_open_copies(other.facts.name);
                 return line.send(start_message(), runtime::now() + kTalk);
             });
-        return has_come ? ExitCode::kDone
-                        : cannot_init(
-                              "no host has joined; run this command again to get a new 'hactl "
-                              "join' command",
-                              ExitCode::kNotYet);
+        if (!has_come)
+            fail(ExitCode::kNotYet,
+                 "no host has joined; run this command again to get a new 'hactl join' command");
     }
 
     // The peer is taken to have interfaces of the same names.
-    ExitCode write_without_peer() {
-        if (options_.peer.find_first_of(" \t\n,#") != std::string::npos ||
-            IpAddress::parse(options_.peer)) {
-            fmt::print(
-                stderr,
-                "hactl init: --peer '{}' must be the name of one host, as 'uname -n' prints it\n",
-                options_.peer);
-            return ExitCode::kUsage;
-        }
-        const bool was_new = is_new();
-        if (was_new) plan_files_lines("");
+    [[nodiscard]] Files files_without_peer() {
+        if (session_.peer.find_first_of(" \t\n,#") != std::string::npos ||
+            IpAddress::parse(session_.peer))
+            fail(ExitCode::kUsage,
+                 fmt::format("--peer '{}' must be the name of one host, as 'uname -n' prints it",
+                             session_.peer));
+        if (is_new()) plan_files_lines("");
         const auto files =
-            files_for({config::to_lower(options_.peer), here_.interfaces}, FirstLinks::kGuessed);
-        if (!files) return cannot_init(files.error().text, ExitCode::kBadConfig);
-        if (const auto errors = check_files(files->first, options_.config_dir).problems;
+            files_for({config::to_lower(session_.peer), here_.interfaces}, FirstLinks::kGuessed);
+        if (!files) fail(ExitCode::kBadConfig, files.error().text);
+        if (const auto errors = check_files(files->first, session_.config_dir).problems;
             !errors.empty())
-            return cannot_init(errors.front(), ExitCode::kBadConfig);
-        if (options_.dry_run) return show_plan();
-        if (const auto kept = keep(files->first, options_.peer); !kept)
-            return cannot_init(kept.error().text, ExitCode::kRefused);
-        if (was_new)
-            fmt::print("The files are written. Copy {} to {}, and start ha-suite on both hosts.\n",
-                       options_.config_dir, options_.peer);
-        else
-            fmt::print("Nothing has changed: {} already contains these files.\n",
-                       options_.config_dir);
-        print_firewall_advice(settings_, kSetUpPort);
-        return ExitCode::kDone;
+            fail(ExitCode::kBadConfig, errors.front());
+        return files->first;
     }
 
-    [[nodiscard]] ExitCode show_plan() const {
-        for (const config::Group& group : settings_.groups)
-            fmt::print("The cluster would run the group {}.\n", group.shown());
-        fmt::print("Dry run: this host would {} the configuration in {}. Nothing has changed.\n",
-                   is_new() ? "create" : "keep", options_.config_dir);
-        return ExitCode::kDone;
+    void write_without_peer() {
+        const bool was_new = is_new();
+        must(keep(files_without_peer(), session_.peer));
+        if (was_new)
+            fmt::print("The files are written. Copy {} to {}, and start ha-suite on both hosts.\n",
+                       session_.config_dir, session_.peer);
+        else
+            fmt::print("Nothing has changed: {} already contains these files.\n",
+                       session_.config_dir);
+        print_firewall_advice(settings_, kSetUpPort);
     }
 
     [[nodiscard]] ExitCode start() const {
-        return start_suite(check_files(files_, options_.config_dir).settings, options_.run_dir);
+        return start_suite(session_, check_files(files_, session_.config_dir).settings);
     }
 
   private:
@@ -151,32 +147,32 @@ class FirstHost {
 
     void plan_files_lines(const std::string& older_host) {
         files_lines_ = first_files_lines(
-            settings_, {config::agent_directories(options_.config_dir)}, older_host);
+            settings_, {config::agent_directories(session_.config_dir)}, older_host);
     }
 
     // An earlier `hactl join` may have marked this host's files as the ones to be replaced.
     void forget_group_files() const {
-        if (options_.config_dir != kConfigDir) return;
+        if (session_.config_dir != kConfigDir) return;
         for (const config::Group& group : settings_.groups)
             ::unlink(config::files_record_path(kStateDir, config::files_key(group.name)).c_str());
     }
 
     std::vector<std::string> problems_of_old_files() {
-        Checked checked = check_files(files_, options_.config_dir, options_.run_dir);
+        Checked checked = check_files(files_, session_.config_dir, session_.run_dir);
         settings_ = std::move(checked.settings);
-        if (const auto ignored = not_configured(options_.wanted, settings_); !ignored.empty())
+        if (const auto ignored = not_configured(wanted_, settings_); !ignored.empty())
             checked.problems.push_back(
                 fmt::format("{0} already contains a configuration, which does not match your "
                             "arguments ({1}). Edit the configuration and run 'hactl apply'. To "
                             "start over instead, run 'hactl node reset' on both hosts",
-                            options_.config_dir, fmt::join(ignored, ", ")));
+                            session_.config_dir, fmt::join(ignored, ", ")));
         return checked.problems;
     }
 
     // This host stands in for the other one, which is not known yet.
     std::vector<std::string> problems_of_new_files() {
-        std::vector<std::string> all = heartbeat_problems(options_.wanted, here_);
-        Wanted wanted = options_.wanted;
+        std::vector<std::string> all = heartbeat_problems(wanted_, here_);
+        Wanted wanted = wanted_;
         if (!all.empty()) wanted.heartbeats.clear();  // so that the rest is checked in this run
         for (const std::string& word : wanted.resources)
             if (word.find_first_of("#\n") != std::string::npos)
@@ -203,17 +199,17 @@ class FirstHost {
             all.push_back(files.error().text);
             return all;
         }
-        Checked checked = check_files(files->first, options_.config_dir);
+        Checked checked = check_files(files->first, session_.config_dir);
         settings_ = std::move(checked.settings);
         add_problems(all, checked.problems);
         add_problems(all, problems_on(here_));
         if (checked.problems.empty())
             add_problems(
-                all, data_problems_here(settings_, options_.config_dir, /*is_first_host=*/true));
+                all, data_problems_here(settings_, session_.config_dir, /*is_first_host=*/true));
         add_problems(all, addresses_in_use(config::group_addresses(settings_), here_));
-        const bool is_for_elsewhere = !options_.peer.empty() && options_.config_dir != kConfigDir;
-        add_problems(all, write_problems(files->first, options_.config_dir,
-                                         is_for_elsewhere ? "" : options_.run_dir));
+        const bool is_for_elsewhere = !session_.peer.empty() && session_.config_dir != kConfigDir;
+        add_problems(all, write_problems(files->first, session_.config_dir,
+                                         is_for_elsewhere ? "" : session_.run_dir));
         return all;
     }
 
@@ -250,9 +246,9 @@ class FirstHost {
         if (is_new()) {
             const std::vector<std::string> problems = problems_on(other);
             if (!problems.empty()) return failure(fmt::format("{}", fmt::join(problems, "; ")));
-            return compose(options_.wanted, other, links);
+            return compose(wanted_, other, links);
         }
-        const config::Loaded loaded = config::load_directory(options_.config_dir);
+        const config::Loaded loaded = config::load_directory(session_.config_dir);
         if (!loaded.settings.find_node(other.name))
             return failure(fmt::format("{} is not listed in ha.cf on {}. The listed nodes are {}",
                                        other.name, here_.name,
@@ -265,14 +261,14 @@ class FirstHost {
 
     // The other host must not start before this one sends heartbeats to its new addresses.
     Result<void> take_new_addresses(const Files& files, const std::string& other) const {
-        if (read_files(options_.config_dir) != files_)
+        if (read_files(session_.config_dir) != files_)
             return failure(fmt::format(
                 "the configuration on {} has changed. Run 'hactl init' there again", here_.name));
         const auto write_ha_cf = [this](const Files& from) {
-            return write_files({{"ha.cf", from.at("ha.cf")}}, options_.config_dir);
+            return write_files({{"ha.cf", from.at("ha.cf")}}, session_.config_dir);
         };
         if (auto written = write_ha_cf(files); !written) return written;
-        if (auto client = control::Client::connect(options_.run_dir))
+        if (auto client = control::Client::connect(session_.run_dir))
             if (const auto outcome = client->reload(false); !outcome || !outcome->ok) {
                 std::ignore = write_ha_cf(files_);
                 return failure(fmt::format("{} cannot load the new addresses of {}: {}", here_.name,
@@ -288,24 +284,24 @@ class FirstHost {
         const bool is_made = is_new();
         if (is_made) {
             forget_group_files();
-            if (auto written = write_files(files, options_.config_dir); !written) return written;
+            if (auto written = write_files(files, session_.config_dir); !written) return written;
         } else if (files != files_) {
             if (auto taken = take_new_addresses(files, other); !taken) return taken;
         }
         files_ = files;
-        if (is_made && options_.wanted.is_virtual)
+        if (is_made && wanted_.is_virtual)
             fmt::print(
                 "This host is a virtual machine, which a snapshot can pause. ha.cf therefore has "
                 "'deadtime {}': a failover begins after that time.\n",
                 kVirtualDeadtime);
         if (is_made) fmt::print("{}", files_lines_.said);
-        if (options_.peer.empty()) fmt::print("{} has joined\n", other);
-        if (is_made && !options_.wanted.witness.empty())
+        if (session_.peer.empty()) fmt::print("{} has joined\n", other);
+        if (is_made && !wanted_.witness.empty())
             fmt::print(
                 "\nInstall the package ha-suite-witness on the witness host, then run this command "
                 "there as root:\n\n"
                 "  hb-witness add {} {},{} {}\n\n",
-                options_.wanted.witness, here_.name, other, witness_key_);
+                wanted_.witness, here_.name, other, witness_key_);
         std::fflush(stdout);
         return {};
     }
@@ -317,10 +313,11 @@ class FirstHost {
                     stderr,
                     "hactl init: {0} runs an older version of ha-suite, which leaves the file {1} "
                     "readable by all users. To fix this, run 'chmod 600 {2}/{1}*' on {0}\n",
-                    host, name, options_.config_dir);
+                    host, name, session_.config_dir);
     }
 
-    const InitOptions& options_;
+    const Session& session_;
+    Wanted wanted_;
     HostFacts here_;
     Files files_;                // empty: they are made when the other host is known
     config::Settings settings_;  // of those files, as far as they are known before that
@@ -331,43 +328,35 @@ class FirstHost {
 
 }  // namespace
 
-ExitCode run_init(InitOptions options) {
-    if (::geteuid() != 0)
-        return cannot_init("this command must be run as root", ExitCode::kRefused);
-    auto here = facts_of_this_host(options.config_dir);
-    if (!here) return cannot_init(here.error().text, ExitCode::kRefused);
-    const Files there = read_files(options.config_dir);
+ExitCode run_init(const Session& session) {
+    Wanted wanted{.address = session.address,
+                  .resources = session.resources,
+                  .label = session.group,
+                  .heartbeats = session.heartbeats,
+                  .witness = session.witness,
+                  .is_virtual = runs_in_virtual_machine()};
+    const Files there = read_files(session.config_dir);
     if (there.contains("ha.cf")) {
-        if (options.peer.empty())
+        if (session.peer.empty())
             fmt::print(
                 "{} already contains a configuration. It will be kept and copied to the other "
                 "host\n",
-                options.config_dir);
-    } else if (options.wanted.address.empty() && ::isatty(STDIN_FILENO) == 1) {
+                session.config_dir);
+    } else if (wanted.address.empty() && ::isatty(STDIN_FILENO) == 1) {
         fmt::print(
             "Which floating IP address should move with the service (such as 10.0.0.5/24)? ");
         std::fflush(stdout);
-        std::getline(std::cin, options.wanted.address);
+        std::getline(std::cin, wanted.address);
     }
-    if (!there.contains("ha.cf") && options.wanted.address.empty())
-        return cannot_init(
-            "--address is missing: give the floating IP address, such as 10.0.0.5/24",
-            ExitCode::kUsage);
-    const Result<std::string> data = with_instance(options.wanted.replicated);
-    if (!data) return cannot_init(data.error().text, ExitCode::kBadConfig);
-    options.wanted.replicated = *data;
-    options.wanted.is_virtual = runs_in_virtual_machine();
-    FirstHost first(options, std::move(*here), there.contains("ha.cf") ? there : Files{});
-    if (const std::vector<std::string> problems = first.problems(); !problems.empty()) {
-        std::fflush(stdout);
-        for (const std::string& problem : problems)
-            fmt::print(stderr, "{}\n", problem);
-        return ExitCode::kBadConfig;
-    }
-    if (!options.peer.empty()) return first.write_without_peer();
-    if (options.dry_run) return first.show_plan();
-    const ExitCode waited = first.wait_for_the_other_host();
-    return waited != ExitCode::kDone || options.no_start ? waited : first.start();
+    if (!there.contains("ha.cf") && wanted.address.empty())
+        fail(ExitCode::kUsage,
+             "--address is missing: give the floating IP address, such as 10.0.0.5/24");
+    wanted.replicated = must(with_instance(session.replicated), ExitCode::kBadConfig);
+    FirstHost first(session, std::move(wanted), must(facts_of_this_host(session.config_dir)),
+                    there.contains("ha.cf") ? there : Files{});
+    if (!session.decide([&] { return first.plan(); })) return ExitCode::kDone;
+    session.peer.empty() ? first.wait_for_the_other_host() : first.write_without_peer();
+    return session.no_start || !session.peer.empty() ? ExitCode::kDone : first.start();
 }
 
 }  // namespace hb::hactl

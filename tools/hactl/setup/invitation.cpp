@@ -49,6 +49,11 @@ Result<runtime::UniqueFd> listen_at(std::uint16_t port) {
 Invitation::Invitation(const char* command, HostFacts here, std::string config_dir, unsigned port)
     : command_(command), here_(std::move(here)), config_dir_(std::move(config_dir)), port_(port) {}
 
+Result<void> Invitation::try_port(unsigned port) {
+    const auto listener = listen_at(static_cast<std::uint16_t>(port));
+    return listener ? Result<void>() : std::unexpected(listener.error());
+}
+
 Result<void> Invitation::open(const config::Settings& settings) {
     auto listener = listen_at(static_cast<std::uint16_t>(port_));
     if (!listener) return std::unexpected(listener.error());

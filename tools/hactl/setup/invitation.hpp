@@ -22,6 +22,7 @@ class Invitation {
     // `command` is "init", "node add" or "node replace".
     Invitation(const char* command, HostFacts here, std::string config_dir, unsigned port);
 
+    [[nodiscard]] static Result<void> try_port(unsigned port);
     // For new files, whose unicast links are only candidates.
     void drop_silent_links() { drops_silent_ = true; }
     // Listens, and prints the line.

@@ -29,10 +29,12 @@
 #include "daemons/control/client.hpp"
 #include "proto/codec.hpp"
 #include "tools/control/private_line.hpp"
-#include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/check_agents.hpp"
 #include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
+#include "tools/hactl/setup/commands.hpp"
 #include "tools/hactl/setup/link_trial.hpp"
 #include "tools/hactl/setup/own_files.hpp"
 #include "tools/hactl/setup/set_up.hpp"
@@ -41,11 +43,6 @@
 namespace hb::hactl {
 
 namespace {
-
-ExitCode cannot_join(const std::string& why, ExitCode code) {
-    fmt::print(stderr, "hactl join: {}\n", why);
-    return code;
-}
 
 struct Place {
     std::string host;
@@ -114,45 +111,44 @@ Result<Offer> ask_for_files(control::PrivateLine& line, const HostFacts& here) {
     return Offer{std::move(*files), parse_trial(*answer), parse_group_files(*answer)};
 }
 
-Checked check_offer(const Offer& offer, const JoinOptions& options) {
-    Checked checked = check_files(offer.files, options.config_dir, options.run_dir);
+Checked check_offer(const Offer& offer, const Session& session) {
+    Checked checked = check_files(offer.files, session.config_dir, session.run_dir);
     for (const std::vector<std::string>& more :
-         {write_problems(offer.files, options.config_dir, options.run_dir),
+         {write_problems(offer.files, session.config_dir, session.run_dir),
           LinkTrial(checked.settings, offer.trial.tries_unicast).problems()})
         checked.problems.insert(checked.problems.end(), more.begin(), more.end());
-    if (const auto status = control::present_status(options.run_dir);
+    if (const auto status = control::present_status(session.run_dir);
         status && is_open(status->nodes.at(rank(status->self)).record.change_phase))
         checked.problems.emplace_back(
             "this host is still busy with an earlier 'hactl node remove' or 'hactl join'. Wait "
             "about a minute for ha-suite to stop, then try again");
-    if (checked.problems.empty() && !options.keeps_data)
+    if (checked.problems.empty() && !session.keeps_data)
         checked.problems =
-            data_problems_here(checked.settings, options.config_dir, /*is_first_host=*/false);
+            data_problems_here(checked.settings, session.config_dir, /*is_first_host=*/false);
     return checked;
 }
 
-// Tries the links, and waits for the first host's word to go on.
-ExitCode agree_to_start(control::PrivateLine& line, Offer& offer, const config::Settings& settings,
-                        const HostFacts& here, std::uint64_t& change) {
+// Tries the links, and waits for the first host's word to go on. Returns the number of the change
+// by which this host joins, or 0.
+std::uint64_t agree_to_start(control::PrivateLine& line, Offer& offer,
+                             const config::Settings& settings, const HostFacts& here) {
     LinkVerdict verdict;
     if (const Trial& trial = offer.trial; !trial.word.empty()) {
         const auto heard = LinkTrial(settings, trial.tries_unicast)
                                .run(line, control::LineEnd::kConnects, trial.word);
-        if (!heard) return cannot_join(heard.error().text, ExitCode::kLost);
+        if (!heard) fail(ExitCode::kLost, heard.error().text);
         verdict = judge_links(settings, *heard, here.name, "the first host");
     }
     const auto said = line.receive(runtime::now() + kTalk);
-    if (!said) return cannot_join(said.error().text, ExitCode::kLost);
+    if (!said) fail(ExitCode::kLost, said.error().text);
     const auto start = parse_start(*said);
     if (!verdict.all_work) print_firewall_advice(settings, kSetUpPort);
     if (!start)
-        return cannot_join(start.error().text,
-                           verdict.is_hopeless ? ExitCode::kRefused : ExitCode::kLost);
-    change = *start;
+        fail(verdict.is_hopeless ? ExitCode::kRefused : ExitCode::kLost, start.error().text);
     accept_verdict(verdict, offer.trial, "join", offer.files);
     if (const std::string ports = heartbeat_ports(settings); !verdict.all_work && !ports.empty())
         fmt::print("For heartbeats, both firewalls have to allow incoming {}.\n", ports);
-    return ExitCode::kDone;
+    return *start;
 }
 
 // N2: it is on disk before ha.cf, so the suite never starts here without knowing of the change.
@@ -245,8 +241,8 @@ void stop_units_without_address(config::Settings settings, const HostFacts& here
 }
 
 // Every user of this host can see an argument in the process list.
-std::string secret_of(const JoinOptions& options) {
-    if (!options.secret.empty() && options.secret != "-") return options.secret;
+std::string secret_of(const Session& session) {
+    if (!session.secret.empty() && session.secret != "-") return session.secret;
     if (::isatty(STDIN_FILENO) != 0) fmt::print(stderr, "Secret: ");
     std::string secret;
     std::cin >> secret;
@@ -255,78 +251,88 @@ std::string secret_of(const JoinOptions& options) {
     return secret;
 }
 
-ExitCode with_secret_used_up(ExitCode code) {
-    fmt::print(stderr, "To try again, use the newest command that the first host has printed.\n");
-    return code;
-}
+// What both hosts have agreed on.
+struct Admission {
+    Offer offer;
+    config::Settings settings = {};
+    std::vector<std::string> kept = {};  // of this host's own files
+    std::uint64_t change = 0;
+};
 
-// The first host goes on unless it hears an objection, so the links cannot be tried.
-ExitCode end_dry_join(control::PrivateLine& line, const config::Settings& settings) {
-    std::ignore = line.send(problems_message({"this was only a dry run"}), runtime::now() + kTalk);
-    fmt::print(
-        "Dry run: this host would accept the files of the cluster of {}. Nothing has changed. To "
-        "join, use the new command that the first host has printed.\n",
-        fmt::join(settings.nodes, ", "));
-    return ExitCode::kDone;
+// Returns nothing in a dry run.
+std::optional<Admission> seek_admission(const Session& session, control::PrivateLine& line,
+                                        const HostFacts& here, bool is_member) try {
+    Admission agreed{must(ask_for_files(line, here))};
+    const auto object = [&](const std::vector<std::string>& problems) {
+        return line.send(problems_message(problems), runtime::now() + kTalk);
+    };
+    const auto plan = [&] {
+        Checked checked = check_offer(agreed.offer, session);
+        Result<std::vector<std::string>> kept;
+        if (checked.problems.empty() && !is_member)
+            kept = files_to_keep(checked.settings, agreed.offer.group_files, session);
+        if (!kept) checked.problems.push_back(kept.error().text);
+        if (!checked.problems.empty()) {
+            std::ignore = object(checked.problems);
+            fail(ExitCode::kBadConfig, fmt::to_string(fmt::join(checked.problems, "\n")));
+        }
+        agreed.settings = std::move(checked.settings);
+        agreed.kept = std::move(*kept);
+        return Plan{.would = fmt::format("this host would accept the files of the cluster of {}",
+                                         fmt::join(agreed.settings.nodes, ", "))};
+    };
+    if (!session.decide(plan)) {
+        // The first host goes on unless it hears an objection, so the links cannot be tried.
+        std::ignore = object({"this was only a dry run"});
+        fmt::print("To join, use the new command that the first host has printed.\n");
+        return std::nullopt;
+    }
+    must(object({}), ExitCode::kLost);
+    agreed.change = agree_to_start(line, agreed.offer, agreed.settings, here);
+    return agreed;
+} catch (const Stop& stop) {
+    fail(stop.code,
+         fmt::format("{}\nTo try again, use the newest command that the first host has printed.",
+                     stop.what()));
 }
 
 }  // namespace
 
-ExitCode run_join(const JoinOptions& options) {
-    if (::geteuid() != 0)
-        return cannot_join("this command must be run as root", ExitCode::kRefused);
-    const auto here = facts_of_this_host(options.config_dir);
-    if (!here) return cannot_join(here.error().text, ExitCode::kRefused);
-    const std::string secret = secret_of(options);
+ExitCode run_join(const Session& session) {
+    const HostFacts here = must(facts_of_this_host(session.config_dir));
+    const std::string secret = secret_of(session);
     if (secret.empty())
-        return cannot_join("give the secret as an argument or on standard input", ExitCode::kUsage);
-    auto socket = connect_to(place_of(options.host));
-    if (!socket) return cannot_join(socket.error().text, ExitCode::kRefused);
-    auto line = control::PrivateLine::begin(std::move(*socket), secret, control::LineEnd::kConnects,
-                                            runtime::now() + kTalk);
-    if (!line) return cannot_join(line.error().text, ExitCode::kRefused);
-    auto offer = ask_for_files(*line, *here);
-    if (!offer) return with_secret_used_up(cannot_join(offer.error().text, ExitCode::kRefused));
-    Checked checked = check_offer(*offer, options);
-    Result<std::vector<std::string>> kept;
-    if (checked.problems.empty() && !control::present_status(options.run_dir))
-        kept = files_to_keep(checked.settings, offer->group_files, options);
-    if (!kept) checked.problems.push_back(kept.error().text);
-    if (options.dry_run && checked.problems.empty()) return end_dry_join(*line, checked.settings);
-    const auto sent = line->send(problems_message(checked.problems), runtime::now() + kTalk);
-    for (const std::string& problem : checked.problems)
-        fmt::print(stderr, "{}\n", problem);
-    if (!checked.problems.empty()) return with_secret_used_up(ExitCode::kBadConfig);
-    if (!sent) return with_secret_used_up(cannot_join(sent.error().text, ExitCode::kLost));
-    std::uint64_t change = 0;
-    const ExitCode agreed = agree_to_start(*line, *offer, checked.settings, *here, change);
-    if (agreed != ExitCode::kDone) return with_secret_used_up(agreed);
-    warn_of_containers(checked.settings, here->name, options.config_dir, "join");
-    // A suite that runs here has these same files, so this host is a member already.
-    if (!control::present_status(options.run_dir)) {
+        fail(ExitCode::kUsage, "give the secret as an argument or on standard input");
+    // If a suite runs here, the offer is accepted only if it has the same files.
+    const auto is_member = [&] { return session.status_if_running().has_value(); };
+    runtime::UniqueFd socket = must(connect_to(place_of(session.peer)));
+    auto line = must(control::PrivateLine::begin(
+        std::move(socket), secret, control::LineEnd::kConnects, runtime::now() + kTalk));
+    const std::optional<Admission> agreed = seek_admission(session, line, here, is_member());
+    if (!agreed) return ExitCode::kDone;
+    const auto& [offer, settings, kept, change] = *agreed;
+    const Uninterrupted without_terminal({SIGHUP});
+    warn_of_containers(settings, here.name, session.config_dir, "join");
+    const bool is_new = !is_member();
+    if (is_new) {
         // An order from an earlier cluster would stop a group of this one.
-        ::unlink(state_path(options.state_dir, StateFile::kOrders).c_str());
-        auto marked = mark_group_files_as_new(checked.settings, *kept, options.state_dir);
-        if (marked) marked = mark_groups_as_untried(checked.settings, here->name, options.run_dir);
-        if (!marked) return cannot_join(marked.error().text, ExitCode::kRefused);
+        ::unlink(state_path(session.state_dir, StateFile::kOrders).c_str());
+        must(mark_group_files_as_new(settings, kept, session.state_dir));
+        must(mark_groups_as_untried(settings, here.name, session.run_dir));
     }
     if (change != 0) {
-        if (const auto noted = note_change(options.state_dir, change, here->name, offer->files);
-            !noted)
-            return cannot_join(noted.error().text, ExitCode::kRefused);
-        stop_units(checked.settings);
+        must(note_change(session.state_dir, change, here.name, offer.files));
+        stop_units(settings);
     }
-    if (const auto written = write_files(offer->files, options.config_dir); !written)
-        return cannot_join(written.error().text, ExitCode::kRefused);
-    if (change != 0 && (options.no_start || !has_systemd()))
+    must(write_files(offer.files, session.config_dir));
+    if (change != 0 && (session.no_start || !has_systemd()))
         fmt::print(
             "Start ha-suite on this host within {} s. After that, the other nodes go on without "
             "it, and you have to invite it again.\n",
-            to_ms(config::change_patience(checked.settings.deadtime)) / 1000);
-    if (options.no_start) return ExitCode::kDone;
-    if (!control::present_status(options.run_dir))
-        stop_units_without_address(checked.settings, *here);
-    return start_suite(checked.settings, options.run_dir);
+            to_ms(config::change_patience(settings.deadtime)) / 1000);
+    if (session.no_start) return ExitCode::kDone;
+    if (is_new) stop_units_without_address(settings, here);
+    return start_suite(session, settings);
 }
 
 }  // namespace hb::hactl

@@ -1,5 +1,5 @@
-#include "tools/hactl/setup/node.hpp"
-
+// `hactl node add`, `remove` and `replace`: they edit the files, say what that means, and have all
+// nodes change to them as one step.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -8,65 +8,46 @@
 #include <algorithm>
 #include <cstdio>
 #include <functional>
-#include <thread>
 
 #include "common/change/cluster_change.hpp"
 #include "common/config/address_spec.hpp"
-#include "common/config/data_guards.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/values.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/control/names.hpp"
-#include "tools/control/subscription.hpp"
-#include "tools/hactl/change/change_run.hpp"
+#include "tools/hactl/change/commands.hpp"
 #include "tools/hactl/change/node_edits.hpp"
 #include "tools/hactl/change/proposal.hpp"
-#include "tools/hactl/change/witness.hpp"
-#include "tools/hactl/diagnose/net.hpp"
+#include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
-#include "tools/hactl/files.hpp"
-#include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/frame/command.hpp"
+#include "tools/hactl/frame/errand.hpp"
+#include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/operate/lost_plan.hpp"
+#include "tools/hactl/setup/commands.hpp"
 #include "tools/hactl/setup/invitation.hpp"
 #include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {
 namespace {
 
-using control::Outcome;
-using control::Trouble;
-
 constexpr Duration kGroupLeavesWithin = 5min;
 constexpr Duration kNewHostStartsWithin = 15min;
 
-std::unexpected<Trouble> node_refusal(const std::string& why, ExitCode code = ExitCode::kRefused) {
-    return std::unexpected(Trouble{code, "refused: " + why});
-}
-
-Outcome<void> accepted(const Outcome<ReloadOutcome>& outcome) {
-    if (!outcome) return std::unexpected(outcome.error());
-    if (outcome->ok) return {};
-    std::string text = outcome->text;
-    for (const ReloadFinding& finding : outcome->findings)
-        if (finding.severity == Severity::kError)
-            text += fmt::format("\n  {}: {}", finding.at, finding.text);
-    return node_refusal(text);
-}
-
 class NodeCommand {
   public:
-    NodeCommand(const NodeOptions& options, ClusterStatus status, HostFacts here)
-        : options_(options),
-          name_(config::to_lower(options.name)),
-          status_(std::move(status)),
-          here_(std::move(here)),
-          files_(read_files(options.config_dir)),
-          settings_(check_files(files_, options.config_dir).settings) {}
+    explicit NodeCommand(Session& session)
+        : session_(session),
+          name_(config::to_lower(session.node)),
+          status_(session.status()),
+          here_(must(facts_of_this_host(session.config_dir))) {
+        read_own_files();
+    }
 
-    [[nodiscard]] Outcome<void> add() {
+    void add() {
         if (control::find_node(status_, name_))
             return nothing_to_do(name_ + " is already a node of this cluster");
-        if (auto valid = check_name(name_); !valid) return valid;
+        check_name(name_);
         const config::ChangeNotice notice{.author = {}, .joining = name_};
         // The addresses of the new host are not known yet, but a link must lead somewhere.
         Files trial = with({name_, {}});
@@ -75,27 +56,25 @@ class NodeCommand {
                 trial["ha.cf"].text += fmt::format(
                     "\n{} {} {}\n", medium.kind == config::MediumKind::kUcast ? "ucast" : "ucast6",
                     medium.interface, name_);
-        if (auto agreed = prepare(trial, notice, {}); !agreed || options_.dry_run) return agreed;
-        if (auto joined = invite_by_change("node add", notice,
-                                           [this](const HostFacts& host) { return with(host); });
-            !joined)
-            return joined;
+        if (!session_.decide([&] { return plan(trial, notice, {}); })) return;
+        invite_by_change("node add", notice, [this](const HostFacts& host) { return with(host); });
         see_to_witness();
-        return {};
     }
 
-    [[nodiscard]] Outcome<void> replace() {
+    void replace() {
         const std::string name =
-            options_.new_name.empty() ? name_ : config::to_lower(options_.new_name);
+            session_.new_name.empty() ? name_ : config::to_lower(session_.new_name);
         const bool is_renamed = name != name_;
         const bool is_taken = is_renamed && control::find_node(status_, name);
-        if (!control::find_node(status_, name_))
-            return is_taken ? nothing_to_do(no_such_node(status_, name_))
-                            : node_refusal(no_such_node(status_, name_));
-        if (is_taken) return node_refusal(name + " is already a node of this cluster");
-        if (auto valid = check_name(name); !valid) return valid;
-        if (auto gone = expect_old_host_gone(); !gone) return gone;
-        if (auto settled = expect_current_data(); !settled) return settled;
+        if (!control::find_node(status_, name_)) {
+            if (!is_taken) refuse(no_such_node(status_, name_));
+            return nothing_to_do(no_such_node(status_, name_));
+        }
+        if (is_taken) refuse(name + " is already a node of this cluster");
+        check_name(name);
+        status_ = session_.reported_status();
+        expect_old_host_gone();
+        expect_current_data();
         find_links();
         std::string risk = fmt::format(
             "Make sure that the old host {} is off, and that ha-suite is never started there with "
@@ -104,18 +83,17 @@ class NodeCommand {
         if (!settings_.fencing.devices.empty())
             risk += fmt::format(" The fence device for {} in ha.cf must be that of the new host.",
                                 name);
-        auto done = is_renamed ? replace_by(name, risk) : replace_by_namesake(risk);
-        if (!done || options_.dry_run) return done;
-        return part_from_old_host();
+        if (is_renamed ? replace_by(name, risk) : replace_by_namesake(risk)) part_from_old_host();
     }
 
-    [[nodiscard]] Outcome<void> remove() {
+    void remove() {
         const auto node = control::find_node(status_, name_);
         if (!node) return nothing_to_do(no_such_node(status_, name_));
         if (*node == status_.self)
-            return node_refusal(
+            refuse(
                 "a node cannot remove itself. Run this command on a node that stays in the "
                 "cluster");
+        status_ = session_.reported_status();
         find_links();
         Files files = files_;
         files["ha.cf"].text =
@@ -130,13 +108,17 @@ class NodeCommand {
             "{} is unreachable, and will not learn that it was removed. Make sure that ha-suite is "
             "never started on that host with the old configuration.",
             name_);
-        if (auto agreed = prepare(files, notice, notice.is_leaver_away ? risk : "");
-            !agreed || options_.dry_run)
-            return agreed;
-        if (auto moved = move_groups_off(*node); !moved) return moved;
-        ChangeRun run(options_.run_dir, proposal_of(files, notice));
-        if (auto begun = accepted(run.begin()); !begun) return begun;
-        if (auto done = finish(run); !done) return done;
+        const auto plan_removal = [&] {
+            Plan planned = plan(files, notice, notice.is_leaver_away ? risk : "");
+            if (own_node(status_).takes_orders) move_groups_off(*node, /*is_trial=*/true);
+            return planned;
+        };
+        if (!session_.decide(plan_removal)) return;
+        note_key_errand();
+        move_groups_off(*node, /*is_trial=*/false);
+        Proposal change(session_, {proposal_of(files, notice)});
+        change.begin();
+        finish(change);
         if (!notice.is_leaver_away) fmt::print("ha-suite on {} will stop automatically.\n", name_);
         for (const DataSummary& data : status_.data)
             if (std::ranges::count(data.copies, *node, &CopySummary::node) > 0)
@@ -144,39 +126,38 @@ class NodeCommand {
                     "The files of {} remain on {}. Delete them if that host should not have "
                     "them.\n",
                     data.name, name_);
-        return part_from_old_host();
+        part_from_old_host();
     }
-
-    [[nodiscard]] bool has_changed() const { return has_changed_; }
 
   private:
     using FilesWith = std::function<Files(const HostFacts&)>;
     // Returns the number of the change by which the host joins, or 0.
-    using Admit = std::function<Outcome<std::uint64_t>(const HostFacts&, const Files&)>;
+    using Admit = std::function<std::uint64_t(const HostFacts&, const Files&)>;
 
-    [[nodiscard]] static Outcome<void> check_name(const std::string& name) {
+    static void check_name(const std::string& name) {
         if (name.empty() || name.find_first_of(" \t\n,#") != std::string::npos)
-            return node_refusal("a node name must be a single word, as 'uname -n' prints it",
-                                ExitCode::kUsage);
-        if (const auto bad = config::bad_node_name(name))
-            return node_refusal(bad->text, ExitCode::kBadConfig);
-        return {};
+            refuse("a node name must be a single word, as 'uname -n' prints it", ExitCode::kUsage);
+        if (const auto bad = config::bad_node_name(name)) refuse(bad->text, ExitCode::kBadConfig);
+    }
+
+    void read_own_files() {
+        files_ = read_files(session_.config_dir);
+        settings_ = check_files(files_, session_.config_dir).settings;
     }
 
     // ---- the new host
 
-    [[nodiscard]] Outcome<void> invite(const char* command, const std::string& name,
-                                       const FilesWith& files_with, const Admit& admit) {
-        Invitation invitation(command, here_, options_.config_dir, options_.port);
-        if (const auto opened = invitation.open(settings_); !opened)
-            return node_refusal(opened.error().text);
+    void invite(const char* command, const std::string& name, const FilesWith& files_with,
+                const Admit& admit) {
+        Invitation invitation(command, here_, session_.config_dir, session_.port);
+        must(invitation.open(settings_));
         const auto files_for = [&](const Joiner& other) -> Result<std::pair<Files, Files>> {
             // Another admin may have applied a change or rotated the key while this command waited.
-            const Files now = read_files(options_.config_dir);
+            const Files now = read_files(session_.config_dir);
             if (proposal_of(now, {}) != proposal_of(files_, {}) && !drafts().empty())
                 return failure(apply_first());
             files_ = now;
-            settings_ = check_files(files_, options_.config_dir).settings;
+            settings_ = check_files(files_, session_.config_dir).settings;
             if (other.facts.name != name)
                 return failure(fmt::format("this 'hactl join' command is for {}, but was run on {}",
                                            name, other.facts.name));
@@ -188,63 +169,60 @@ class NodeCommand {
         };
         const auto begin = [&](control::PrivateLine& line, const Joiner& other,
                                const Files& files) -> Result<void> {
-            const Outcome<std::uint64_t> change = admit(other.facts, files);
-            if (!change) return failure(change.error().text);
-            const Result<void> sent = line.send(start_message(*change), runtime::now() + kTalk);
+            std::uint64_t change = 0;
+            if (const auto stop = stop_of([&] { change = admit(other.facts, files); }))
+                return failure(stop->what());
+            note_key_errand();
+            const Result<void> sent = line.send(start_message(change), runtime::now() + kTalk);
             // If the joiner misses a change, the nodes go back.
-            return *change == 0 ? sent : Result<void>();
+            return change == 0 ? sent : Result<void>();
         };
-        if (invitation.wait(files_for, begin)) return {};
-        return std::unexpected(
-            Trouble{ExitCode::kNotYet,
-                    "no host has joined; run the command again to get a new 'hactl join' command"});
+        if (invitation.wait(files_for, begin)) return;
+        fail(ExitCode::kNotYet,
+             "no host has joined; run the command again to get a new 'hactl join' command");
     }
 
-    [[nodiscard]] Outcome<void> invite_by_change(const char* command,
-                                                 const config::ChangeNotice& notice,
-                                                 const FilesWith& files_with) {
+    void invite_by_change(const char* command, const config::ChangeNotice& notice,
+                          const FilesWith& files_with) {
         if (!has_systemd())
             fmt::print(
                 "If {} has no systemd, be ready to start ha-suite there within {} s after it has "
                 "joined.\n",
                 notice.joining, to_ms(config::change_patience(settings_.deadtime)) / 1000);
-        std::optional<ChangeRun> run;
-        const auto admit = [&](const HostFacts&, const Files& files) -> Outcome<std::uint64_t> {
-            Outcome<void> begun = notice.leaving.empty() ? Outcome<void>() : expect_old_host_gone();
-            if (begun)
-                begun = accepted(run.emplace(options_.run_dir, proposal_of(files, notice)).begin());
-            if (!begun) return std::unexpected(begun.error());
-            return run->id();
-        };
-        if (auto come = invite(command, notice.joining, files_with, admit); !come) return come;
-        return finish(*run);
+        std::optional<Proposal> change;
+        invite(command, notice.joining, files_with, [&](const HostFacts&, const Files& files) {
+            if (!notice.leaving.empty()) expect_old_host_gone();
+            change.emplace(session_, Proposed{proposal_of(files, notice)}).begin();
+            return change->change();
+        });
+        finish(*change);
     }
 
     // ---- replacing
 
     // Two hosts must never speak for one rank, to the nodes or to the witness.
-    [[nodiscard]] Outcome<void> expect_old_host_gone() const {
-        const ClusterStatus now = control::present_status(options_.run_dir).value_or(status_);
+    void expect_old_host_gone() const {
+        const ClusterStatus now = session_.reported_status();
         const auto node = control::find_node(now, name_);
-        if (!node) return node_refusal(no_such_node(now, name_));
+        if (!node) refuse(no_such_node(now, name_));
         const NodeSummary& old = now.nodes.at(rank(*node));
-        if (*node != now.self && !old.in_view && old.status != NodeStatus::kActive) return {};
-        return node_refusal(fmt::format(
+        if (*node != now.self && !old.in_view && old.status != NodeStatus::kActive) return;
+        refuse(fmt::format(
             "ha-suite is still running on {0}. Run 'systemctl disable --now ha-suite' on {0}, "
             "which moves its groups away. Then run this command on a node that stays",
             name_));
     }
 
     // Afterwards nothing would show that the newest data is on the old host.
-    [[nodiscard]] Outcome<void> expect_current_data() const {
+    void expect_current_data() const {
         const auto old = control::find_node(status_, name_);
-        if (!old || status_.nodes.at(rank(*old)).is_lost) return {};
+        if (!old || status_.nodes.at(rank(*old)).is_lost) return;
         NodeSet off;
         off.insert(*old);
         if (std::ranges::count(plan_without(status_, off).requests, ipc::RequestKind::kDataForce,
                                &ipc::AdminRequest::kind) == 0)
-            return {};
-        return node_refusal(
+            return;
+        refuse(
             fmt::format("{0} may have newer data than the other nodes. Start {0}, or first run "
                         "'hactl lost {0} --accept-data-loss'",
                         name_));
@@ -263,92 +241,71 @@ class NodeCommand {
         return files;
     }
 
-    [[nodiscard]] Outcome<void> replace_by(const std::string& name, const std::string& risk) {
+    [[nodiscard]] bool replace_by(const std::string& name, const std::string& risk) {
         const config::ChangeNotice notice{
             .author = {}, .joining = name, .leaving = name_, .is_leaver_away = true};
         const auto files_with = [this](const HostFacts& host) {
             return with_successor(host, /*keeps_old_links=*/false);
         };
-        if (auto agreed = prepare(files_with({name, {}}), notice, risk);
-            !agreed || options_.dry_run)
-            return agreed;
-        return invite_by_change("node replace", notice, files_with);
+        if (!session_.decide([&] { return plan(files_with({name, {}}), notice, risk); }))
+            return false;
+        invite_by_change("node replace", notice, files_with);
+        return true;
     }
 
     // This needs no restart. An apply removes a link only while all nodes are up, so the old
     // addresses stay in ha.cf until the new host is there.
-    [[nodiscard]] Outcome<void> replace_by_namesake(const std::string& risk) {
-        if (const auto checked = check(files_); !checked) return std::unexpected(checked.error());
-        if (!drafts().empty() ||
-            !std::ranges::equal(status_.nodes, settings_.nodes, {}, &NodeSummary::name))
-            return node_refusal(apply_first());
-        fmt::print("{}\n", risk);
-        if (options_.dry_run) {
-            fmt::print("Dry run: a new host could join as {}. Nothing has changed.\n", name_);
-            return {};
-        }
-        if (auto agreed = ask_admin(options_.is_sure); !agreed) return agreed;
+    [[nodiscard]] bool replace_by_namesake(const std::string& risk) {
+        const auto plan_namesake = [&] {
+            std::ignore = check(files_);
+            if (!drafts().empty() ||
+                !std::ranges::equal(status_.nodes, settings_.nodes, {}, &NodeSummary::name))
+                refuse(apply_first());
+            must(Invitation::try_port(session_.port));
+            return Plan{risk + "\n", Consent::kNeeded, "a new host could join as " + name_};
+        };
+        if (!session_.decide(plan_namesake)) return false;
         HostFacts successor;
         const auto files_with = [this](const HostFacts& host) {
             return with_successor(host, /*keeps_old_links=*/true);
         };
-        const auto admit = [&](const HostFacts& host,
-                               const Files& files) -> Outcome<std::uint64_t> {
+        invite("node replace", name_, files_with, [&](const HostFacts& host, const Files& files) {
             successor = host;
-            Outcome<void> done = expect_old_host_gone();
-            if (done) done = apply_links(files);
-            if (!done) return std::unexpected(done.error());
+            expect_old_host_gone();
+            apply_links(files);
             return 0U;
-        };
-        if (auto come = invite("node replace", name_, files_with, admit); !come) return come;
-        has_changed_ = true;
-        if (auto started = wait_for_namesake(); !started) return started;
-        files_ = read_files(options_.config_dir);
-        settings_ = check_files(files_, options_.config_dir).settings;
-        if (const auto done = apply_links(with_successor(successor, /*keeps_old_links=*/false));
-            !done)
+        });
+        note_change_of_nodes();
+        wait_for_namesake();
+        read_own_files();
+        if (const auto stop =
+                stop_of([&] { apply_links(with_successor(successor, /*keeps_old_links=*/false)); }))
             fmt::print(
                 "The old addresses of {} are still in ha.cf ({}). Delete them with 'hactl edit "
                 "ha.cf'.\n",
-                name_, done.error().text);
+                name_, stop->what());
         fmt::print("The new host has joined as {}.\n", name_);
-        return {};
+        return true;
     }
 
-    [[nodiscard]] Outcome<void> apply_links(const Files& files) const {
-        if (files == files_) return {};
-        if (!drafts().empty()) return node_refusal(apply_first());
-        if (auto upgraded = expect_upgraded_daemons(status_); !upgraded) return upgraded;
-        auto client = control::Client::connect(options_.run_dir);
-        if (!client) return std::unexpected(client.error());
-        config::FileSet proposal;
-        proposal.put({.name = "ha.cf",
-                      .text = files.at("ha.cf").text,
-                      .edited_ms = runtime::wall_time().seconds * 1000 + 999});
-        return accepted(
-            apply_proposal(*client, options_.run_dir, proposal, /*dry_run=*/false, {"ha.cf"}));
+    void apply_links(const Files& files) const {
+        if (files == files_) return;
+        if (!drafts().empty()) refuse(apply_first());
+        const config::FileSet texts{.files = {{.name = "ha.cf", .text = files.at("ha.cf").text}}};
+        Proposal(session_, {texts, {"ha.cf"}}).carry_out();
     }
 
-    [[nodiscard]] Outcome<void> wait_for_namesake() const {
+    void wait_for_namesake() const {
         fmt::print("Waiting for ha-suite to start on {}.\n", name_);
-        std::fflush(stdout);
-        const auto is_there = [this](const NodeSummary& node) {
-            return node.name == name_ && node.in_view && node.status == NodeStatus::kActive;
+        const auto has_come = [this](const ClusterStatus& now) {
+            return std::ranges::any_of(now.nodes, [this](const NodeSummary& node) {
+                return node.name == name_ && node.in_view && node.status == NodeStatus::kActive;
+            });
         };
-        constexpr Duration kComesToRestWithin = 30s;
-        bool has_come = false;
-        for (MonoTime end = runtime::now() + kNewHostStartsWithin; runtime::now() < end;
-             std::this_thread::sleep_for(100ms)) {
-            const auto now = control::present_status(options_.run_dir);
-            has_come = now && std::ranges::any_of(now->nodes, is_there);
-            if (!has_come) continue;
-            if (judge(*now).in_progress.empty()) break;
-            end = std::min(end, runtime::now() + kComesToRestWithin);
-        }
-        if (has_come) return {};
-        return std::unexpected(Trouble{
-            ExitCode::kNotYet,
-            fmt::format("{} has the files, but is not heard: run 'hactl status' there", name_)});
+        if (!session_.await(kNewHostStartsWithin, has_come))
+            fail(ExitCode::kNotYet,
+                 name_ + " has the files, but is not heard: run 'hactl status' there");
+        await_rest(session_);
     }
 
     // ---- what the old host leaves behind
@@ -373,7 +330,7 @@ class NodeCommand {
             for (const LocalAddress& own : interface.addresses)
                 if (!config::is_link_local(own.address)) note(own.address, here_.name);
         if (marked_links().unknown.empty()) return;
-        for (const auto& [from, node] : heartbeat_senders({options_.run_dir, options_.config_dir}))
+        for (const auto& [from, node] : heartbeat_senders(session_))
             note(IpAddress::parse(from), node);
         if (const auto unknown = marked_links().unknown; !unknown.empty())
             fmt::print(
@@ -388,35 +345,35 @@ class NodeCommand {
     }
 
     // The nodes have changed in any case, so a silent witness is no failure.
-    void see_to_witness() const {
-        std::ignore =
-            await_witness(options_.config_dir, options_.run_dir, 10s + 4 * settings_.deadtime);
+    void see_to_witness() const { await_witness(session_, 10s + 4 * settings_.deadtime); }
+
+    // The nodes finish their change without hactl, but they do not replace the key.
+    void note_key_errand() {
+        if (session_.rotates_key)
+            key_errand_.emplace(session_, config::ErrandNote{kKeyErrand, kKeyErrand});
     }
 
-    [[nodiscard]] Outcome<void> part_from_old_host() const {
+    void note_change_of_nodes() {
+        session_.has_changed = true;
+        if (key_errand_) key_errand_->must_finish();
+    }
+
+    void part_from_old_host() const {
         see_to_witness();
-        bool rotates = options_.rotates_key;
-        if (!rotates) {
+        if (!session_.rotates_key) {
             fmt::print("The old host {} still has the cluster's authentication key. ", name_);
-            if (!options_.is_sure && !options_.json && has_terminal()) {
-                fmt::print("The key can be replaced now, while the groups keep running.\n");
-                rotates = ask_admin(/*is_sure=*/false).has_value();
-            }
+            if (!session_.wants("The key can be replaced now, while the groups keep running."))
+                return fmt::print("Run 'hactl key rotate' to replace the key.\n");
         }
-        if (!rotates) {
-            fmt::print("Run 'hactl key rotate' to replace the key.\n");
-            return {};
+        if (const auto stop = stop_of([this] { std::ignore = run_key_rotate(session_); })) {
+            print_stop(*stop);
+            fail(stop->code, "the nodes have changed, but the key has not: run 'hactl key rotate'");
         }
-        if (const ExitCode code = run_key_rotate({options_.config_dir, options_.run_dir});
-            code != ExitCode::kDone)
-            return std::unexpected(Trouble{
-                code, "the nodes have changed, but the key has not: run 'hactl key rotate'"});
-        if (const auto now = control::present_status(options_.run_dir); now && now->witness)
+        if (const auto now = control::present_status(session_.run_dir); now && now->witness)
             fmt::print(
                 "The witness has a key of its own. If strangers may get the old host, also run: "
                 "hactl witness add --new-key {}\n",
-                witness_words(options_.config_dir));
-        return {};
+                witness_words(session_.config_dir));
     }
 
     // ---- the change
@@ -429,21 +386,18 @@ class NodeCommand {
     }
 
     // Until a change is decided, the list of nodes may still go back to what it was.
-    [[nodiscard]] Outcome<void> nothing_to_do(const std::string& why) const {
+    void nothing_to_do(const std::string& why) const {
         const ChangePhase phase = status_.nodes.at(rank(status_.self)).record.change_phase;
         if (is_open(phase) && phase != ChangePhase::kFinishing)
-            return node_refusal(
-                "an earlier configuration change is still in progress on this node");
+            refuse("an earlier configuration change is still in progress on this node");
+        if (session_.rotates_key && unfinished(session_, kKeyErrand)) return part_from_old_host();
         fmt::print("Nothing has changed: {}.\n", why);
-        return {};
     }
 
     // The edits in this node's files that are not in effect yet, other than those of its node
     // lines.
     [[nodiscard]] std::vector<ReloadChange> drafts() const {
-        auto client = control::Client::connect(options_.run_dir);
-        if (!client) return {};
-        std::vector<ReloadChange> all = client->reload(true).value_or(ReloadOutcome{}).changes;
+        std::vector<ReloadChange> all = must(session_.suite().reload(/*dry_run=*/true)).changes;
         std::erase_if(all, [](const ReloadChange& change) { return change.what == "node"; });
         return all;
     }
@@ -465,25 +419,24 @@ class NodeCommand {
         return proposal;
     }
 
-    [[nodiscard]] Outcome<config::Settings> check(const Files& files) const {
-        const Checked checked = check_files(files, options_.config_dir, options_.run_dir);
+    [[nodiscard]] config::Settings check(const Files& files) const {
+        const Checked checked = check_files(files, session_.config_dir, session_.run_dir);
         if (!checked.problems.empty())
-            return node_refusal(
+            refuse(
                 fmt::format("this change would make the configuration invalid. Fix the following "
                             "errors in {}, and run "
                             "the same command again:\n  {}",
-                            options_.config_dir, fmt::join(checked.problems, "\n  ")),
+                            session_.config_dir, fmt::join(checked.problems, "\n  ")),
                 ExitCode::kBadConfig);
         return checked.settings;
     }
 
-    // Checks the files here and on all nodes, says what they change, and asks if that is a risk.
-    [[nodiscard]] Outcome<void> prepare(const Files& files, const config::ChangeNotice& notice,
-                                        const std::string& risk) const {
-        const Outcome<config::Settings> fresh = check(files);
-        if (!fresh) return std::unexpected(fresh.error());
-        if (const std::string why = config::why_copies_must_stay(status_, *fresh); !why.empty())
-            return node_refusal(why);
+    // Checks the files here and on all nodes. The admin is asked only if there is a risk.
+    [[nodiscard]] Plan plan(const Files& files, const config::ChangeNotice& notice,
+                            const std::string& risk) const {
+        if (proposal_of(read_files(session_.config_dir), {}) != proposal_of(files_, {}))
+            refuse("someone else has changed the files meanwhile, so nothing was changed");
+        const config::Settings fresh = check(files);
         config::Settings running = settings_;
         running.nodes.clear();
         for (const NodeSummary& node : status_.nodes)
@@ -491,120 +444,106 @@ class NodeCommand {
         std::vector<std::string> expected = running.nodes;
         std::erase(expected, notice.leaving);
         if (!notice.joining.empty()) expected.push_back(notice.joining);
-        if (!std::ranges::is_permutation(expected, fresh->nodes))
-            return node_refusal(
+        if (!std::ranges::is_permutation(expected, fresh.nodes))
+            refuse(
                 "ha.cf has already been edited to add or remove a different node. You can add or "
                 "remove only one node at a time. Undo that edit, then run this command again");
-        if (auto tried =
-                accepted(ChangeRun(options_.run_dir, proposal_of(files, notice)).try_out());
-            !tried)
-            return tried;
-        const NodeEffects effects = effects_of(running, *fresh);
-        for (const std::string& sentence : effects.sentences)
-            fmt::print("{}\n", sentence);
-        if (!risk.empty()) fmt::print("{}\n", risk);
+        Proposal(session_, {proposal_of(files, notice)}).try_out();
+        if (!notice.joining.empty()) must(Invitation::try_port(session_.port));
+        NodeEffects effects = effects_of(running, fresh);
+        if (!risk.empty()) effects.sentences.push_back(risk);
         const std::vector<ReloadChange> edits = drafts();
         for (const ReloadChange& edit : edits)
-            fmt::print(
+            effects.sentences.push_back(
                 "The configuration files contain another change that has not been applied yet. It "
-                "will take effect too: {}\n",
+                "will take effect too: " +
                 in_words(edit));
-        if (options_.dry_run)
-            fmt::print("Dry run: all nodes would accept this change. Nothing has changed.\n");
-        return ask_admin(options_.is_sure || options_.dry_run ||
-                         (!effects.is_less_safe && risk.empty() && edits.empty()));
+        Plan planned{.would = "all nodes would accept this change"};
+        for (const std::string& sentence : effects.sentences)
+            planned.consequences += sentence + "\n";
+        if (effects.is_less_safe || !risk.empty() || !edits.empty())
+            planned.consent = Consent::kNeeded;
+        return planned;
     }
 
-    [[nodiscard]] Outcome<void> move_groups_off(NodeId leaver) const {
-        const ClusterStatus now = control::present_status(options_.run_dir).value_or(status_);
+    void move_groups_off(NodeId leaver, bool is_trial) const {
+        const ClusterStatus now = session_.status();
         for (const GroupSummary& group : now.groups) {
             if (group.owner != leaver) continue;
-            const ipc::AdminRequest request{
-                .kind = ipc::RequestKind::kMove,
-                .scope = ipc::Scope::kGroup,
-                .group = group.name,
-                .target = group.preferred == leaver ? status_.self : group.preferred};
-            auto client = control::Client::connect(options_.run_dir);
-            const auto answer = client ? client->request(request) : std::unexpected(client.error());
-            if (!answer) return std::unexpected(answer.error());
-            const auto waited =
-                answer->ok ? control::wait_for(options_.run_dir, std::move(*client),
-                                               control::Wish(request, now), kGroupLeavesWithin)
-                           : control::Waited{{answer->text}, {}};
-            if (!waited) return std::unexpected(waited.error());
-            if (!waited->missing.empty())
-                return node_refusal(
-                    fmt::format("{} could not be moved away from {}: {}", group.shown(), name_,
-                                waited->failed.empty() ? waited->missing.front() : waited->failed));
-            fmt::print("{} has moved to {}.\n", group.shown(),
-                       name_of(status_, request.target.value_or(status_.self)));
+            const NodeId heir = group.preferred == leaver ? now.self : group.preferred;
+            const ipc::AdminRequest request{.kind = ipc::RequestKind::kMove,
+                                            .scope = ipc::Scope::kGroup,
+                                            .group = group.name,
+                                            .target = heir,
+                                            .dry_run = is_trial};
+            const auto stop = stop_of([&] {
+                session_.request(request);
+                if (is_trial) return;
+                session_.await_wish(request, now, kGroupLeavesWithin);
+                fmt::print("{} has moved to {}.\n", group.shown(), name_of(now, heir));
+            });
+            if (stop)
+                fail(stop->code == ExitCode::kNotYet ? ExitCode::kRefused : stop->code,
+                     fmt::format("{} could not be moved away from {}: {}", group.shown(), name_,
+                                 stop->what()));
         }
-        return {};
     }
 
-    [[nodiscard]] Outcome<void> finish(const ChangeRun& run) {
+    void finish(Proposal& change) {
         fmt::print("Restarting ha-suite on all nodes. The groups keep running.\n");
-        std::fflush(stdout);
-        const auto status = run.wait();
-        if (!status) return std::unexpected(status.error());
-        has_changed_ = true;
+        change.finish();
+        note_change_of_nodes();
+        const ClusterStatus now = session_.status();
         std::vector<std::string> names;
-        for (const NodeSummary& node : status->nodes)
+        for (const NodeSummary& node : now.nodes)
             names.push_back(node.name);
         fmt::print("The nodes of the cluster are now: {}.\n", fmt::join(names, ", "));
-        return {};
     }
 
-    const NodeOptions& options_;
+    Session& session_;
     std::string name_;
     ClusterStatus status_;
     HostFacts here_;
     Files files_;  // on disk
     config::Settings settings_;
     LinkOwners owners_;
-    bool has_changed_ = false;
+    std::optional<Errand> key_errand_;
 };
 
-ExitCode run_node(const NodeOptions& options, Outcome<void> (NodeCommand::*command)()) {
+void print_node_json(const Session& session, const std::string& error) {
+    fmt::print("{}", node_change_json(error, session.has_changed, session.dry_run,
+                                      control::present_status(session.run_dir)));
+}
+
+ExitCode run_node(Session& session, void (NodeCommand::*command)()) {
     // With --json, all that is meant for people goes to standard error, also the line to join with.
-    const runtime::UniqueFd output(options.json ? ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0) : -1);
+    const runtime::UniqueFd output(session.json ? ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0) : -1);
     if (output) ::dup2(STDERR_FILENO, STDOUT_FILENO);
-    bool has_changed = false;
-    const auto attempt = [&]() -> Outcome<void> {
-        if (::geteuid() != 0) return node_refusal("this command must be run as root");
-        auto client = control::Client::connect(options.run_dir);
-        auto status = client ? client->status() : std::unexpected(client.error());
-        if (!status) return std::unexpected(status.error());
-        auto here = facts_of_this_host(options.config_dir);
-        if (!here) return node_refusal(here.error().text);
-        NodeCommand node(options, std::move(*status), std::move(*here));
-        Outcome<void> outcome = (node.*command)();
-        has_changed = node.has_changed();
-        return outcome;
-    };
-    const Outcome<void> done = attempt();
+    const auto stop = stop_of([&] { (NodeCommand(session).*command)(); });
     std::fflush(stdout);
-    if (!done) fmt::print(stderr, "hactl node: {}\n", done.error().text);
-    if (output) {
-        ::dup2(output.get(), STDOUT_FILENO);
-        fmt::print("{}", node_change_json(done, has_changed, options.dry_run,
-                                          control::present_status(options.run_dir)));
-    }
-    return done ? ExitCode::kDone : done.error().code;
+    if (output) ::dup2(output.get(), STDOUT_FILENO);
+    if (stop) throw Stop(*stop);
+    if (session.json) print_node_json(session, "");
+    return ExitCode::kDone;
 }
 
 }  // namespace
 
-ExitCode run_node_add(const NodeOptions& options) {
-    return run_node(options, &NodeCommand::add);
+ExitCode run_node_add(Session& session) {
+    return run_node(session, &NodeCommand::add);
 }
 
-ExitCode run_node_remove(const NodeOptions& options) {
-    return run_node(options, &NodeCommand::remove);
+ExitCode run_node_remove(Session& session) {
+    return run_node(session, &NodeCommand::remove);
 }
 
-ExitCode run_node_replace(const NodeOptions& options) {
-    return run_node(options, &NodeCommand::replace);
+ExitCode run_node_replace(Session& session) {
+    return run_node(session, &NodeCommand::replace);
+}
+
+void print_node_failure(const Session& session, const Stop& stop) {
+    print_stop(stop);
+    print_node_json(session, stop.what());
 }
 
 }  // namespace hb::hactl

@@ -10,23 +10,19 @@
 #include "common/model/state_table.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
-#include "tools/hactl/frame/consent.hpp"
-#include "tools/hactl/setup/node.hpp"
+#include "tools/hactl/frame/terminal.hpp"
+#include "tools/hactl/host/this_host.hpp"
+#include "tools/hactl/setup/commands.hpp"
+#include "tools/hactl/setup/join_talk.hpp"
 
 namespace hb::hactl {
 namespace {
 
-ExitCode cannot_reset(const std::string& why) {
-    std::fflush(stdout);
-    fmt::print(stderr, "hactl node reset: {}\n", why);
-    return ExitCode::kRefused;
-}
-
 // ha.cf comes first, so that the suite does not start after an interruption.
-std::vector<std::string> files_of_cluster(const NodeOptions& options) {
+std::vector<std::string> files_of_cluster(const Session& session) {
     std::vector<std::string> paths;
     for (const std::string_view name : kGivenFiles)
-        paths.push_back(fmt::format("{}/{}", options.config_dir, name));
+        paths.push_back(fmt::format("{}/{}", session.config_dir, name));
     for (const StateRow& row : kStateTable) {
         // These describe what stays on the host: copies of data, and resources that may still run.
         using enum StateFile;
@@ -34,7 +30,7 @@ std::vector<std::string> files_of_cluster(const NodeOptions& options) {
             row.file == kCalls || row.file == kRoutes)
             continue;
         paths.push_back(state_path(
-            row.survives == Survives::kPowerLoss ? options.state_dir : options.run_dir, row.file));
+            row.survives == Survives::kPowerLoss ? session.state_dir : session.run_dir, row.file));
     }
     std::erase_if(paths, [](const std::string& path) { return ::access(path.c_str(), F_OK) != 0; });
     return paths;
@@ -42,37 +38,38 @@ std::vector<std::string> files_of_cluster(const NodeOptions& options) {
 
 }  // namespace
 
-ExitCode run_node_reset(const NodeOptions& options) {
-    if (::geteuid() != 0) return cannot_reset("this command must be run as root");
-    const config::Settings settings = config::load_directory(options.config_dir).settings;
+ExitCode run_node_reset(const Session& session) {
+    const config::Settings settings = config::load_directory(session.config_dir).settings;
     if (const auto data = config::data_specs(settings); !data.empty())
-        return cannot_reset(fmt::format(
+        refuse(fmt::format(
             "this cluster replicates {}. Run 'hactl data remove GROUP' first, while ha-suite runs",
             data.front().name));
     const runtime::UniqueFd lock(
-        ::open((options.run_dir + "/suite.lock").c_str(), O_RDONLY | O_CLOEXEC));
+        ::open((session.run_dir + "/suite.lock").c_str(), O_RDONLY | O_CLOEXEC));
     if (lock && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0)
-        return cannot_reset(
+        refuse(
             "ha-suite is running on this host. Run 'systemctl stop ha-suite' first, which also "
             "stops the groups here");
-    const std::vector<std::string> paths = files_of_cluster(options);
+    const std::vector<std::string> paths = files_of_cluster(session);
     if (paths.empty()) {
         fmt::print("Nothing has changed: this host belongs to no cluster.\n");
         return ExitCode::kDone;
     }
     const std::string suffix = fmt::format(".before-reset-{}", runtime::wall_time().seconds);
-    fmt::print("This host will forget its cluster. These files will get the suffix {}:\n", suffix);
-    for (const std::string& path : paths)
-        fmt::print("  {}\n", path);
-    if (options.dry_run) {
-        fmt::print("Dry run: nothing has changed.\n");
-        return ExitCode::kDone;
-    }
-    if (const auto agreed = ask_admin(options.is_sure); !agreed)
-        return cannot_reset(agreed.error().text);
+    const auto plan = [&] {
+        std::string text = fmt::format(
+            "This host will forget its cluster. These files will get the suffix {}:\n", suffix);
+        for (const std::string& path : files_of_cluster(session)) {
+            must(check_writable(path));
+            text += fmt::format("  {}\n", path);
+        }
+        return Plan{text, Consent::kNeeded, "these files would be set aside"};
+    };
+    if (!session.decide(plan)) return ExitCode::kDone;
+    const Uninterrupted all_files;
     for (const std::string& path : paths)
         if (std::rename(path.c_str(), (path + suffix).c_str()) != 0)
-            return cannot_reset(errno_failure("cannot rename " + path).error().text);
+            refuse(errno_failure("cannot rename " + path).error().text);
     for (const config::Group& group : settings.groups)
         for (const config::Resource& resource : group.resources)
             if (resource.word.ends_with(".service"))

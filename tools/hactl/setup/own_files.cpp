@@ -19,7 +19,7 @@
 #include "common/runtime/package_manager.hpp"
 #include "common/runtime/program.hpp"
 #include "daemons/shared/tree_access.hpp"
-#include "tools/hactl/frame/consent.hpp"
+#include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/known_services.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
 
@@ -145,7 +145,7 @@ FilesByPath files_of_groups(const config::Settings& settings) {
 
 // Without --keep-data, a database with data has been refused already.
 void drop_settings_of_empty_databases(FilesByPath& all, const config::Settings& settings,
-                                      const JoinOptions& options) {
+                                      const Options& options) {
     for (const config::DataSpec& spec : config::data_specs(settings)) {
         if (spec.row().files == nullptr) continue;
         if (options.keeps_data)
@@ -221,7 +221,7 @@ std::vector<std::uint64_t> fingerprints_of_group_files(const config::Settings& s
 
 Result<std::vector<std::string>> files_to_keep(const config::Settings& settings,
                                                const std::vector<std::uint64_t>& of_cluster,
-                                               const JoinOptions& options) {
+                                               const Options& options) {
     const std::set<std::uint64_t> shared(of_cluster.begin(), of_cluster.end());
     FilesByPath all = files_of_groups(settings);
     drop_settings_of_empty_databases(all, settings, options);

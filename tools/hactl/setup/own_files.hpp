@@ -19,6 +19,6 @@ namespace hb::hactl {
 // or why this host does not join.
 [[nodiscard]] Result<std::vector<std::string>> files_to_keep(
     const config::Settings& settings, const std::vector<std::uint64_t>& of_cluster,
-    const JoinOptions& options);
+    const Options& options);
 
 }  // namespace hb::hactl

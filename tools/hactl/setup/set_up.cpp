@@ -11,7 +11,6 @@
 #include <cstring>
 #include <filesystem>
 #include <set>
-#include <thread>
 
 #include "common/base/secret_values.hpp"
 #include "common/config/checks/assess.hpp"
@@ -20,9 +19,10 @@
 #include "common/runtime/firewall.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
-#include "common/runtime/system_clock.hpp"
 #include "daemons/control/client.hpp"
 #include "tools/hactl/change/node_edits.hpp"
+#include "tools/hactl/frame/terminal.hpp"
+#include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
 #include "tools/hactl/show/show.hpp"
 
@@ -32,9 +32,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* kSystemdRuns = "/run/systemd/system";
 constexpr Duration kGroupsRunWithin = 60s;  // until the groups run
-constexpr Duration kAskStatusAgain = 100ms;
 
 bool all_run(const ClusterStatus& status) {
     return std::ranges::all_of(
@@ -118,12 +116,6 @@ void stop_database_units(const config::Settings& settings) {
 
 }  // namespace
 
-Result<HostFacts> facts_of_this_host(const std::string& config_dir) {
-    auto interfaces = read_local_interfaces();
-    if (!interfaces) return std::unexpected(interfaces.error());
-    return HostFacts{config::own_node_name(config_dir), std::move(*interfaces)};
-}
-
 Checked check_files(const Files& files, const std::string& config_dir, const std::string& run_dir) {
     config::FileSet texts;
     for (const auto& [name, file] : files)
@@ -183,7 +175,11 @@ Result<void> write_files(const Files& files, const std::string& config_dir) {
     fs::create_directories(config_dir, error);
     ::umask(mask);
     if (error) return failure("cannot create the directory " + config_dir + ": " + error.message());
-    for (const auto& [name, file] : files) {
+    // ha.cf comes last, because a host without it counts as not set up.
+    const Uninterrupted all_files;
+    std::vector<std::pair<std::string, GivenFile>> in_order(files.begin(), files.end());
+    std::ranges::stable_partition(in_order, [](const auto& one) { return one.first != "ha.cf"; });
+    for (const auto& [name, file] : in_order) {
         const std::string path = fmt::format("{}/{}", config_dir, name);
         const auto before = runtime::read_state_file(path);
         const bool has_secret = name == "haresources" && !log::secret_values(file.text).empty();
@@ -220,10 +216,6 @@ void accept_verdict(const LinkVerdict& verdict, const Trial& trial, const char* 
                fmt::join(verdict.silent, ", "));
 }
 
-bool has_systemd() {
-    return ::access(kSystemdRuns, F_OK) == 0;
-}
-
 void stop_units(const config::Settings& settings) {
     if (!has_systemd()) return;
     for (const config::Group& group : settings.groups)
@@ -236,7 +228,7 @@ void stop_units(const config::Settings& settings) {
                     resource.word);
 }
 
-ExitCode start_suite(const config::Settings& settings, const std::string& run_dir) {
+ExitCode start_suite(const Session& session, const config::Settings& settings) {
     if (!has_systemd()) {
         fmt::print(
             "systemd is not running on this host: start ha-suite with this host's service "
@@ -245,25 +237,15 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
     }
     disable_units(settings);
     stop_database_units(settings);
-    if (runtime::run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0) {
-        fmt::print(stderr, "hactl: ha-suite did not start: see journalctl -u ha-suite\n");
-        return ExitCode::kNotRunning;
-    }
-    const MonoTime deadline = runtime::now() + kGroupsRunWithin;
+    if (runtime::run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0)
+        fail(ExitCode::kNotRunning, "ha-suite did not start: see journalctl -u ha-suite");
     std::optional<ClusterStatus> last;
-    while (runtime::now() < deadline) {
-        if (auto client = control::Client::connect(run_dir))
-            if (auto status = client->status()) {
-                last = std::move(*status);
-                if (all_run(*last) && is_at_rest(*last) && !awaits_witness(*last)) break;
-                if (std::ranges::any_of(last->data, awaits_consent)) break;
-            }
-        std::this_thread::sleep_for(kAskStatusAgain);
-    }
-    if (!last) {
-        fmt::print(stderr, "hactl: ha-suite does not answer: see journalctl -u ha-suite\n");
-        return ExitCode::kLost;
-    }
+    session.await(kGroupsRunWithin, [&](const ClusterStatus& now) {
+        last = now;
+        return (all_run(now) && is_at_rest(now) && !awaits_witness(now)) ||
+               std::ranges::any_of(now.data, awaits_consent);
+    });
+    if (!last) fail(ExitCode::kLost, "ha-suite does not answer: see journalctl -u ha-suite");
     const std::vector<Problem> problems = judge(*last).problems;
     fmt::print("{}", show_verdict(*last, problems));
     for (const GroupSummary& group : last->groups)

@@ -3,10 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdio>
 
 #include "common/status/verdict.hpp"
-#include "daemons/control/client.hpp"
 
 namespace hb::hactl {
 
@@ -44,16 +42,8 @@ NagiosAnswer nagios(const ClusterStatus& status) {
     return {is_critical ? NagiosState::kCritical : NagiosState::kWarning, text};
 }
 
-NagiosState run_nagios(const std::string& run_dir) {
-    auto client = control::Client::connect(run_dir);
-    const auto status =
-        client ? client->status() : std::unexpected<control::Trouble>(client.error());
-    const NagiosAnswer answer =
-        status ? nagios(*status)
-               : NagiosAnswer{NagiosState::kCritical,
-                              fmt::format("HA CRITICAL: {}\n", plain(status.error().text))};
-    std::fputs(answer.text.c_str(), stdout);
-    return answer.state;
+NagiosAnswer nagios_without_status(const std::string& why) {
+    return {NagiosState::kCritical, fmt::format("HA CRITICAL: {}\n", plain(why))};
 }
 
 }  // namespace hb::hactl

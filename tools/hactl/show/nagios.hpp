@@ -18,7 +18,7 @@ struct NagiosAnswer {
 // Critical: clients are without a service, or a group may have two owners.
 [[nodiscard]] NagiosAnswer nagios(const ClusterStatus& status);
 
-// Prints it. The suite does not answer: critical, since nothing here takes over.
-[[nodiscard]] NagiosState run_nagios(const std::string& run_dir);
+// The suite does not answer: critical, since nothing here takes over.
+[[nodiscard]] NagiosAnswer nagios_without_status(const std::string& why);
 
 }  // namespace hb::hactl

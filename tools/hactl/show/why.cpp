@@ -3,22 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <ctime>
 #include <map>
 #include <utility>
 
-#include "common/runtime/system_clock.hpp"
 #include "common/status/incident_html.hpp"
-#include "daemons/control/client.hpp"
-#include "tools/control/names.hpp"
 #include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {
 
 namespace {
-
-using control::ExitCode;
 
 constexpr std::int64_t kNsPerSecond = 1'000'000'000;
 
@@ -220,32 +214,6 @@ std::string show_why(const ClusterStatus& status, const GroupSummary& group,
             "To see the log of the latest decision, run on any node: journalctl HB_TRANSITION={}\n",
             to_string(group.transition));
     return text;
-}
-
-ExitCode run_why(const WhyOptions& options) {
-    const auto fail = [](const control::Trouble& trouble) {
-        fmt::print(stderr, "hactl: {}\n", trouble.text);
-        return trouble.code;
-    };
-    auto client = control::Client::connect(options.run_dir);
-    if (!client) return fail(client.error());
-    const auto status = client->status();
-    if (!status) return fail(status.error());
-    const bool is_only = options.group.empty() && status->groups.size() == 1;
-    const auto group =
-        control::find_group(*status, is_only ? status->groups[0].name : options.group);
-    if (!group) return fail({ExitCode::kRefused, "refused: " + group.error()});
-    const auto story = client->why((*group)->name);
-    if (!story) return fail(story.error());
-    if (!*story)
-        return fail({ExitCode::kRefused,
-                     fmt::format("refused: the group {} no longer exists", (*group)->name)});
-    const runtime::WallTime now = runtime::wall_time();
-    const std::int64_t now_ns = now.seconds * kNsPerSecond + now.nanoseconds;
-    const std::string text = options.json ? why_json(*status, **group, **story, now_ns) + "\n"
-                                          : show_why(*status, **group, **story, now_ns);
-    std::fputs(text.c_str(), stdout);
-    return ExitCode::kDone;
 }
 
 }  // namespace hb::hactl

@@ -1,5 +1,5 @@
 // `hactl why GROUP`: where a group is, since when, and what happened before that, in sentences.
-// Pure, but for the command itself and the local time zone.
+// Pure, but for the local time zone.
 #pragma once
 
 #include <cstdint>
@@ -7,16 +7,8 @@
 
 #include "common/model/cluster_status.hpp"
 #include "common/model/group_story.hpp"
-#include "daemons/control/exit_code.hpp"
 
 namespace hb::hactl {
-
-struct WhyOptions {
-    std::string run_dir;
-    std::string group;  // as people call it; empty: the only one
-    bool json = false;
-};
-[[nodiscard]] control::ExitCode run_why(const WhyOptions& options);
 
 // Since when it is where it is: a moment of the history; none: since before it begins.
 [[nodiscard]] const GroupMoment* since(const GroupSummary& group, const GroupStory& story);

@@ -168,9 +168,9 @@ TEST(ReloadPlan, WhoIsStartedAnew) {
 TEST(ReloadPlan, ADaemonOfTheSuiteComesOnlyWithIt) {
     EXPECT_THAT(
         changes({}, {.ha_cf = std::string(kHaCf) + "respawn hacluster /usr/lib/heartbeat/ipfail\n"
-                                                   "respawn root /bin/true\n"}),
+                                                   "respawn root /bin/true secret\n"}),
         ElementsAre(testing::EndsWith("ipfail' refused"),
-                    "ha.cf:7:14: respawn: '' -> 'root /bin/true'"));
+                    "ha.cf:7:14: respawn: '' -> 'root /bin/true ...'"));
     EXPECT_THAT(changes({}, {.ha_cf = std::string(kHaCf) + "stonith_host * meatware a b\n"}),
                 testing::Contains(testing::StartsWith("ha.cf:6:16: stonith_host")));
     EXPECT_TRUE(is_refused(plan_reload(

@@ -1,0 +1,116 @@
+// Walks the table of hactl's commands: a refusal changes no file, and a dry run refuses alike.
+#include <algorithm>
+#include <map>
+
+#include "tests/lab/node_change.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
+#include "tools/hactl/command_table.hpp"
+
+namespace hb::lab {
+namespace {
+
+class Refusals : public NodeChange {
+  protected:
+    std::string files() {
+        const Argv list{"sh", "-c",
+                        "cd /var/lib/ha-suite; grep -rsa '' /etc/ha.d orders change unfinished | "
+                        "sort; ls -A /etc/ha.d; ls /run/edited /run/ha-suite/proposal-* 2>&1"};
+        return node(1).run(list).out + node(2).run(list).out;
+    }
+    void expect_no_effect(const std::string& words, int exit_code) {
+        const std::string before = files();
+        const CommandResult result = node(1).run(
+            {"sh", "-c", "VISUAL='touch /run/edited' /media/bin/hactl " + words}, kChangeEnds);
+        EXPECT_EQ(result.exit_code, exit_code) << words << ": " << result.out << result.err;
+        EXPECT_EQ(files(), before) << words;
+    }
+};
+
+struct RefusedCall {
+    const char* arguments;
+    int exit_code = 3;
+};
+
+TEST_F(Refusals, change_nothing_and_show_in_the_dry_run) {
+    run_members(2);
+    WitnessHost witness(lab());
+    witness.add_from(hactl(1, {"witness", "add", WitnessHost::address()}));
+    hactl(1, {"apply"});
+    hactl(1, {"stop", "web"});
+    // node2 refuses every proposal that would overwrite its own edits.
+    for (const char* path : {kChangedHaCf, "/etc/ha.d/authkeys"})
+        append(2, path, "# not finished\n");
+    node(1).write_file("/run/keepalived.conf",
+                       "vrrp_instance VI {\ninterface eth0\nvirtual_router_id 1\nvirtual_ipaddress "
+                       "{\n10.77.0.9/24\n}\n}\n");
+    const std::map<std::string, RefusedCall> calls = {
+        {"init", {"--address 10.77.0.9/24", 6}},
+        {"join", {"10.77.0.2 secret"}},
+        {"import", {"/run/keepalived.conf --peer node2"}},
+        {"node add", {"node3"}},
+        {"node replace", {"node2"}},
+        {"node remove", {"node2"}},
+        {"node reset", {""}},
+        {"lost", {"node2"}},
+        {"upgrade", {"--run-dir /run/none", 1}},
+        {"move", {"web node2"}},
+        {"standby", {"node2"}},
+        {"active", {"--node node9"}},
+        {"takeover", {"node2"}},
+        {"failback", {"mail"}},
+        {"restart", {"web"}},
+        {"stop", {"mail"}},
+        {"start", {"mail"}},
+        {"cleanup", {"mail"}},
+        {"maintenance on", {"mail"}},
+        {"maintenance off", {"mail"}},
+        {"quorum ignore", {"--run-dir /run/none", 1}},
+        {"fence", {"node2"}},
+        {"fence confirm", {"node2"}},
+        {"apply", {"", 6}},
+        {"edit", {"ha.cf", 6}},
+        {"key rotate", {""}},
+        {"keygen", {"--output /etc/ha.d/authkeys"}},
+        {"witness add", {"10.77.0.9 --apply", 6}},
+        {"witness remove", {"--apply", 6}},
+        {"reload", {"", 6}},
+        {"data rebuild", {"web"}},
+        {"data force", {"web"}},
+        {"data restart", {"web"}},
+        {"data restore", {"web true"}},
+        {"data remove", {"web"}},
+        {"loglevel", {"1 --run-dir /run/none", 1}},
+        {"rehearse", {""}},
+    };
+    for (const hactl::Command& command : hactl::command_table()) {
+        const auto has = [&](std::string_view option) {
+            return std::ranges::count(command.options, option, &hactl::Option::name) > 0;
+        };
+        if (!has("--dry-run")) continue;
+        ASSERT_TRUE(calls.contains(command.name)) << command.name << " needs a refused call";
+        const RefusedCall& call = calls.at(command.name);
+        if (command.name == "reload") append(1, kChangedHaCf, "nonsense\n");
+        for (const char* option : {"--dry-run", has("--yes") ? "--yes" : ""})
+            expect_no_effect(fmt::format("{} {} {}", command.name, call.arguments, option),
+                             call.exit_code);
+        if (command.name == "reload") edit(1, kChangedHaCf, "nonsense\n", "");
+    }
+}
+
+TEST_F(Refusals, leave_no_key_of_a_first_witness_behind) {
+    run_members(2);
+    const std::string add = fmt::format("witness add {} --apply", WitnessHost::address());
+    expect_no_effect(add + " --dry-run", 0);
+    append(2, kChangedHaCf, "# not finished\n");
+    expect_no_effect(add, 6);
+    hactl(1, {"apply", "--force"});
+    WitnessHost witness(lab());
+    ask_in_background(add);
+    cluster().wait("hactl waits", [&] { return said_by(1, "/run/asked").contains("Waiting"); });
+    witness.add_from(said_by(1, "/run/asked"));
+    EXPECT_THAT(answer(), HasSubstr("exit 0"));
+    EXPECT_EQ(said_by(1, "/etc/ha.d/witness.key"), said_by(2, "/etc/ha.d/witness.key"));
+}
+
+}  // namespace
+}  // namespace hb::lab

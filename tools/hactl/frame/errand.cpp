@@ -1,0 +1,64 @@
+#include "tools/hactl/frame/errand.hpp"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <exception>
+#include <tuple>
+
+#include "common/model/state_table.hpp"
+#include "common/runtime/state_file.hpp"
+
+namespace hb::hactl {
+namespace {
+
+std::vector<config::ErrandNote> read_errands(const Options& options) {
+    const std::string path = state_path(options.state_dir, StateFile::kUnfinished);
+    return config::parse_errands(
+        runtime::read_state_file(path).value_or(std::nullopt).value_or(""));
+}
+
+// A full disk must not keep the admin from a repair, so it gets only a warning.
+void write_errands(const Options& options, const std::vector<config::ErrandNote>& notes) {
+    const std::string path = state_path(options.state_dir, StateFile::kUnfinished);
+    if (const auto written = runtime::replace_durably(path, config::errands_text(notes)); !written)
+        std::fprintf(stderr, "hactl: warning: %s\n", written.error().text.c_str());
+    if (notes.empty()) ::unlink(path.c_str());
+}
+
+}  // namespace
+
+Errand::Errand(const Options& options, const config::ErrandNote& note)
+    : options_(options),
+      task_(note.task),
+      lock_(::open((options.run_dir + config::kErrandLock).c_str(),
+                   O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600)) {
+    ::flock(lock_.get(), LOCK_SH);
+    // By the lock file's length, hb-master knows that it has to read the notes again.
+    std::ignore = ::write(lock_.get(), "\n", 1);
+    std::vector<config::ErrandNote> notes = read_errands(options);
+    must_finish_ = std::erase_if(notes, [this](const auto& old) { return old.task == task_; }) > 0;
+    notes.push_back(note);
+    write_errands(options, notes);
+}
+
+Errand::~Errand() {
+    if (std::uncaught_exceptions() == 0 || !must_finish_) forget_errand(options_, task_);
+}
+
+// The task has been done, in whatever way.
+void forget_errand(const Options& options, const std::string& task) {
+    std::vector<config::ErrandNote> notes = read_errands(options);
+    if (std::erase_if(notes, [&](const auto& note) { return note.task == task; }) > 0)
+        write_errands(options, notes);
+}
+
+std::optional<config::ErrandNote> unfinished(const Options& options, const std::string& command) {
+    for (const config::ErrandNote& note : read_errands(options))
+        if (note.command == command) return note;
+    return std::nullopt;
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,154 @@
+#include "tools/hactl/frame/session.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <iostream>
+#include <thread>
+
+#include "common/config/values.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "common/status/incident.hpp"
+#include "tools/control/subscription.hpp"
+#include "tools/hactl/frame/terminal.hpp"
+
+namespace hb::hactl {
+namespace {
+
+bool admin_agrees(Consent consent) {
+    std::fflush(stdout);
+    fmt::print(stderr, "Type yes to continue{}: ",
+               consent == Consent::kDataAtStake ? " (in full, because data may be lost)" : "");
+    std::string answer;
+    std::getline(std::cin, answer);
+    return is_consent(answer, consent);
+}
+
+}  // namespace
+
+bool Session::decide(const std::function<Plan()>& make_plan) const {
+    const Plan plan = make_plan();
+    bool asks = plan.consent != Consent::kNone && !is_sure;
+    if (plan.consent == Consent::kOnTerminal) {
+        asks = is_attended() && !plan.consequences.empty();
+        if (asks || (dry_run && !json)) fmt::print(stderr, "{}", plan.consequences);
+    } else {
+        fmt::print("{}", plan.consequences);
+    }
+    if (dry_run && !plan.would.empty())
+        fmt::print("Dry run: {}. Nothing has changed.\n", plan.would);
+    std::fflush(stdout);
+    if (dry_run || !asks) return !dry_run;
+    expect_admin();
+    if (!admin_agrees(plan.consent)) fail(ExitCode::kRefused, "nothing was changed");
+    if (const Plan now = make_plan();
+        now.terms.value_or(now.consequences) != plan.terms.value_or(plan.consequences))
+        refuse("the cluster or its files have changed in the meantime; run the command again");
+    return true;
+}
+
+bool Session::wants(const std::string& offer) const {
+    if (!is_attended()) return false;
+    std::fflush(stdout);
+    fmt::print(stderr, "{}\n", offer);
+    return admin_agrees(Consent::kNeeded);
+}
+
+bool Session::is_attended() const {
+    return !is_sure && !json && has_terminal();
+}
+
+void Session::expect_admin() const {
+    if (!is_sure && !dry_run && ::isatty(STDIN_FILENO) != 1)
+        fail(ExitCode::kRefused,
+             "nothing was changed, because this command needs your confirmation; run it again "
+             "with --yes");
+}
+
+control::Client Session::suite() const {
+    return must(control::Client::connect(run_dir));
+}
+
+ClusterStatus Session::status() const {
+    return must(suite().status());
+}
+
+std::optional<ClusterStatus> Session::status_if_running() const {
+    auto client = control::Client::connect(run_dir);
+    if (!client && client.error().code == ExitCode::kNotRunning && !client.error().denied)
+        return std::nullopt;
+    return must(must(std::move(client)).status());
+}
+
+ClusterStatus Session::reported_status() const {
+    if (ClusterStatus now = status(); has_all_reports(now)) return now;
+    fmt::print(stderr, "Waiting for the nodes to report their state.\n");
+    std::optional<ClusterStatus> reported = await(patience(), has_all_reports);
+    if (!reported) refuse("not all nodes have reported their state yet; see 'hactl status'");
+    return std::move(*reported);
+}
+
+std::string Session::request(const ipc::AdminRequest& wanted) const {
+    const ipc::AdminAnswer answer = must(suite().request(wanted));
+    if (!answer.ok) refuse(answer.text);
+    return answer.text;
+}
+
+std::optional<ClusterStatus> Session::await(Duration most, const Goal& goal) const {
+    std::optional<ClusterStatus> now;
+    const auto is_reached = [&] {
+        now = control::present_status(run_dir);
+        return now && goal(*now);
+    };
+    if (!poll_until(most, is_reached)) now.reset();
+    return now;
+}
+
+void Session::await_wish(const ipc::AdminRequest& wanted, const ClusterStatus& before,
+                         Duration most) const {
+    std::fflush(stdout);
+    const control::Waited waited = must(control::wait_for(run_dir, {wanted, before}, most));
+    if (waited.missing.empty()) return;
+    if (!waited.failed.empty()) fail(ExitCode::kNotYet, waited.failed);
+    fail(ExitCode::kNotYet,
+         fmt::format("the request was accepted, but did not complete within {}. The current state "
+                     "is:\n  {}\nRun 'hactl status' to see whether the request completes later.",
+                     people_time(most), fmt::join(waited.missing, "\n  ")));
+}
+
+bool poll_until(Duration most, const std::function<bool()>& holds, Duration pause) {
+    std::fflush(stdout);
+    for (const MonoTime end = runtime::now() + most; !holds(); std::this_thread::sleep_for(pause))
+        if (runtime::now() >= end) return false;
+    return true;
+}
+
+void expect_root() {
+    if (::geteuid() != 0) refuse("this command must be run as root");
+}
+
+void expect_no_change(const ClusterStatus& status) {
+    if (is_open(own_node(status).record.change_phase))
+        refuse("a cluster-wide configuration change is still in progress");
+}
+
+bool is_consent(const std::string& answer, Consent consent) {
+    const std::string word = config::to_lower(answer);
+    return word == "yes" || (word == "y" && consent != Consent::kDataAtStake);
+}
+
+bool has_all_reports(const ClusterStatus& status) {
+    const auto is_unread = [&](const CopySummary& copy) {
+        return status.nodes.at(rank(copy.node)).in_view &&
+               (!copy.report ||
+                (copy.report->state == CopyState::kUnknown && copy.report->problem.empty()));
+    };
+    return status.view && std::ranges::none_of(status.data, [&](const DataSummary& data) {
+               return std::ranges::any_of(data.copies, is_unread);
+           });
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,85 @@
+#include "tools/hactl/host/this_host.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "common/base/version.hpp"
+#include "common/config/checks/boot_links.hpp"
+#include "common/config/checks/check_exposure.hpp"
+#include "common/runtime/program.hpp"
+#include "common/runtime/state_file.hpp"
+#include "daemons/shared/program_files.hpp"
+#include "tools/hactl/host/ask_driver.hpp"
+#include "tools/hactl/host/check_agents.hpp"
+#include "tools/hactl/host/check_pings.hpp"
+#include "tools/hactl/host/check_rights.hpp"
+#include "tools/hactl/host/known_services.hpp"
+
+namespace hb::hactl {
+namespace {
+
+// Adds what `assess` cannot know without asking systemd.
+void check_boot_starts(const config::Settings& settings, const std::string& config_dir,
+                       config::Diagnostics& to) {
+    const config::AgentDirectories directories = config::agent_directories(config_dir);
+    std::string answer;
+    if (config::units_of_groups(settings, directories).empty() ||
+        runtime::run_program(config::boot_question(), &answer) != 0)
+        return;
+    const std::vector<config::BootStart> known = config::boot_starts(settings, directories);
+    for (const config::BootStart& start : config::boot_starts(settings, directories, answer))
+        if (std::ranges::count(known, start.warning, &config::BootStart::warning) == 0)
+            to.warning(start.at, start.warning);
+}
+
+}  // namespace
+
+Result<HostFacts> facts_of_this_host(const std::string& config_dir) {
+    auto interfaces = read_local_interfaces();
+    if (!interfaces) return std::unexpected(interfaces.error());
+    return HostFacts{config::own_node_name(config_dir), std::move(*interfaces)};
+}
+
+bool has_systemd() {
+    return ::access("/run/systemd/system", F_OK) == 0;
+}
+
+std::string own_libexec_dir() {
+    std::error_code error;
+    const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", error);
+    const std::string built = (self / "../../../daemons").lexically_normal();
+    const bool is_built = self.parent_path().filename() == "hactl" &&
+                          !master::find_program(built, "hb-health").empty();
+    return is_built ? built : kLibexecDir;
+}
+
+Result<std::string> text_of_file(const std::string& path) {
+    auto text = runtime::read_state_file(path);
+    if (!text) return std::unexpected(text.error());
+    if (!*text) return failure(path + ": there is no such file");
+    return std::move(**text);
+}
+
+Result<void> check_writable(const std::string& path) {
+    if (::access((std::filesystem::path(path).parent_path() / ".").c_str(), W_OK) == 0) return {};
+    return errno_failure("cannot write " + path);
+}
+
+void probe_this_host(const config::Loaded& loaded, const std::string& config_dir,
+                     bool asks_all_agents, config::Diagnostics& to) {
+    name_absent_paths(loaded.settings, to);
+    check_pings(loaded.settings, to);
+    check_rights_of_checks(loaded.settings, to);
+    check_drivers(loaded, config_dir, to);
+    check_boot_starts(loaded.settings, config_dir, to);
+    config::check_exposure(loaded, config_dir, to);
+    if (!loaded.ok()) return;
+    suggest_files_lines(loaded.settings, {config::agent_directories(config_dir)}, to);
+    if (loaded.self && (asks_all_agents || ::geteuid() == 0))
+        check_agents(loaded.settings, *loaded.self, config_dir,
+                     asks_all_agents ? WhichAgents::kAll : WhichAgents::kOfContainers, to);
+}
+
+}  // namespace hb::hactl

@@ -115,6 +115,11 @@ void Impl::tell_agents() {
     for (const auto& [name, g] : known.groups) {
         const bool needs_repair = maintenance.tell_agents(g);
         if (!needs_repair || g.state() != GroupState::kRunning) continue;
+        // A group that is about to stop must not be completed first.
+        if (!stopping.may_go_on(g)) {
+            maintenance.found_in_part(g);
+            continue;
+        }
         groups.edit(g).enter(GroupState::kRunning, StateCause::kMaintenanceEnds);
         outbox.after_publish(StartGroup{name});
     }

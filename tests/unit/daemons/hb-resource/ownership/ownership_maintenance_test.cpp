@@ -264,6 +264,21 @@ TEST(Maintenance, APartIsLeftAloneAndRepairedAtTheEnd) {
     EXPECT_TRUE(a.mine().conditions.remarks().empty());
 }
 
+TEST(Maintenance, APartOfAStoppedGroupIsNotRepairedAtTheEnd) {
+    OwnershipSettings s = settings(kA);
+    s.memory = remembered();
+    Scene a(kA, s);
+    a.kernel_says(GroupAnswer::kPartial);
+    a.ready();
+    a.peer_reports(GroupState::kStopped, 1, [](Report& report) {
+        report.groups["g"].order = {.counter = 1, .is_stopped = true};
+    });
+    EXPECT_FALSE(a.did<StopGroup>());
+    a.tell(off());
+    EXPECT_TRUE(a.did<StopGroup>());
+    EXPECT_FALSE(a.did<StartGroup>());
+}
+
 // ---- keepers (M4)
 
 // b, alone: a left with the group running.

@@ -52,9 +52,9 @@ struct GroupSettings {
 // A reload replaces the whole value.
 struct OwnershipSettings {
     NodeId self{};
-    Incarnation incarnation;      // of this hb-resource process
-    config::Settings config;      // ha.cf and haresources
-    bool has_weak_key = false;    // authkeys is not good enough for a new database
+    Incarnation incarnation;    // of this hb-resource process
+    config::Settings config;    // ha.cf and haresources
+    bool has_weak_key = false;  // authkeys is not good enough for a new database
 
     // ---- derived from `config` once, because the rules ask often
     std::vector<GroupSettings> groups;
@@ -68,12 +68,12 @@ struct OwnershipSettings {
     // ---- left by an earlier life on this host
     // Taken out of haresources by a reload, and perhaps still here: to be stopped.
     std::vector<GroupSettings> retired;
-    bool pings_known = false;                  // a ping node has answered
-    Memory memory;                             // since the host booted
-    bool is_changing = false;                  // N2
-    std::uint64_t route_serial = 0;            // R3
-    std::set<GroupName> untried = {};          // H8
-    ipc::StoredFiles stored = {};              // each part reads its own files when it is made
+    bool pings_known = false;          // a ping node has answered
+    Memory memory;                     // since the host booted
+    bool is_changing = false;          // N2
+    std::uint64_t route_serial = 0;    // R3
+    std::set<GroupName> untried = {};  // H8
+    ipc::StoredFiles stored = {};      // each part reads its own files when it is made
 
     Duration start_retry{2s};  // T10: first back-off after a failed start, doubles to 60 s
     TestOnlyRulesDropped dropped;

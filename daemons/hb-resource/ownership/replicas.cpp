@@ -26,13 +26,13 @@ Replicas::Set& Replicas::set_for(const config::DataSpec& spec) {
     if (const auto found = sets_.find(spec.name); found != sets_.end()) return found->second;
     must_repeat_wishes_ = true;
     Set& set = sets_[spec.name] = {spec, nullptr, /*is_retired=*/true};
-    const auto mark = std::ranges::find(found_marks_, spec.name, &DataMark::name);
+    const auto mark = std::ranges::find(marks_, spec.name, &DataMark::name);
     if (spec.is_mirror())
         set.data = std::make_unique<MirrorSet>();
     else
         set.data =
             std::make_unique<DatabaseSet>(known_.s.self, known_.s.incarnation,
-                                          mark == found_marks_.end() ? DataMark{spec.name} : *mark);
+                                          mark == marks_.end() ? DataMark{spec.name} : *mark);
     return set;
 }
 

@@ -75,9 +75,7 @@ class Replicas {
     Fencing& fencing_;
     const AddressQuestions& questions_;
     std::vector<config::DataSpec> specs_;  // also those of which this node has no copy
-    const std::vector<DataMark> found_marks_ =
-        outbox_.recall(StateFile::kDataMarks, parse_marks_text);
-    std::vector<DataMark> marks_ = found_marks_;  // D20, D21
+    std::vector<DataMark> marks_ = outbox_.recall(StateFile::kDataMarks, parse_marks_text);
     std::map<DataName, Set> sets_;
     PerGroup<GroupCopies> copies_;
     bool has_judged_ = false;  // there has been replicated data in this life

@@ -167,7 +167,9 @@ void MessageCore::take_problems(const Told& told) {
         else if (fresh.contains(key))
             fresh.at(key).is_planned = true;
     });
-    // A hb-membership that has just been restarted cannot know yet whether a problem has ended.
+    // A node that is starting cannot know yet whether there is an outage, or whether one has ended.
+    for (auto& [key, alert] : fresh)
+        if (!has_view_ && reader_ == Reader::kPerson) alert.is_planned = alert.is_outage;
     for (const auto& known : alerts_)
         if (!has_view_ && !known.second.told.empty()) fresh.insert(known);
     replace_alerts(std::move(fresh), told);
@@ -338,11 +340,13 @@ std::string MessageCore::state(const std::set<std::string>& said) const {
             missed.push_back(shown(group));
     std::string text = health() == Health::kOutage ? "There is currently an outage.\n"
                                                    : "There is no outage now.\n";
+    if (!has_view_) text.clear();
     if (!missed.empty())
         text = fmt::format("Clients currently cannot reach {}.\n", fmt::join(missed, ", "));
     std::string others;
     for (const Listed& problem : problems_) {
-        if (alerts_.contains(problem.key) && alerts_.at(problem.key).is_planned) continue;
+        if (has_view_ && alerts_.contains(problem.key) && alerts_.at(problem.key).is_planned)
+            continue;
         if (!said.contains(problem.text))
             others += fmt::format("* {}\n  {}\n", problem.text, problem.remedy);
         else if (!text.contains(problem.remedy))

@@ -21,6 +21,7 @@ bool tells_nothing_new(const GroupReport& before, const GroupReport& said) {
            !said.order.is_stopped && !said.is_restarting;
 }
 
+// Whether the node is fit for a group does not matter here, because a failed start is an outage.
 bool could_be_handed_a_group(const NodeSummary& node) {
     return node.status != NodeStatus::kDead && !node.leaving && !node.standby;
 }

@@ -186,6 +186,17 @@ TEST(MessageCore, ARestartOfTheDaemonEndsNoOutage) {
     }
 }
 
+TEST(MessageCore, ANodeThatIsStartingClaimsNoOutage) {
+    MessageCore core;
+    core.take(told(R"("event":"snapshot","view":null)"), kBegin);
+    core.take(told(R"("event":"problems","problems":[{"id":"starting","outage":true}])"), kBegin);
+    core.take(told(R"("event":"message","name":"x","level":"error")"), kBegin);
+    EXPECT_EQ(core.due(kBegin + 1s).value().health, Health::kAtRisk);
+    core.take(kLeader, kBegin + 30s);
+    core.take(kNoProblem, kBegin + 30s);
+    EXPECT_EQ(core.next_deadline(), kForever);
+}
+
 TEST(MessageCore, AThousandGroupsThatAreDownAreOneMessage) {
     std::vector<std::string> groups;
     for (int i = 0; i < 1000; ++i)

@@ -6,6 +6,7 @@
 
 #include "common/base/limits.hpp"
 #include "common/base/text.hpp"
+#include "common/status/problem.hpp"
 
 namespace hb::web {
 

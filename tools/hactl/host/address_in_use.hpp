@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/config/address_spec.hpp"
+#include "common/config/diagnostic.hpp"
 #include "common/model/cluster_status.hpp"
 #include "common/model/reload_outcome.hpp"
 #include "common/net/local_interfaces.hpp"

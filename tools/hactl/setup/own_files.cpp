@@ -21,6 +21,7 @@
 #include "daemons/shared/tree_access.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
 
 namespace hb::hactl {

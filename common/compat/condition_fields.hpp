@@ -33,8 +33,7 @@ struct ReportFields {
               HB_F(last_failure, Shared{}), HB_F(no_data, Shared{}), HB_F(sick, Shared{}),
               HB_F(full_disk, Shared{}), HB_F(no_files, Shared{}), HB_F(failed_test, Shared{}),
               HB_F(old_files, Shared{}), HB_F(no_unit, Shared{}), HB_F(unready, Shared{}),
-              HB_F(trouble, Shared{}), HB_F(trouble_kind),
-              HB_F(conditions, Most{Conditions::kMost}))
+              HB_F(trouble, Shared{}), HB_F(trouble_kind), HB_F(conditions, Most{128}))
 };
 [[nodiscard]] ReportFields to_fields(const Conditions& conditions);
 [[nodiscard]] Conditions from_fields(const ReportFields& fields);

@@ -3,7 +3,6 @@
 // by these two answers. Pure.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <initializer_list>
 #include <span>
@@ -127,8 +126,6 @@ struct Condition {
 // lasts until the next change.
 class Conditions {
   public:
-    static constexpr std::size_t kMost = 128;
-
     Conditions() = default;
     Conditions(std::initializer_list<Condition> all);
 

@@ -30,6 +30,7 @@ Conditions NodeConditions::own_faults(const Group& g) const {
     if (g.sickness.is_sick()) add(kSick, g.sickness.finding.text);
     add(kFullDisk, g.sickness.full_disk);
     add(kNoUnit, g.addresses.no_unit);
+    // Only the codec cuts these three, as it does where the same texts are published elsewhere.
     all.add_if_said(kUnready, g.copies.unready);
     const ipc::GroupStanding& files = known_.files_of(g);
     all.add_if_said(kFailedTest, files.failed_test);

@@ -37,7 +37,8 @@ bool comes_after(const Candidate& c, const Connection& other, const PlacementInp
     using enum Outlook;
     const auto counts = [&](const Condition& fault) {
         const Outlook start = fault.effect.start;
-        if (start >= kDefective) return other.is_better_than(in.row ? start : kAwaited);
+        if (start >= kDefective)
+            return in.row ? other.faults.first(start) == nullptr : other.is_better_than(kAwaited);
         if (start == kAwaited && !in.row && c.node == in.preferred) return false;
         return start >= kRisky && other.is_better_than(kRisky);
     };

@@ -124,7 +124,10 @@ TEST(NodeConditions, AGroupThatIsGivenAwayAvoidsTheNodeThatIsKnownToFail) {
             in.members[0].conditions.add({ConditionKind::kGivesAway});
             in.members[1].connection.faults.add({b.kind});
             in.members[2].connection.faults.add({c.kind});
-            EXPECT_EQ(choose(in, {})->owner, kC) << b.words << "; " << c.words;
+            for (const bool blind : {false, true}) {
+                in.members[2].connection.blind = blind;
+                EXPECT_EQ(choose(in, {})->owner, kC) << b.words << "; " << c.words;
+            }
         }
 }
 

@@ -52,7 +52,7 @@ constexpr HostWording kHostWordings[] = {
     {HostTrouble::Kind::kCommandUnfinished, "command-unfinished",
      "'hactl {about}' has not been finished on {node}",
      "run that command again there. If you have finished its work by hand, delete "
-     "/var/lib/ha-suite/unfinished"},
+     "/var/lib/ha-suite/unfinished, and run 'hactl reload'"},
     {HostTrouble::Kind::kRotationInterrupted, "rotation-interrupted",
      "a key rotation was interrupted, and {node} still accepts the old key",
      "run 'hactl key rotate'"},

@@ -74,6 +74,7 @@ void TroubleWatch::client_ended(std::size_t client) {
 
 // hb-web has given up the right to open a port, so only a new one can try again.
 void TroubleWatch::reloaded() {
+    if (!errands_.empty()) errands_begun_.reset();  // an admin may have deleted the notes
     for (const auto& [place, client] : clients_)
         if (client.trouble && client.trouble->kind == HostTrouble::Kind::kNoStatusPage)
             signal_client_(place, SIGTERM);
@@ -135,7 +136,7 @@ void TroubleWatch::look_at_errands() {
     const runtime::UniqueFd lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (lock && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) return errands_.clear();
     const off_t begun = lock ? ::lseek(lock.get(), 0, SEEK_END) : 0;
-    if (std::exchange(errands_begun_, begun) != begun || !errands_.empty())
+    if (std::exchange(errands_begun_, begun) != begun)
         errands_ = config::parse_errands(suite_.state.read(StateFile::kUnfinished).value_or(""));
 }
 

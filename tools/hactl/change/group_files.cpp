@@ -28,15 +28,14 @@ constexpr Duration kReportedWithin = 3s;
 constexpr Duration kComparedWithin = 40s;  // a look includes the test
 
 const GroupFilesReport& own_files(const ClusterStatus& status) {
-    return status.nodes.at(rank(status.self)).record.group_files;
+    return own_node(status).record.group_files;
 }
 
 // The status hides the secrets in a group's name.
 std::uint64_t key_of_group(const std::string& config_dir, const ClusterStatus& status,
                            const GroupName& shown) {
     if (!shown.contains("...")) return config::files_key(shown);
-    const config::Loaded loaded =
-        config::load_directory(config_dir, status.nodes.at(rank(status.self)).name, {});
+    const config::Loaded loaded = config::load_directory(config_dir, own_node(status).name, {});
     return config::files_key(config::ShownNames(loaded.settings).real(shown));
 }
 
@@ -192,7 +191,7 @@ void add_what_stays(const Session& session, const GroupName& group, ReloadOutcom
 // certbot may have been installed after the line was written, and its files would stay behind.
 void name_files_left_out(const Session& session, const ClusterStatus& status) {
     const config::Loaded loaded =
-        config::load_directory(session.config_dir, status.nodes.at(rank(status.self)).name, {});
+        config::load_directory(session.config_dir, own_node(status).name, {});
     config::Diagnostics found;
     if (loaded.ok())
         suggest_files_lines(loaded.settings, {config::agent_directories(session.config_dir)},
@@ -274,7 +273,7 @@ GroupDifferences compare_group_files(const Session& session) {
     GroupDifferences all;
     const auto status = status_when(session, kComparedWithin, all_are_compared);
     name_missing_paths(status);
-    const std::string& here = status.nodes.at(rank(status.self)).name;
+    const std::string& here = own_node(status).name;
     for (const GroupFilesState& own : own_files(status).groups)
         for (std::size_t r = 0; r < status.nodes.size(); ++r) {
             const NodeSummary& peer = status.nodes[r];

@@ -188,7 +188,9 @@ class WitnessEdit {
         const Uninterrupted until_removed;
         write_key(key_);
         const auto stop = stop_of(step);
-        if (is_trial || (stop && stop->outcome)) write_key("");
+        const bool is_sent =
+            !stop || stop->code == ExitCode::kLost || stop->code == ExitCode::kNotYet;
+        if (is_trial || !is_sent) write_key("");
         if (stop) throw Stop(*stop);
     }
 

@@ -7,6 +7,7 @@
 #include "common/config/host/load.hpp"
 #include "common/status/data_problems.hpp"
 #include "tools/control/names.hpp"
+#include "tools/hactl/frame/errand.hpp"
 #include "tools/hactl/show/json.hpp"
 #include "tools/hactl/show/show.hpp"
 
@@ -25,6 +26,7 @@ std::optional<ipc::AdminRequest> change_data(const Session& session, const Clust
         return std::nullopt;
     request.force = true;
     session.request(request);
+    if (kind == ipc::RequestKind::kDataForce) forget_errand(session, restore_task(group->name));
     return request;
 }
 

@@ -24,6 +24,11 @@ namespace hb::hactl {
 [[nodiscard]] bool is_forced(const ClusterStatus& before, const ClusterStatus& now,
                              const GroupName& group, std::optional<NodeId> node = {});
 
+// `hactl data force` also finishes this errand.
+[[nodiscard]] inline std::string restore_task(const GroupName& group) {
+    return "restore " + group;
+}
+
 struct OwnDatabase {
     ClusterStatus status;
     config::Settings settings;

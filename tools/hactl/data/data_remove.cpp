@@ -77,7 +77,7 @@ std::string await_other_copies(const Session& session, const DataName& name) {
 }
 
 // D27: the replica will lack all later writes, and must not pass for in sync if the database is
-// added again.
+// added again. If the removal does not follow, the replica comes back by itself.
 void go_on_alone(const Session& session, const OwnDatabase& database) {
     session.request(request_about(database.spec.group, ipc::RequestKind::kDataPart, true));
     const auto is_alone = [&](const ClusterStatus& now) {

@@ -56,7 +56,7 @@ void serve_restored(const Session& session, const config::DataSpec& spec) {
     const GroupSummary* const group = must(control::find_group(before, spec.group));
     // An interruption in these few seconds would leave the database stopped.
     const Uninterrupted all_steps;
-    const Errand errand(session, {"restore " + spec.name, "data restore " + group->shown()});
+    Errand errand(session, {restore_task(spec.group), "data restore " + group->shown()});
     const auto maintenance = [&](ipc::RequestKind kind) {
         return !stop_of([&] {
             const ipc::AdminRequest request = request_about(spec.group, kind, false);
@@ -82,6 +82,7 @@ void serve_restored(const Session& session, const config::DataSpec& spec) {
         stop.emplace(ExitCode::kRefused, "refused: the restored data has not been put in place");
     if (stop && !group->maintenance) maintenance(kMaintenanceOff);
     if (stop) throw Stop(*stop);
+    errand.must_finish();
     declare_wanted(session, before, spec.group);
     if (!maintenance(kMaintenanceOff))
         fail(ExitCode::kNotYet, "the restored data will be served when the maintenance has ended");

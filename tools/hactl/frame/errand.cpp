@@ -20,8 +20,18 @@ std::vector<config::ErrandNote> read_errands(const Options& options) {
         runtime::read_state_file(path).value_or(std::nullopt).value_or(""));
 }
 
+// By the lock file's length, hb-master knows that it has to read the notes again.
+runtime::UniqueFd lock_errands(const Options& options) {
+    runtime::UniqueFd lock(::open((options.run_dir + config::kErrandLock).c_str(),
+                                  O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
+    ::flock(lock.get(), LOCK_SH);
+    std::ignore = ::write(lock.get(), "\n", 1);
+    return lock;
+}
+
 // A full disk must not keep the admin from a repair, so it gets only a warning.
 void write_errands(const Options& options, const std::vector<config::ErrandNote>& notes) {
+    const runtime::UniqueFd lock = lock_errands(options);
     const std::string path = state_path(options.state_dir, StateFile::kUnfinished);
     if (const auto written = runtime::replace_durably(path, config::errands_text(notes)); !written)
         std::fprintf(stderr, "hactl: warning: %s\n", written.error().text.c_str());
@@ -31,13 +41,7 @@ void write_errands(const Options& options, const std::vector<config::ErrandNote>
 }  // namespace
 
 Errand::Errand(const Options& options, const config::ErrandNote& note)
-    : options_(options),
-      task_(note.task),
-      lock_(::open((options.run_dir + config::kErrandLock).c_str(),
-                   O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600)) {
-    ::flock(lock_.get(), LOCK_SH);
-    // By the lock file's length, hb-master knows that it has to read the notes again.
-    std::ignore = ::write(lock_.get(), "\n", 1);
+    : options_(options), task_(note.task), lock_(lock_errands(options)) {
     std::vector<config::ErrandNote> notes = read_errands(options);
     must_finish_ = std::erase_if(notes, [this](const auto& old) { return old.task == task_; }) > 0;
     notes.push_back(note);

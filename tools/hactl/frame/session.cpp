@@ -136,7 +136,7 @@ void expect_no_change(const ClusterStatus& status) {
 }
 
 bool is_consent(const std::string& answer, Consent consent) {
-    const std::string word = config::to_lower(answer);
+    const std::string word = config::to_lower(answer.substr(0, answer.find_last_not_of(" \r") + 1));
     return word == "yes" || (word == "y" && consent != Consent::kDataAtStake);
 }
 

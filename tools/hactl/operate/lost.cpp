@@ -105,7 +105,7 @@ class LostCommand {
             return !may_lose_data(request) || std::ranges::count(shown_->requests, request) > 0;
         };
         if (!std::ranges::all_of(plan_.requests, is_agreed) ||
-            (risks_data() && !session_.accepts_data_loss))
+            plan_.doubted.size() > shown_->doubted.size())
             refuse("the state of the data has changed in the meantime; run the command again");
     }
 
@@ -175,7 +175,7 @@ class LostCommand {
     }
 
     void cancel() {
-        const auto own = [this] { return status_.nodes.at(rank(status_.self)).record; };
+        const auto own = [this] { return own_node(status_).record; };
         cancel_change(session_, own().change);
         if (!await(loaded_.settings.initdead + patience(),
                    [&] { return !is_open(own().change_phase) && status_.view; }))

@@ -35,7 +35,7 @@ class UpgradeRun {
     }
 
   private:
-    [[nodiscard]] const NodeSummary& self() const { return status_.nodes.at(rank(status_.self)); }
+    [[nodiscard]] const NodeSummary& self() const { return own_node(status_); }
     [[nodiscard]] bool is_due_here() const { return self().release.restart_due.value_or(true); }
 
     void look() {

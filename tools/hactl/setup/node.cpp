@@ -491,7 +491,10 @@ class NodeCommand {
 
     void finish(Proposal& change) {
         fmt::print("Restarting ha-suite on all nodes. The groups keep running.\n");
-        change.finish();
+        if (const auto stop = stop_of([&] { change.finish(); })) {
+            if (key_errand_ && stop->code != ExitCode::kRefused) key_errand_->must_finish();
+            throw Stop(*stop);
+        }
         note_change_of_nodes();
         const ClusterStatus now = session_.status();
         std::vector<std::string> names;

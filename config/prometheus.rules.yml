@@ -10,10 +10,10 @@ groups:
           label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
             ha_suite_problems unless on (job, instance) ha_suite_cluster_info,
             "severity", "weakened", "id", ".*"),
-            "severity", "outage", "id", "group-(down|failed|retrying|slow|unreachable|stalled)|no-quorum|data-waits|resource-restarting|address-conflict|not-routed|route-not-announced"),
-            "severity", "two-owners", "id", "group-twice|node-runs-apart"),
+            "severity", "outage", "id", "group-(down|failed|retrying|slow|unreachable|stalled)|no-quorum|data-waits|resource-restarting|not-routed|route-not-announced"),
+            "severity", "two-owners", "id", "group-twice|node-runs-apart|address-conflict"),
             "severity", "one-copy", "id", "data-one-copy"),
-            "severity", "no-reserve", "id", "node-(dead|stopped|apart|no-ping|isolated)|no-(takeover|spare|carrier|route|bgp-session)|unit-missing|data-not-ready|not-ready|health-fails|group-files-test-fails|host-sick|disk-full"),
+            "severity", "no-reserve", "id", "node-(dead|stopped|apart|no-ping|isolated)|no-(takeover|spare|carrier|route|bgp-session)|unit-missing|data-(not-ready|needs-admin|split-brain|outdated)|not-ready|health-(fails|unknown)|group-files-(test-fails|unusable)|bgp-unknown|change-open|host-sick|disk-full"),
             "severity", "by-admin", "id", "maintenance|node-standby|quorum-ignored")
       - record: cluster:ha_suite_problems:max
         expr: max without (instance) (ha_suite_problems_by_severity or instance:ha_suite_old_problems:severity)
@@ -28,7 +28,8 @@ groups:
                   ((ha_suite_group_served == 1) * on (job, instance) group_left (nodes) ha_suite_cluster_info)
             or
               cluster:ha_suite_problems:max{severity="outage", nodes!="", group=""}
-                unless on (cluster) ha_suite_group_served == 1
+                unless on (cluster, nodes) (ha_suite_cluster_info and on (job, instance) ha_suite_group_served == 1)
+                unless on (cluster) (ha_suite_group_served == 1 unless on (job, instance) ha_suite_cluster_info)
             or
               cluster:ha_suite_problems:max{severity="outage", nodes=""}
             or

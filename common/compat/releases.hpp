@@ -32,6 +32,11 @@ namespace hb {
     return release.version == "0.2.0";
 }
 
+// Whether the daemons note since when a group in maintenance has been out of sight.
+[[nodiscard]] inline bool times_maintenance(const Release& release) {
+    return release.version.empty() || !is_older(release, "0.4.0");
+}
+
 // The earlier releases refuse a `files` line in ha.cf.
 [[nodiscard]] inline bool keeps_group_files(const Release& release) {
     return release.version != kUntoldVersion && release.version != "0.2.0";

@@ -49,7 +49,7 @@ constexpr auto kConditionTable = [] {
         // Nodes of earlier releases learn only of the first of these.
         {kNeedsPowerOff, {kWorks, kDown}},
         {kStalled,       {kWorks, kDown}},
-        {kConflict,      {kWorks, kInterrupted}},
+        {kConflict,      {kWorks, kPartial}},
         {kSlow,          {kWorks}},
         {kNotRouted,     {kWorks, kInterrupted}},
         {kRestarting,    {kWorks, kInterrupted}},

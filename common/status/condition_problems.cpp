@@ -70,13 +70,14 @@ constexpr ConditionKind kLastSearched = ConditionKind::kNotRouted;
 constexpr ConditionWording kOtherOutage{{}, "service-fails", "run 'hactl status' on {node}"};
 constexpr ConditionWording kOtherTrouble{{}, "group-trouble", "run 'hactl status' on {node}"};
 
-const ConditionWording* wording_of(const Condition& one, bool is_on_owner) {
+const ConditionWording* wording_of(const Condition& one, bool is_on_owner, bool is_pair) {
     for (const ConditionWording& wording : kConditionWordings)
         if (wording.kind == one.kind) return &wording;
     if (one.kind != ConditionKind::kUnknown && one.kind <= kLastSearched) return nullptr;
     if (is_on_owner && one.effect.service >= Impact::kInterrupted) return &kOtherOutage;
-    // `no-spare` names what keeps a node from taking over.
-    return is_on_owner || one.effect.start == Outlook::kWorks ? &kOtherTrouble : nullptr;
+    // `no-spare` names what keeps the only spare from taking over.
+    return is_on_owner || !is_pair || one.effect.start == Outlook::kWorks ? &kOtherTrouble
+                                                                          : nullptr;
 }
 
 const char* fitting_remedy(const ConditionWording& wording, const ClusterStatus& status,
@@ -94,7 +95,8 @@ const char* fitting_remedy(const ConditionWording& wording, const ClusterStatus&
 void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeId node,
                    const Condition& one, Problems& out) {
     const bool runs = group.state == GroupState::kRunning;
-    const ConditionWording* const wording = wording_of(one, node == group.owner);
+    const ConditionWording* const wording =
+        wording_of(one, node == group.owner, status.nodes.size() == 2);
     if (wording == nullptr || (one.kind == ConditionKind::kRestarting && !runs)) return;
     const auto name = [&](NodeId id) { return status.nodes.at(rank(id)).name; };
     const std::vector<NodeId> away = unheard_nodes(status);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/compat/releases.hpp"
 #include "common/status/condition_problems.hpp"
 #include "common/status/group_down.hpp"
 #include "common/status/problem_table.hpp"
@@ -121,24 +122,25 @@ class GroupSearch {
     // Maintenance excuses what an admin does to the service, but not that no node has the group. A
     // suite that is stopped leaves it running, and looks just like a host that was shut down.
     void look_at_maintenance() {
-        if (group_.is_stopped || !status_.view || runs_by_hand() ||
+        if (group_.state == GroupState::kRunning) look_at_carrier();
+        const bool runs_by_hand = group_.addresses.empty() && group_.has(ConditionKind::kCopyRuns);
+        if (group_.is_stopped || !status_.view || runs_by_hand ||
             (group_.state != GroupState::kStopped && group_.state != GroupState::kUnknown))
             return;
         const bool has_crashed = std::ranges::any_of(status_.nodes, [](const NodeSummary& n) {
             return n.status == NodeStatus::kDead && !n.leaving;
         });
         if (!has_crashed && has_open_change(status_)) return;
-        Problem& down = out_.all.emplace_back(why_down(status_, group_));
         if (has_crashed && group_.by_node.contains(status_.self) &&
             group_.cause.kind != CauseKind::kAsking)
-            return;
+            return out_.all.push_back(why_down(status_, group_));
         const bool is_sure =
             group_.state == GroupState::kStopped && group_.by_node.size() == status_.nodes.size();
-        down.suspect_for(is_sure ? kStepTime : kRestartOfSuite,
+        if (!is_sure && !times_maintenance(status_.nodes.at(rank(status_.self)).release)) return;
+        out_.all.emplace_back(why_down(status_, group_))
+            .suspect_for(is_sure ? kStepTime : kRestartOfSuite,
                          fmt::format("waiting for a node to report that it runs {}", shown_));
     }
-
-    [[nodiscard]] bool runs_by_hand() const { return group_.has(ConditionKind::kCopyRuns); }
 
     [[nodiscard]] bool is_retrying() const {
         return group_.state != GroupState::kRunning && group_.owner &&
@@ -180,8 +182,9 @@ class GroupSearch {
             .allow(kLongCall, step);
     }
 
-    void look_at_service() {
-        const std::optional<NodeId> spare = group_.unreachable ? able_spare() : std::nullopt;
+    void look_at_carrier() {
+        const std::optional<NodeId> spare =
+            group_.unreachable && !group_.maintenance ? able_spare() : std::nullopt;
         if (group_.unreachable &&
             !(group_.owner && group_.on(*group_.owner).has(ConditionKind::kNoSession)))
             out_.add("group-unreachable",
@@ -192,6 +195,10 @@ class GroupSearch {
                      "check the network cable of " + owner_name() +
                          (spare ? ", or run " + move_to(*spare) : ""))
                 .explain(group_.reason);
+    }
+
+    void look_at_service() {
+        look_at_carrier();
         std::vector<std::string_view> running;
         // In a move the new owner begins only when the old one has stopped.
         for (const auto& [node, state] : group_.by_node)
@@ -264,7 +271,9 @@ class GroupSearch {
         const std::string& there = name(node);
         const Conditions found = spare_conditions(status_, group_, node);
         const Condition* const first = found.first(Outlook::kUnproven);
-        if (first == nullptr || (first->kind >= kAway && first->kind <= kNoPing)) return;
+        if (first == nullptr) return;
+        for (const ConditionKind of_node : {kAway, kLeaving, kStandby, kIsolated, kNoPing})
+            if (found.has(of_node)) return;
         const auto text = [&](ConditionKind obstacle) {
             return fmt::format("{0} cannot take over {1}, because {0} {2}", there, shown_,
                                to_string(obstacle));

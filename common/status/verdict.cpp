@@ -23,10 +23,13 @@ Serving serving_of(const GroupSummary& group, bool has_outage, bool is_in_sight)
 
 Spare spare_on(const ClusterStatus& status, const GroupSummary& group, NodeId node) {
     const Conditions found = spare_conditions(status, group, node);
-    const Condition* const first = found.first(Outlook::kUnproven);
-    if (first == nullptr) return {};
-    const bool cannot = found.first(Outlook::kDefective) != nullptr;
-    return {cannot ? Takeover::kNo : Takeover::kMaybe, to_string(first->kind)};
+    if (const Condition* const bar = found.first(Outlook::kDefective))
+        return {Takeover::kNo, to_string(bar->kind)};
+    // A move to such a node works, but the node counts as isolated once the owner is gone (G7).
+    if (found.has(ConditionKind::kNoPing))
+        return {Takeover::kNo, to_string(ConditionKind::kNoPing)};
+    const Condition* const doubt = found.first(Outlook::kUnproven);
+    return doubt == nullptr ? Spare{} : Spare{Takeover::kMaybe, to_string(doubt->kind)};
 }
 
 Failover failover_to(Takeover best, const ClusterStatus& status, const GroupSummary& group) {

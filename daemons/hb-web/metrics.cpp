@@ -227,6 +227,13 @@ void write_verdict(const ClusterStatus& status, const Verdict& verdict, Expositi
                       : spare.answer == Takeover::kNo ? 0
                                                       : 0.5,
                       {{"group", g.shown()}, {"node", status.nodes.at(rank(node)).name}});
+    out.metric("group_failover", "gauge",
+               "1 if the group would fail over automatically. The mode label says why not.");
+    for (const GroupSummary& g : status.groups) {
+        const Failover mode = verdict.of(g).failover;
+        out.value(mode == Failover::kAutomatic ? 1 : 0,
+                  {{"group", g.shown()}, {"mode", to_string(mode)}});
+    }
     std::map<std::string_view, int> by_id;
     std::map<std::tuple<std::string_view, Harm, std::string_view>, int> by_severity;
     for (const Problem& problem : verdict.problems) {

@@ -162,7 +162,8 @@ Banner banner_of(const ClusterStatus& status, const Verdict& verdict, std::int64
                 away.size() > 3 ? "Outage of " + counted(away.size(), "group")
                                 : fmt::format("Outage of {}", fmt::join(away, ", ")),
                 fmt::format("First seen at {}.", html::short_time(since_ms, now_ms))};
-    if (verdict.is_critical()) return {"bad", "Possible split brain", ""};
+    if (verdict.is_critical())
+        return {"bad", verdict.problems.front().is_outage ? "Outage" : "Possible split brain", ""};
     const bool all_run =
         !status.groups.empty() &&
         std::ranges::all_of(verdict.groups, [](const auto& g) { return g.second.is_served(); });

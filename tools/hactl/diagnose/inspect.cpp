@@ -126,7 +126,7 @@ ExitCode run_status(const Session& session) {
     if (session.json)
         print(status_json(status, 2) + "\n");
     else
-        print_with_colours(session.check ? show_verdict(status, verdict.problems, look)
+        print_with_colours(session.check ? show_verdict(status, verdict, look)
                                          : show(status, look));
     const bool is_well = session.awaits_health ? verdict.is_well() : verdict.problems.empty();
     return session.check && !is_well ? ExitCode::kTrouble : ExitCode::kDone;

@@ -74,7 +74,8 @@ std::string moves_between(const ClusterStatus& before, const ClusterStatus& afte
     std::string text;
     for (const GroupSummary& group : after.groups) {
         const auto was = std::ranges::find(before.groups, group.name, &GroupSummary::name);
-        if (verdict.of(group).is_served() && group.owner && was != before.groups.end() &&
+        if (group.state == GroupState::kRunning && !verdict.of(group).is_explained && group.owner &&
+            was != before.groups.end() &&
             (was->owner != group.owner || was->transition != group.transition))
             text += fmt::format("{} runs on {}.\n", group.shown(), name_of(after, *group.owner));
     }

@@ -246,8 +246,8 @@ ExitCode start_suite(const Session& session, const config::Settings& settings) {
                std::ranges::any_of(now.data, awaits_consent);
     });
     if (!last) fail(ExitCode::kLost, "ha-suite does not answer: see journalctl -u ha-suite");
-    const std::vector<Problem> problems = judge(*last).problems;
-    fmt::print("{}", show_verdict(*last, problems));
+    const Verdict verdict = judge(*last);
+    fmt::print("{}", show_verdict(*last, verdict));
     for (const GroupSummary& group : last->groups)
         if (group.state == GroupState::kRunning && group.owner)
             fmt::print(
@@ -258,7 +258,7 @@ ExitCode start_suite(const Session& session, const config::Settings& settings) {
             "If the other host printed an 'hb-witness add' command, run that command on the "
             "witness "
             "now.\n");
-    return problems.empty() || is_set_up(*last) ? ExitCode::kDone : ExitCode::kNotYet;
+    return verdict.problems.empty() || is_set_up(*last) ? ExitCode::kDone : ExitCode::kNotYet;
 }
 
 }  // namespace hb::hactl

@@ -217,10 +217,8 @@ std::string group_text(const ClusterStatus& status, const GroupSummary& group,
 
 }  // namespace
 
-std::string show_verdict(const ClusterStatus& status, const std::vector<Problem>& problems,
-                         const Look& look) {
-    Verdict verdict = judge(status);
-    verdict.problems = problems;
+std::string show_verdict(const ClusterStatus& status, const Verdict& verdict, const Look& look) {
+    const Problems& problems = verdict.problems;
     std::string text = coloured(headline(status, verdict),
                                 problems.empty()        ? kGreen
                                 : verdict.is_critical() ? kRed
@@ -253,7 +251,7 @@ std::string show(const ClusterStatus& status, const Look& look) {
     width = std::min<std::size_t>(width, 32);  // one long name does not push all others away
 
     const Verdict verdict = judge(status);
-    std::string text = show_verdict(status, verdict.problems, look) + "\n";
+    std::string text = show_verdict(status, verdict, look) + "\n";
     for (const std::string& sentence : paths_that_no_node_has(status))
         text += row("Warning: ", sentence + ".", look);
     text += row("", view_line(status, look), look);
@@ -329,7 +327,7 @@ std::string show_data(const ClusterStatus& status, const std::vector<Problem>& p
         for (const std::string& sentence : not_covered(data))
             text += fmt::format("  Not protected: {}.\n", sentence);
     }
-    return problems.empty() ? text : text + "\n" + show_verdict(status, problems);
+    return problems.empty() ? text : text + "\n" + show_verdict(status, {problems, {}, {}});
 }
 
 std::vector<Event> waiting_groups(const ClusterStatus& before, const ClusterStatus& after) {

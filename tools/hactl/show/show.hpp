@@ -35,8 +35,8 @@ struct Look {
 // Begins with the verdict.
 [[nodiscard]] std::string show(const ClusterStatus& status, const Look& look = {});
 // "All well: ...", or each problem and what to do.
-[[nodiscard]] std::string show_verdict(const ClusterStatus& status,
-                                       const std::vector<Problem>& problems, const Look& look = {});
+[[nodiscard]] std::string show_verdict(const ClusterStatus& status, const Verdict& verdict,
+                                       const Look& look = {});
 
 // Each set of replicated data with its copies, and then these problems.
 [[nodiscard]] std::string show_data(const ClusterStatus& status,

@@ -223,6 +223,7 @@ void expect_shown(const test::HistoryViews& views, const ProblemRow& row, const 
     EXPECT_EQ(metrics.contains("group_served{group=\"web\"} 1\n"), is_served);
     EXPECT_EQ(metrics.contains("takeover{group=\"web\",node=\"node2\"} 1\n"), takeover == "yes");
     EXPECT_EQ(metrics.contains("takeover{group=\"web\",node=\"node2\"} 0\n"), takeover == "no");
+    EXPECT_EQ(metrics.contains("mode=\"automatic\"} 1\n"), group.at("failover") == "automatic");
 
     const std::string page = web::page(status, views.wall_ms(), views.incidents, views.wall_ms());
     EXPECT_TRUE(page.contains(as_markup(problem.text.substr(0, problem.text.find('\'')))));

@@ -7,7 +7,12 @@ namespace hb::sim {
 
 void FilesChecker::reported(NodeId node, const Report& report) {
     MembershipProcess* const membership = cluster_.node(node).membership();
-    if (membership != nullptr && membership->accepted()) return;
+    if (membership != nullptr && membership->accepted()) {
+        if (membership->accepted()->members.size() > 1 &&
+            joined_[node] < cluster_.node(node).born_at(Kind::kMembership))
+            joined_[node] = cluster_.world().now();
+        return;
+    }
     for (const auto& [name, group] : report.groups)
         if (group.state != GroupState::kStopped && group.state != GroupState::kUnknown)
             held_before_view_[node] = cluster_.world().now();
@@ -28,7 +33,9 @@ void FilesChecker::starts(NodeId id, const GroupName& group) {
         const bool had_them_before =
             other.files().in_force > n.files().in_force &&
             other.files_since() + cluster_.config().deadtime < n.born_at(Kind::kMembership);
-        if (had_them_before)
+        const bool was_off = joined_[id] >= n.born_at(Kind::kMembership) &&
+                             joined_[id] < other.born_at(Kind::kMembership);
+        if (had_them_before && !was_off)
             cluster_.violated(
                 "F5 newest files first",
                 fmt::format("{} starts {} with files {}, and {} has {}", n.name(), group,

@@ -2,8 +2,8 @@
 // a group. (rest_checker.hpp sees that all nodes that are up have the same files in the end.)
 //
 // NOT promised: when hb-membership of that node dies before it has joined the peers, when no
-// peer gives it the files within 20 s, when it cannot save them (F4), or when it finds a group
-// running at its start.
+// peer gives it the files within 20 s, when it cannot save them (F4), when it finds a group
+// running at its start, or when it has joined other peers while the one with the files was off.
 #pragma once
 
 #include <map>
@@ -24,6 +24,7 @@ class FilesChecker final : public Checker {
   private:
     Cluster& cluster_;
     std::map<NodeId, WorldTime> held_before_view_;
+    std::map<NodeId, WorldTime> joined_;  // its first view with another member
 };
 
 }  // namespace hb::sim

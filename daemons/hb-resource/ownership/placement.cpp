@@ -221,8 +221,15 @@ std::optional<Placement> follow_holders(const Candidate& owner, const PlacementI
 // M1: rows name the node that has it, and move nothing.
 std::optional<Placement> left_alone(const PlacementInput& in, const TestOnlyRulesDropped& drop) {
     if (in.row) return std::nullopt;
-    const Candidate* c = pick(in, [](const Candidate& m) { return m.holds() && can_get(m); });
-    if (c == nullptr) c = pick(in, [](const Candidate& m) { return m.holds(); });
+    // The other holders stop (M2), so a node that has found only a part must not oust the whole.
+    const auto serves = [](const Candidate& m) {
+        return m.holds() && m.conditions.first(Impact::kDown) == nullptr &&
+               !m.conditions.has(ConditionKind::kNoData);
+    };
+    const bool is_served = std::ranges::any_of(in.members, serves);
+    const auto counts = [&](const Candidate& m) { return is_served ? serves(m) : m.holds(); };
+    const Candidate* c = pick(in, [&](const Candidate& m) { return counts(m) && can_get(m); });
+    if (c == nullptr) c = pick(in, counts);
     if (c == nullptr) return std::nullopt;
     Placement p = place(*c, CauseKind::kKept);
     // A restart of the preferred node in maintenance, as in a change of all nodes, ends no pin.

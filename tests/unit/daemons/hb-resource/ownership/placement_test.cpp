@@ -55,6 +55,18 @@ TEST(Placement, ANodeWithoutHealthResultsComesLastExceptAtTheFirstStart) {
     EXPECT_EQ(choose(in, {})->owner, kA);
 }
 
+TEST(Placement, InMaintenanceAPartOfAGroupDoesNotOustTheWhole) {
+    const Candidate part = with(node(kA, GroupState::kRunning), ConditionKind::kFailed);
+    const auto owner_beside = [&](const Candidate& other) {
+        return choose({.preferred = kA, .members = {part, other}, .maintenance = true}, {})->owner;
+    };
+    const Candidate whole = node(kB, GroupState::kRunning);
+    EXPECT_EQ(owner_beside(whole), kB);
+    EXPECT_EQ(owner_beside(with(whole, ConditionKind::kStandby)), kB);
+    EXPECT_EQ(owner_beside(with(whole, ConditionKind::kNoData)), kA);
+    EXPECT_EQ(owner_beside(node(kB)), kA);
+}
+
 constexpr int kStays = -1;
 struct Case {
     const char* name;

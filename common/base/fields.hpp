@@ -66,11 +66,11 @@ struct Most {  // elements of a list. Rules behind it are of an element, or of a
 struct Room {  // as many elements as fit; the message's `more` counts the others
     std::size_t bytes;
 };
-struct OrNone {};   // left out while it is the default
-struct Spread {};   // its members are fields of the message around it
-struct Present {};  // whether that field, of another member, is there
+struct OrNone {};      // left out while it is the default
+struct Spread {};      // its members are fields of the message around it
+struct Present {};     // whether that field, of another member, is there
 struct Translated {};  // conditions, in the fields of common/compat/condition_fields.hpp
-struct Relayed {};  // a peer's report, as bytes with a size limit of their own
+struct Relayed {};     // a peer's report, as bytes with a size limit of their own
 
 // ---- of what nodes tell each other (proto/frame_types.hpp)
 

@@ -34,7 +34,7 @@ EXTRAS = '''services:
   tool: {image: localhost/web, volumes: [/srv/runs:/runs], command: sh -c 'echo tool >>/runs/starts; false'}
   spare: {image: localhost/web, command: busybox sleep 1000, stop_signal: SIGKILL, restart: always, scale: REPLICAS}
 '''
-AGENT = '/usr/libexec/ha-suite/hb-agent'
+DOCKER_WITHOUT_UPDATE = '#!/bin/sh\n[ "$1" = update ] || exec /usr/lib/docker "$@"\n'
 COMPOSE = 'env -C /srv/app docker compose'
 
 
@@ -133,15 +133,15 @@ def dockerd_does_not_answer_for_a_while(site):
 
 @Stack.ending
 def the_stack_does_not_run_twice_after_a_power_failure(site):
-    """The power fails before the suite has seen the new worker. A container that is not the cluster's comes back."""
+    """The power fails while the new worker still has its policy. A container outside the cluster comes back."""
     shell(site.owner, 'docker run -d --name other --restart always localhost/web busybox sleep 1000')
-    shell(site.owner, f'ln -sf /bin/true {AGENT}; sleep 10')  # a call may still be running
+    site.owner.write('/usr/bin/docker.new', DOCKER_WITHOUT_UPDATE)
+    shell(site.owner, 'cd /usr/bin; cp docker /usr/lib; chmod +x docker.new; mv docker.new docker')
     site.expect_start('worker', f'{COMPOSE} up -d --no-deps --force-recreate --timeout 0 worker')
     site.owner.run('systemctl', 'disable', c.UNIT)  # only the engine can start anything at the next boot
     before = starts(site.owner)
-    policy = shell(site.owner, f'kill -STOP $(pidof hb-master hb-resource); ln -sf hb-suite {AGENT}; '
-                               'docker inspect --format={{.HostConfig.RestartPolicy}} app-worker-1')
-    check('always' in policy, 'the suite has seen the new container')
+    policy = site.owner.run('docker', 'inspect', '--format={{.HostConfig.RestartPolicy}}', 'app-worker-1')
+    check('always' in policy, 'the suite has turned the policy off')
     site.owner.power_off()
     site.client.wait_served(site.standby)
     site.hosts.switch_on(site.owner)

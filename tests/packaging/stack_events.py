@@ -34,7 +34,7 @@ EXTRAS = '''services:
   tool: {image: localhost/web, volumes: [/srv/runs:/runs], command: sh -c 'echo tool >>/runs/starts; false'}
   spare: {image: localhost/web, command: busybox sleep 1000, stop_signal: SIGKILL, restart: always, scale: REPLICAS}
 '''
-DOCKER_WITHOUT_UPDATE = '#!/bin/sh\n[ "$1" = update ] || exec /usr/lib/docker "$@"\n'
+DOCKER_WITHOUT_UPDATE = '#!/bin/sh\n[ "$1" = update ] || exec /usr/bin/docker.real "$@"\n'
 COMPOSE = 'env -C /srv/app docker compose'
 
 
@@ -136,7 +136,7 @@ def the_stack_does_not_run_twice_after_a_power_failure(site):
     """The power fails while the new worker still has its policy. A container outside the cluster comes back."""
     shell(site.owner, 'docker run -d --name other --restart always localhost/web busybox sleep 1000')
     site.owner.write('/usr/bin/docker.new', DOCKER_WITHOUT_UPDATE)
-    shell(site.owner, 'cd /usr/bin; cp docker /usr/lib; chmod +x docker.new; mv docker.new docker')
+    shell(site.owner, 'cd /usr/bin; cp docker docker.real; chmod +x docker.new; mv docker.new docker')
     site.expect_start('worker', f'{COMPOSE} up -d --no-deps --force-recreate --timeout 0 worker')
     site.owner.run('systemctl', 'disable', c.UNIT)  # only the engine can start anything at the next boot
     before = starts(site.owner)

@@ -67,7 +67,7 @@ std::set<GroupName> untried_groups(const StateFiles& host) {
     return groups;
 }
 
-// Adds what earlier lives have left on this host.
+// Adds what earlier lives have left on this host. A file that cannot be read counts as empty.
 OwnershipSettings with_past(OwnershipSettings result, const ipc::Setup& setup, StateFiles& host) {
     result.stored = setup.stored;
     for (const StateRow& row : kStateTable)

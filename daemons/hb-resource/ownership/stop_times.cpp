@@ -18,12 +18,14 @@ StopTimes::StopTimes(const Situation& known, const Contact& contact)
             longest_[GroupName(line)] = std::chrono::milliseconds(*ms);
 }
 
-// Groups that stop together share one text, or a thousand of them would fill the channel.
+// A long text waits for the end of all stops, or a thousand groups would fill the channel.
 void StopTimes::save_news(std::vector<OwnershipAction>& out) {
+    constexpr std::size_t kFewTimes = 32;
     const auto is_stopping = [](const auto& g) {
         return g.second.state() == GroupState::kStopping;
     };
-    if (!has_news_ || std::ranges::any_of(known_.groups, is_stopping)) return;
+    if (!has_news_) return;
+    if (longest_.size() > kFewTimes && std::ranges::any_of(known_.groups, is_stopping)) return;
     has_news_ = false;
     std::string text;
     for (const auto& [group, took] : longest_)

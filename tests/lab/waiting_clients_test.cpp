@@ -1,6 +1,8 @@
 // K1 to K3: clients that wait for an answer learn of a failover.
 #include "tools/ha-lab/lab/waiting_clients.hpp"
 
+#include <fmt/format.h>
+
 #include "tests/lab/cluster_test.hpp"
 
 namespace hb::lab {

@@ -178,10 +178,10 @@ TEST_F(RecordOfOutages, AStepOfTheClockChangesNoLength) {
 
 TEST_F(RecordOfOutages, IsBounded) {
     const std::int64_t first_ms = wall_ms_;
-    for (std::size_t i = 0; i <= OutageRecord::kMostEnded; ++i) {
+    for (std::size_t i = 0; i <= OutageRecord::kMostEnded; ++i)
         moves(CauseKind::kMove, 1s);
+    for (std::size_t i = 0; i <= OutageRecord::kMostSplits; ++i)
         runs_twice(std::to_string(i));
-    }
     starts_again(true);
     EXPECT_EQ(history_.record().began_ms, first_ms);
 }

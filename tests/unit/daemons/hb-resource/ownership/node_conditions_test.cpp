@@ -59,7 +59,9 @@ void expect_safe_moves(ConditionKind at_b, ConditionKind at_c) {
     const Conditions owner{{at_b}}, target{{at_c}};
     TwoPlaces a(owner, target);
     const bool is_eligible = !target.forbid();
-    EXPECT_EQ(a.accepts_move(true), is_eligible && at_c != ConditionKind::kNotReported);
+    // A new wish replaces the one to give the group away.
+    const bool may_be_named = is_eligible || at_c == ConditionKind::kGivesAway;
+    EXPECT_EQ(a.accepts_move(true), may_be_named && at_c != ConditionKind::kNotReported);
     if (owner.forbid()) {
         EXPECT_EQ(a.moves_unasked(kB), is_eligible) << "the last node still tries";
     } else if (is_known_to_fail(at_c) || !is_eligible) {

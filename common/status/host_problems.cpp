@@ -51,7 +51,7 @@ constexpr HostWording kHostWordings[] = {
      "check whether the disk that holds the configuration is hung, then run 'hactl check'"},
     {HostTrouble::Kind::kCommandUnfinished, "command-unfinished",
      "'hactl {about}' has not been finished on {node}",
-     "run that command again there. If you have finished its work by hand, delete "
+     "run that command again. If you have finished its work by hand, delete "
      "/var/lib/ha-suite/unfinished, and run 'hactl reload'"},
     {HostTrouble::Kind::kRotationInterrupted, "rotation-interrupted",
      "a key rotation was interrupted, and {node} still accepts the old key",

@@ -38,8 +38,8 @@ TEST_F(Refusals, change_nothing_and_show_in_the_dry_run) {
     hactl(1, {"apply"});
     hactl(1, {"stop", "web"});
     // node2 refuses every proposal that would overwrite its own edits.
-    for (const char* path : {kChangedHaCf, "/etc/ha.d/authkeys"})
-        append(2, path, "# not finished\n");
+    append(2, kChangedHaCf, "# not finished\n");
+    append(2, "/etc/ha.d/authkeys", "5 sha1 a-key-that-only-node2-has\n");
     node(1).write_file("/run/keepalived.conf",
                        "vrrp_instance VI {\ninterface eth0\nvirtual_router_id 1\nvirtual_ipaddress "
                        "{\n10.77.0.9/24\n}\n}\n");

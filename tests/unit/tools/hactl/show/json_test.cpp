@@ -155,7 +155,11 @@ TEST(StatusJson, IsAContract) {
       "unreachable": false,
       "cannot_run": {},
       "health_fails": {},
-      "blocked_by": null
+      "blocked_by": null,
+      "takeover": {
+        "node2": "yes"
+      },
+      "failover": "automatic"
     },
     {
       "name": "10.0.0.6",
@@ -180,7 +184,11 @@ TEST(StatusJson, IsAContract) {
       "unreachable": false,
       "cannot_run": {},
       "health_fails": {},
-      "blocked_by": null
+      "blocked_by": null,
+      "takeover": {
+        "node1": "yes"
+      },
+      "failover": "automatic"
     }
   ],
   "data": [],
@@ -193,7 +201,8 @@ TEST(StatusJson, IsAContract) {
                                            R"(node2 may not start the group: address held by )"
                                            R"(52:54:00:00:00:01",
       "remedy": "hactl why 10.0.0.6",
-      "details": ""
+      "details": "",
+      "severity": "outage"
     },
     {
       "id": "link-dead",
@@ -203,7 +212,8 @@ TEST(StatusJson, IsAContract) {
                                            R"(node2 does not hear this node on eth1: )"
                                            R"(is udp/694 open in its firewall?",
       "remedy": "hactl net",
-      "details": ""
+      "details": "",
+      "severity": "weakened"
     },
     {
       "id": "ping-dead",
@@ -211,7 +221,8 @@ TEST(StatusJson, IsAContract) {
       "outage": false,
       "text": "ping node far-router does not answer: its name cannot be resolved",
       "remedy": "check that the ping node is on, and check the network cable",
-      "details": ""
+      "details": "",
+      "severity": "weakened"
     }
   ],
   "in_progress": [],

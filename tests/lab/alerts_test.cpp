@@ -83,7 +83,7 @@ TEST_F(Alerts, of_a_node_that_is_lost) {
     EXPECT_EQ(judge(said, 779, {"HaSuiteNoReserve"}), "");
     EXPECT_EQ(judge("      - series: 'up{job=\"ha-suite\",instance=\"node1:9694\"}'\n"
                     "        values: '0x780'\n",
-                    5, {"HaSuiteSilent"}),
+                    5, {"HaSuiteNoAnswer", "HaSuiteSilent"}),
               "");
 }
 

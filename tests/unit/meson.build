@@ -297,7 +297,10 @@ runtime_test = executable('runtime_test',
   cpp_pch: '../pch/gtest.h',
   dependencies: [lab_dep, gtest_main_dep, gmock_dep],
 )
-test('runtime', runtime_test, args: '--gtest_filter=-MasterRun.*:TreeOnDisk.*', suite: 'runtime', protocol: 'gtest')
+test('runtime', runtime_test, args: '--gtest_filter=-MasterRun.*:TreeOnDisk.*:AlertRules.*', suite: 'runtime',
+  protocol: 'gtest')
+test('alert-rules', runtime_test, args: '--gtest_filter=AlertRules.*', suite: 'runtime', protocol: 'gtest',
+  timeout: 300)
 test('trees-on-disk', runtime_test, args: '--gtest_filter=TreeOnDisk.*', suite: 'slow', protocol: 'gtest',
   timeout: 600)
 # The real hb-master with daemons that do nothing; root.

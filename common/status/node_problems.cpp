@@ -99,6 +99,7 @@ class NodeSearch {
             return;
         }
         if (!status_.view || (node_.in_view && node_.status == NodeStatus::kActive)) return;
+        if (node_.leaving) return;  // it is heard for a moment after it has left
         out_.add("node-apart", fmt::format("{} has not joined this cluster yet", n),
                  fmt::format("run 'hactl status' on {}, and 'hactl net' on this node", n))
             .allow(kStepTime, n + " is joining");

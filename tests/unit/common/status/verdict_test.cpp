@@ -221,6 +221,12 @@ TEST(Verdict, NamesEachProblem) {
         {"node-apart", [](auto& s) { s.nodes[1].in_view = false; }, "node2 has not joined"},
         {"node-no-ping", [](auto& s) { s.nodes[1].no_ping_answers = true; },
          "node2 cannot reach any ping node"},
+        {"node-standby",
+         [](auto& s) {
+             s.nodes[1].leaving = true;
+             s.nodes[1].in_view = false;
+         },
+         "node2 is being stopped"},
         {"node-standby", [](auto& s) { s.nodes[1].leaving = true; }, "node2 is being stopped"},
         {"no-spare", [](auto& s) { s.quorum = {.present = 2, .needed = 2}; }, "loses quorum"},
         {"witness-aside",

@@ -289,6 +289,8 @@ void MessageCore::add_due_alerts(MonoTime now) {
             !alert.is_outage && std::ranges::count(problems_, key, &Listed::key) > 0;
         if (is_due || is_listed) alert.told = alert.text;
         alert.owes_end = alert.owes_end || is_due || is_failure;
+        // An outage that is the coordinator's to tell is still the subject of this message.
+        if (!is_due && is_failure && story.from != kForever) add(key, story);
         if (!is_due) continue;
         alert.is_planned = false;
         note_as_told(story.trouble, now);

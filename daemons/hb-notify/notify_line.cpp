@@ -150,10 +150,11 @@ bool ToldProblems::see(const ClusterStatus& status) {
             (group.is_outage || named.contains(group.name) || down_.contains(group.name)))
             down[group.name] = group.is_outage;
     // Texts may have figures that change all the time. Alerts need the present cause of a group
-    // that is down, though.
+    // that is down, though, and must tell a standby from the stop that follows it.
     const auto is_same = [](const Problem& a, const Problem& b) {
+        const bool text_matters = problem_row(a.id).says_why_down || a.harm == Harm::kByAdmin;
         return a.id == b.id && a.about == b.about && a.harm == b.harm &&
-               (!problem_row(a.id).says_why_down || (a.text == b.text && a.remedy == b.remedy));
+               (!text_matters || (a.text == b.text && a.remedy == b.remedy));
     };
     const bool is_news = down != down_ || !std::ranges::equal(problems, problems_, is_same);
     problems_ = std::move(problems);

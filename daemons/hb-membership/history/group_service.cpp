@@ -9,6 +9,8 @@ namespace {
 
 // Commits may wait for a few seconds for a replica that is merely slow.
 constexpr Duration kSlowWrites = 5s;
+// The verdict doubts for less than this whether a group in maintenance has gone with its node.
+constexpr Duration kLongestDoubt = 2min;
 
 // A cause that is not listed here counts as a failure, so a new one cannot hide an outage.
 bool is_harmless_cause(CauseKind cause) {
@@ -101,7 +103,8 @@ std::optional<Pause> GroupService::look(const GroupSummary& group, const GroupVe
     // What an admin does by hand to a group that is left alone is not timed.
     if ((group.maintenance || group.is_stopped) && !found.is_down() && !(is_asking && spell_))
         return excuse(now);
-    expect(now);
+    const bool ends_doubt = group.maintenance && gone_ && now - gone_->since < kLongestDoubt;
+    expect(ends_doubt ? gone_->since : now);
     if (spell_ &&
         (now >= spell_->fails_from || (spell_->has_moved && !is_harmless_cause(group.cause.kind))))
         count_as_failure();

@@ -162,6 +162,11 @@ Verdict History::judge_with_grace(ClusterStatus& status, MonoTime now) {
     for (const Problem& problem : findings) {
         const bool may_pass = has_served_ || problem.is_suspicion || problem.grace >= kLongCall;
         if (problem.grace == Duration::zero() || !may_pass) continue;
+        // A group that is known to be down does not get the benefit of a new doubt.
+        const auto group = groups_.find(names_.real(problem.about));
+        if (problem.is_suspicion && group != groups_.end() &&
+            group->second.service.outage_from() <= now)
+            continue;
         const std::uint64_t key = passing_key(problem);
         const MonoTime since = before.contains(key) ? before.at(key) : now;
         if (!problems_.emplace(key, since).second || now >= since + problem.grace ||

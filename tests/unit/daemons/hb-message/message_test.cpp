@@ -97,7 +97,7 @@ TEST(MessageCore, AGroupThatRunsNowhereIsToldByTheCoordinator) {
     core.take(kBlocked, kBegin);
     EXPECT_FALSE(core.due(kBegin + 4min));
     core.take(told(R"("event":"partition-healed","text":"healed")"), kBegin + 4min);
-    EXPECT_THAT(core.due(kBegin + 4min + 1s)->body, Not(HasSubstr("UTC  web is down")));
+    EXPECT_THAT(core.due(kBegin + 4min + 1s)->subject, HasSubstr("web is down"));
     EXPECT_TRUE(core.due(kBegin + 5min)) << "the first message may have been lost";
 }
 

@@ -220,18 +220,25 @@ TEST(OneHistory, ANodeThatStopsAlertsAnOutageOnlyIfItIsTheLast) {
 }
 
 TEST(OneHistory, AGroupThatLostItsHostInMaintenanceIsRecordedAndAlerted) {
-    WatchedPair pair(kPeer);
-    for (const NodeId id : {kHere, kPeer})
-        pair.group(id).maintenance.on = true;
-    pair.lasts(1h);
-    EXPECT_FALSE(pair.has_alerted_outage());
-    pair.loses_peer(0s);
-    pair.gets_peer_back();
-    EXPECT_TRUE(pair.has_alerted_outage());
-    EXPECT_TRUE(pair.views.status.outages->ongoing);
-    pair.is(kRunning, 1min);
-    ASSERT_EQ(pair.views.status.outages->ended.size(), 1U);
-    EXPECT_FALSE(pair.views.status.outages->ended[0].is_planned);
+    for (const bool is_orderly : {false, true}) {
+        WatchedPair pair(kPeer);
+        for (const NodeId id : {kHere, kPeer})
+            pair.group(id).maintenance.on = true;
+        pair.lasts(1h);
+        EXPECT_FALSE(pair.has_alerted_outage());
+        const std::int64_t from_ms = pair.views.wall_ms();
+        pair.node(kPeer).leaving = is_orderly;
+        pair.loses_peer(0s);
+        pair.lasts(20s);
+        pair.gets_peer_back();
+        expect_down_since(pair, from_ms);
+        for (const message::Message& sent : pair.views.messages)
+            EXPECT_TRUE(is_orderly || sent.health == Health::kOutage) << sent.body;
+        pair.is(kRunning, 1min);
+        ASSERT_EQ(pair.views.status.outages->ended.size(), 1U);
+        EXPECT_FALSE(pair.views.status.outages->ended[0].is_planned);
+        EXPECT_EQ(pair.views.status.outages->ended[0].from_ms, from_ms);
+    }
 }
 
 }  // namespace

@@ -7,9 +7,11 @@
 #include <ranges>
 #include <string>
 #include <type_traits>
+#include <utility>
 
 #include "common/base/fields.hpp"
 #include "common/config/settings.hpp"
+#include "common/model/condition.hpp"
 
 namespace hb::config {
 
@@ -27,6 +29,11 @@ class ShownNames {
     void hide_in(T& value) const {
         if constexpr (std::is_same_v<T, std::string>) {
             if (value.contains('=')) value = shown(value);
+        } else if constexpr (std::is_same_v<T, Conditions>) {
+            for (Condition condition : std::exchange(value, {})) {
+                hide_in(condition.detail);
+                value.add(std::move(condition));
+            }
         } else if constexpr (HasFields<T>) {
             each_field(&value, value, [this](auto& member, auto&&...) { this->hide_in(member); });
         } else if constexpr (requires { value.has_value(); }) {

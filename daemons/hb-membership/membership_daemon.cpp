@@ -165,13 +165,6 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) const {
     note_slow_stops(status, view, setup_.settings);
     note_failing_checks(status, setup_.settings);
     names_.hide_in(status);
-    // That cannot reach the details of conditions, which are read-only.
-    for (GroupSummary& group : status.groups)
-        for (auto& [node, conditions] : group.conditions)
-            for (Condition one : std::exchange(conditions, Conditions())) {
-                names_.hide_in(one.detail);
-                conditions.add(std::move(one));
-            }
     return status;
 }
 

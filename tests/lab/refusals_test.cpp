@@ -100,8 +100,12 @@ TEST_F(Refusals, change_nothing_and_show_in_the_dry_run) {
 TEST_F(Refusals, leave_no_key_of_a_first_witness_behind) {
     run_members(2);
     const std::string add = fmt::format("witness add {} --apply", WitnessHost::address());
+    const Argv last_write{"stat", "-c", "%y", "/etc/ha.d"};
+    const std::string written = node(1).run(last_write).out;
     expect_no_effect(add + " --dry-run", 0);
+    EXPECT_EQ(node(1).run(last_write).out, written);
     append(2, kChangedHaCf, "# not finished\n");
+    expect_no_effect(add + " --dry-run", 6);
     expect_no_effect(add, 6);
     hactl(1, {"apply", "--force"});
     WitnessHost witness(lab());
@@ -110,6 +114,68 @@ TEST_F(Refusals, leave_no_key_of_a_first_witness_behind) {
     witness.add_from(said_by(1, "/run/asked"));
     EXPECT_THAT(answer(), HasSubstr("exit 0"));
     EXPECT_EQ(said_by(1, "/etc/ha.d/witness.key"), said_by(2, "/etc/ha.d/witness.key"));
+}
+
+TEST_F(Refusals, do_not_come_from_the_key_that_a_killed_witness_add_has_left) {
+    run_members(2);
+    node(1).run({"sh", "-c", "umask 077; printf '%064d\\n' 7 >/etc/ha.d/witness.key"});
+    WitnessHost witness(lab());
+    ask_in_background(fmt::format("witness add {} --apply", WitnessHost::address()));
+    cluster().wait("hactl waits", [&] { return said_by(1, "/run/asked").contains("Waiting"); });
+    witness.add_from(said_by(1, "/run/asked"));
+    EXPECT_THAT(answer(), HasSubstr("exit 0"));
+}
+
+TEST_F(Refusals, of_the_files_of_a_group_come_first_and_a_later_failure_is_half_done) {
+    run_members(2);
+    for (const unsigned n : {1U, 2U})
+        node(n).run({"sh", "-c", "mkdir /etc/web; echo one >/etc/web/site"});
+    append(1, kChangedHaCf,
+           "files web /etc/web test='! grep broken /etc/web/site' reload='! grep late "
+           "/etc/web/site'\n");
+    hactl(1, {"apply"});
+    wait_well(1);
+    append(1, kChangedHaCf, "warntime 600ms\n");
+    node(1).write_file("/etc/web/site", "broken\n");
+    expect_no_effect("apply", 3);
+    node(1).write_file("/etc/web/site", "late\n");
+    EXPECT_THAT(hactl(1, {"apply"}, 4), HasSubstr("half done"));
+    EXPECT_EQ(said_by(2, kChangedHaCf), said_by(1, kChangedHaCf));
+}
+
+TEST_F(Refusals, of_a_removal_come_before_the_moves_and_a_later_one_is_half_done) {
+    run_members(3);
+    const Argv remove{"node", "remove", "node1", "--yes"};
+    append(2, kChangedHaCf, "# not finished\n");
+    hactl(3, remove, 3);
+    service_was_left_alone();
+    hactl(3, {"apply", "--force"});
+    // The move itself spoils a file, which no trial can foresee.
+    node(3).run({"sed", "-i", "s|  start)|& echo nonsense >>/etc/ha.d/authkeys;|",
+                 "/etc/ha.d/resource.d/counted"});
+    EXPECT_THAT(hactl(3, remove, 4), HasSubstr("half done"));
+    wait_problem(3, "command-unfinished");
+    node(3).run({"sed", "-i", "s|echo nonsense[^;]*;||; /^nonsense/d",
+                 "/etc/ha.d/resource.d/counted", "/etc/ha.d/authkeys"});
+    hactl(3, remove);
+    wait_well(3);
+}
+
+TEST_F(Refusals, do_not_keep_a_killed_replacement_from_being_finished) {
+    run_members(3, "ucast eth1 10.77.1.1\nucast eth1 10.77.1.2\nucast eth1 10.77.1.3\n");
+    node(3).power_off();
+    cluster().wait("node3 is dead", [&] { return cluster().node_status(1, 3) == "dead"; });
+    node(3).boot();
+    hactl(3, {"node", "reset", "--yes"});
+    node(3).run({"sh", "-c", "ip -4 addr flush dev eth1; ip addr add 10.77.1.33/24 dev eth1"});
+    hactl(3, invite_with("node replace node3 --yes & echo $! >/run/asker; wait"));
+    node(1).run({"sh", "-c", "kill -9 $(cat /run/asker)"});
+    wait_problem(1, "command-unfinished");
+    cluster().start(3);
+    cluster().wait_all_active();
+    hactl(1, {"node", "replace", "node3"});
+    EXPECT_THAT(said_by(2, kChangedHaCf), Not(HasSubstr("\nucast eth1 10.77.1.3 ")));
+    wait_well(1);
 }
 
 }  // namespace

@@ -36,6 +36,18 @@ ExitCode run_cancel(const Session& session) {
     return ExitCode::kDone;
 }
 
+// The suite's own files are in effect, but those of a group are not.
+ExitCode report_half_applied(const Session& session, const ClusterStatus& before,
+                             ReloadOutcome outcome) {
+    const ExitCode code =
+        has_finding(outcome, Severity::kError) ? ExitCode::kBadConfig : ExitCode::kNotYet;
+    outcome.text.insert(0, "half done: ");
+    if (!session.json) fail(code, with_errors_and_changes(outcome));
+    const bool has_changed = !outcome.changes.empty() || group_files_have_changed(session, before);
+    fmt::print("{}\n", reload_json(outcome, /*dry_run=*/false, has_changed));
+    return code;
+}
+
 }  // namespace
 
 ExitCode report_applied(const Session& session, const ClusterStatus& before,
@@ -75,10 +87,19 @@ ExitCode run_apply(const Session& session) {
                                     .may_restart = session.restart,
                                     .may_repair = true,
                                     .if_wrong = ExitCode::kBadConfig});
-        if (session.decide([&] { return proposal.try_out(); })) proposal.carry_out();
+        const auto plan = [&] {
+            Plan planned = proposal.try_out();
+            // A dry run tries them below, where it also reports on them.
+            if (session.names.empty() && !session.dry_run)
+                try_group_files(session, proposal.outcome());
+            return planned;
+        };
+        if (session.decide(plan)) proposal.carry_out();
         outcome = proposal.outcome();
     }
     if (session.names.empty()) outcome = apply_group_files(session, std::move(outcome));
+    if (!outcome.ok && session.group.empty() && !session.dry_run)
+        return report_half_applied(session, before, std::move(outcome));
     return report_applied(session, before, outcome);
 }
 

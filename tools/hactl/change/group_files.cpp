@@ -140,7 +140,7 @@ std::string shown_name(const ClusterStatus& status, const GroupName& group) {
 }
 
 ReloadOutcome send_files(const Session& session, const ClusterStatus& status,
-                         const GroupName& group) {
+                         const GroupName& group, bool is_trial) {
     using enum config::GroupOffer::Urge;
     config::FileSet proposal;
     proposal.group = {.key = key_of_group(session.config_dir, status, group),
@@ -148,8 +148,8 @@ ReloadOutcome send_files(const Session& session, const ClusterStatus& status,
                               : session.force       ? kForced
                               : session.resolve     ? kResolving
                                                     : kAsked,
-                      .is_dry_run = session.dry_run};
-    return must(offer_files(session, proposal, {}, session.dry_run));
+                      .is_dry_run = is_trial};
+    return must(offer_files(session, proposal, {}, is_trial));
 }
 
 // A node that has accepted the files may have kept some of its own. A conflict counts as a refusal,
@@ -202,6 +202,25 @@ void name_files_left_out(const Session& session, const ClusterStatus& status) {
 
 }  // namespace
 
+void try_group_files(const Session& session, const ReloadOutcome& planned) {
+    if (::geteuid() != 0 || std::ranges::count(planned.changes, "files", &ReloadChange::what) > 0)
+        return;
+    const auto status = status_when(session, kReportedWithin, all_have_reported);
+    const auto differs = [](const NodeSummary& node) { return node.config_differs.any(); };
+    if (!all_have_reported(status) || std::ranges::any_of(status.nodes, differs)) return;
+    for (const GroupFilesState& state : own_files(status).groups) {
+        ReloadOutcome tried = send_files(session, status, state.group, /*is_trial=*/true);
+        tried.text =
+            fmt::format("the files of {}: {}", shown_name(status, state.group), tried.text);
+        if (!planned.changes.empty())
+            tried.text +=
+                "\nTo apply only the suite's own files, name them, as in 'hactl apply ha.cf'.";
+        expect_accepted(tried, ExitCode::kBadConfig);
+        // The other nodes take the tried files back only after they have answered.
+        session.await(kComparedWithin, all_are_compared);
+    }
+}
+
 ReloadOutcome apply_group_files(const Session& session, ReloadOutcome outcome) {
     const auto status = status_when(session, kReportedWithin, all_have_reported);
     std::vector<GroupName> groups;
@@ -220,13 +239,13 @@ ReloadOutcome apply_group_files(const Session& session, ReloadOutcome outcome) {
         outcome.text += "; the files of groups were not sent, because only root may send them";
         return outcome;
     }
-    // The refusals come first, because the whole text then follows the word "refused".
+    // The refusals come first, because the whole text then follows "refused" or "half done".
     std::vector<std::string> refused;
     std::vector<std::string> done;
     if (!outcome.text.empty())
         done.push_back((groups.empty() ? "" : "the suite's own files: ") + outcome.text);
     for (const GroupName& group : groups) {
-        auto sent = send_files(session, status, group);
+        auto sent = send_files(session, status, group, session.dry_run);
         if (sent.ok) add_what_stays(session, group, sent);
         std::ranges::move(sent.findings, std::back_inserter(outcome.findings));
         (sent.ok ? done : refused)

@@ -11,6 +11,10 @@
 
 namespace hb::hactl {
 
+// Refuses if a node would refuse the files of a group. It tries nothing if the `files` lines in
+// effect may not be those that count after the `planned` apply of the suite's own files.
+void try_group_files(const Session& session, const ReloadOutcome& planned);
+
 // Sends the files of `session.group`, or of each group in turn, and adds what happened to
 // `outcome`.
 [[nodiscard]] ReloadOutcome apply_group_files(const Session& session, ReloadOutcome outcome);

@@ -295,14 +295,19 @@ control::Outcome<ReloadOutcome> offer_files(const Session& session, const config
     return outcome;
 }
 
-void expect_accepted(const ReloadOutcome& outcome, ExitCode if_wrong) {
-    if (outcome.ok) return;
-    std::string text = "refused: " + outcome.text;
+std::string with_errors_and_changes(const ReloadOutcome& outcome) {
+    std::string text = outcome.text;
     for (const ReloadFinding& finding : outcome.findings)
         if (finding.severity == Severity::kError)
             text += fmt::format("\n  {}: {}", finding.at, finding.text);
     for (const ReloadChange& change : outcome.changes)
         text += "\n  " + in_words(change);
+    return text;
+}
+
+void expect_accepted(const ReloadOutcome& outcome, ExitCode if_wrong) {
+    if (outcome.ok) return;
+    const std::string text = "refused: " + with_errors_and_changes(outcome);
     throw Stop(has_finding(outcome, Severity::kError) ? if_wrong : ExitCode::kRefused, text,
                outcome);
 }

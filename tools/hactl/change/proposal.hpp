@@ -69,6 +69,7 @@ void expect_upgraded_daemons(const ClusterStatus& status);
                                                           const config::FileSet& offer,
                                                           std::vector<std::string> names,
                                                           bool is_trial);
+[[nodiscard]] std::string with_errors_and_changes(const ReloadOutcome& outcome);
 void expect_accepted(const ReloadOutcome& outcome, ExitCode if_wrong = ExitCode::kRefused);
 [[nodiscard]] bool has_finding(const ReloadOutcome& outcome, Severity severity);
 [[nodiscard]] bool is_refused_by_peers(const ReloadOutcome& outcome, const ClusterStatus& status);

@@ -29,6 +29,14 @@ runtime::UniqueFd lock_errands(const Options& options) {
     return lock;
 }
 
+// Commands share the lock above, so they need another one from reading the notes to writing them.
+runtime::UniqueFd take_turn_with_notes(const Options& options) {
+    runtime::UniqueFd lock(::open((options.run_dir + "/unfinished-edit.lock").c_str(),
+                                  O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    ::flock(lock.get(), LOCK_EX);
+    return lock;
+}
+
 // A full disk must not keep the admin from a repair, so it gets only a warning.
 void write_errands(const Options& options, const std::vector<config::ErrandNote>& notes) {
     const runtime::UniqueFd lock = lock_errands(options);
@@ -42,6 +50,7 @@ void write_errands(const Options& options, const std::vector<config::ErrandNote>
 
 Errand::Errand(const Options& options, const config::ErrandNote& note)
     : options_(options), task_(note.task), lock_(lock_errands(options)) {
+    const runtime::UniqueFd turn = take_turn_with_notes(options);
     std::vector<config::ErrandNote> notes = read_errands(options);
     must_finish_ = std::erase_if(notes, [this](const auto& old) { return old.task == task_; }) > 0;
     notes.push_back(note);
@@ -54,6 +63,7 @@ Errand::~Errand() {
 
 // The task has been done, in whatever way.
 void forget_errand(const Options& options, const std::string& task) {
+    const runtime::UniqueFd turn = take_turn_with_notes(options);
     std::vector<config::ErrandNote> notes = read_errands(options);
     if (std::erase_if(notes, [&](const auto& note) { return note.task == task; }) > 0)
         write_errands(options, notes);
@@ -63,6 +73,11 @@ std::optional<config::ErrandNote> unfinished(const Options& options, const std::
     for (const config::ErrandNote& note : read_errands(options))
         if (note.command == command) return note;
     return std::nullopt;
+}
+
+void fail_half_done(const Stop& stop, const std::string& state) {
+    fail(stop.code == ExitCode::kRefused ? ExitCode::kNotYet : stop.code,
+         "half done: " + state + "\n  the next step: " + stop.what());
 }
 
 }  // namespace hb::hactl

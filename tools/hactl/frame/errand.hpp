@@ -10,6 +10,7 @@
 #include "common/change/errand_note.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "tools/hactl/frame/options.hpp"
+#include "tools/hactl/frame/stop.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 
 namespace hb::hactl {
@@ -35,5 +36,8 @@ class Errand {
 [[nodiscard]] std::optional<config::ErrandNote> unfinished(const Options& options,
                                                            const std::string& command);
 void forget_errand(const Options& options, const std::string& task);
+
+// Once something has changed, a step that is refused is no refusal of the command.
+[[noreturn]] void fail_half_done(const Stop& stop, const std::string& state);
 
 }  // namespace hb::hactl

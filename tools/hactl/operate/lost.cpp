@@ -10,6 +10,7 @@
 #include "tools/control/names.hpp"
 #include "tools/hactl/change/proposal.hpp"
 #include "tools/hactl/data/data.hpp"
+#include "tools/hactl/frame/errand.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/frame/usage.hpp"
 #include "tools/hactl/operate/commands.hpp"
@@ -30,17 +31,21 @@ class LostCommand {
 
     void run() {
         prepare();
+        // A host that is back leaves nothing to finish, and the command is refused from then on.
+        if (!session_.dry_run && is_any_back() && unfinished(session_, note().command))
+            forget_errand(session_, note().task);
         if (!session_.decide([this] { return plan(); })) return;
-        if (plan_.cancels_change) cancel();
-        // Forced data without the declaration would not start, yet outrank that of the lost node.
-        std::optional<Uninterrupted> together;
-        if (may_lose_data(plan_.requests.front())) together.emplace();
-        carry_out();
-        together.reset();
+        take_steps();
         finish();
     }
 
   private:
+    [[nodiscard]] config::ErrandNote note() const { return {"lost", "lost " + names()}; }
+    [[nodiscard]] bool is_any_back() const {
+        return std::ranges::any_of(status_.nodes, [this](const NodeSummary& node) {
+            return node.in_view && std::ranges::count(names_, node.name) > 0;
+        });
+    }
     [[nodiscard]] std::string names() const { return fmt::format("{}", fmt::join(names_, " ")); }
     [[nodiscard]] GroupSummary group(const GroupName& name) const {
         const auto found = std::ranges::find(status_.groups, name, &GroupSummary::name);
@@ -174,9 +179,26 @@ class LostCommand {
                            names());
     }
 
+    void take_steps() {
+        Errand errand(session_, note());
+        const auto stop = stop_of([this] {
+            if (plan_.cancels_change) cancel();
+            // Forced data without the declaration would not start, yet outrank that of the lost
+            // node.
+            std::optional<Uninterrupted> together;
+            if (may_lose_data(plan_.requests.front())) together.emplace();
+            carry_out();
+        });
+        if (!stop) return;
+        if (!has_begun_ && stop->code == ExitCode::kRefused) throw Stop(*stop);
+        errand.must_finish();
+        fail_half_done(*stop, "not all steps to go on without " + names() + " were taken");
+    }
+
     void cancel() {
         const auto own = [this] { return own_node(status_).record; };
         cancel_change(session_, own().change);
+        has_begun_ = true;
         if (!await(loaded_.settings.initdead + patience(),
                    [&] { return !is_open(own().change_phase) && status_.view; }))
             fail(ExitCode::kNotYet, "the change is not rolled back yet; run the command again");
@@ -204,6 +226,7 @@ class LostCommand {
             return !refused;
         });
         if (refused) throw Stop(*refused);
+        has_begun_ = has_begun_ || is_needed;
         const auto is_saved = [&] {
             return !is_needed || is_forced(before, status_, request.group, request.node);
         };
@@ -222,6 +245,7 @@ class LostCommand {
         for (const ipc::AdminRequest& request : plan_.requests) {
             if (!may_lose_data(request)) {
                 session_.request(request);
+                has_begun_ = true;
                 has_declared = has_declared || request.kind == ipc::RequestKind::kLost;
                 continue;
             }
@@ -283,6 +307,7 @@ class LostCommand {
     ClusterStatus status_;
     LostPlan plan_;
     std::optional<LostPlan> shown_;  // to the admin
+    bool has_begun_ = false;
 };
 
 }  // namespace

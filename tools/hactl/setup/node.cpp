@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <functional>
+#include <sstream>
 
 #include "common/change/cluster_change.hpp"
 #include "common/config/address_spec.hpp"
@@ -73,6 +74,9 @@ class NodeCommand {
         if (is_taken) refuse(name + " is already a node of this cluster");
         check_name(name);
         status_ = session_.reported_status();
+        if (const auto note = unfinished(session_, "node replace " + name_);
+            note && !is_renamed && is_namesake_up(note->detail))
+            return resume_replacement(note->detail);
         expect_old_host_gone();
         expect_current_data();
         find_links();
@@ -114,11 +118,7 @@ class NodeCommand {
             return planned;
         };
         if (!session_.decide(plan_removal)) return;
-        note_key_errand();
-        move_groups_off(*node, /*is_trial=*/false);
-        Proposal change(session_, {proposal_of(files, notice)});
-        change.begin();
-        finish(change);
+        move_and_remove(*node, proposal_of(files, notice));
         if (!notice.is_leaver_away) fmt::print("ha-suite on {} will stop automatically.\n", name_);
         for (const DataSummary& data : status_.data)
             if (std::ranges::count(data.copies, *node, &CopySummary::node) > 0)
@@ -139,6 +139,9 @@ class NodeCommand {
             refuse("a node name must be a single word, as 'uname -n' prints it", ExitCode::kUsage);
         if (const auto bad = config::bad_node_name(name)) refuse(bad->text, ExitCode::kBadConfig);
     }
+
+    // Whatever is done about a node takes the place of what was begun about it.
+    [[nodiscard]] std::string task() const { return "node " + name_; }
 
     void read_own_files() {
         files_ = read_files(session_.config_dir);
@@ -250,6 +253,7 @@ class NodeCommand {
         if (!session_.decide([&] { return plan(files_with({name, {}}), notice, risk); }))
             return false;
         invite_by_change("node replace", notice, files_with);
+        forget_errand(session_, task());
         return true;
     }
 
@@ -265,27 +269,86 @@ class NodeCommand {
             return Plan{risk + "\n", Consent::kNeeded, "a new host could join as " + name_};
         };
         if (!session_.decide(plan_namesake)) return false;
-        HostFacts successor;
+        std::string old_addresses;
         const auto files_with = [this](const HostFacts& host) {
             return with_successor(host, /*keeps_old_links=*/true);
         };
         invite("node replace", name_, files_with, [&](const HostFacts& host, const Files& files) {
-            successor = host;
             expect_old_host_gone();
+            old_addresses = addresses_replaced_by(host);
+            if (!old_addresses.empty())
+                errand_.emplace(session_,
+                                config::ErrandNote{task(), "node replace " + name_, old_addresses});
             apply_links(files);
+            if (errand_) errand_->must_finish();
             return 0U;
         });
         note_change_of_nodes();
         wait_for_namesake();
+        drop_old_links(old_addresses);
+        return true;
+    }
+
+    // Each address stands between spaces.
+    [[nodiscard]] std::string addresses_replaced_by(const HostFacts& host) const {
+        const config::Settings fresh =
+            check_files(with_successor(host, /*keeps_old_links=*/false), session_.config_dir)
+                .settings;
+        std::string addresses;
+        for (const config::Medium& medium : settings_.media)
+            if (std::ranges::count(fresh.media, medium.peer, &config::Medium::peer) == 0)
+                addresses += " " + medium.peer + " ";
+        return addresses;
+    }
+
+    // The old host may have come back instead, and then it needs its links.
+    [[nodiscard]] bool is_namesake_up(const std::string& old_addresses) const {
+        bool is_heard = false;
+        for (const auto& [from, node] : heartbeat_senders(session_)) {
+            if (node != name_) continue;
+            is_heard = true;
+            for (const std::string_view old : split(old_addresses, ' '))
+                if (!old.empty() && IpAddress::parse(old) == IpAddress::parse(from)) return false;
+        }
+        return is_heard;
+    }
+
+    void resume_replacement(const std::string& old_addresses) {
+        const auto plan_rest = [this] {
+            if (!drafts().empty()) refuse(apply_first());
+            return Plan{.would = "the old addresses of " + name_ + " would be taken out of ha.cf"};
+        };
+        if (!session_.decide(plan_rest)) return;
+        note_key_errand();
+        note_change_of_nodes();
+        wait_for_namesake();
+        drop_old_links(old_addresses);
+        part_from_old_host();
+    }
+
+    void drop_old_links(const std::string& old_addresses) {
         read_own_files();
-        if (const auto stop =
-                stop_of([&] { apply_links(with_successor(successor, /*keeps_old_links=*/false)); }))
+        Files files = files_;
+        std::istringstream lines(files["ha.cf"].text);
+        std::string text;
+        for (std::string line; std::getline(lines, line);) {
+            std::string directive;
+            std::string interface;
+            std::string address;
+            std::istringstream(line) >> directive >> interface >> address;
+            if (config::to_lower(directive).starts_with("ucast") &&
+                old_addresses.contains(" " + address + " "))
+                text += "# Replaced: ";
+            text += line + "\n";
+        }
+        if (!old_addresses.empty()) files["ha.cf"].text = text;
+        if (const auto stop = stop_of([&] { apply_links(files); }))
             fmt::print(
                 "The old addresses of {} are still in ha.cf ({}). Delete them with 'hactl edit "
                 "ha.cf'.\n",
                 name_, stop->what());
         fmt::print("The new host has joined as {}.\n", name_);
-        return true;
+        forget_errand(session_, task());
     }
 
     void apply_links(const Files& files) const {
@@ -365,10 +428,9 @@ class NodeCommand {
             if (!session_.wants("The key can be replaced now, while the groups keep running."))
                 return fmt::print("Run 'hactl key rotate' to replace the key.\n");
         }
-        if (const auto stop = stop_of([this] { std::ignore = run_key_rotate(session_); })) {
-            print_stop(*stop);
-            fail(stop->code, "the nodes have changed, but the key has not: run 'hactl key rotate'");
-        }
+        if (const auto stop = stop_of([this] { std::ignore = run_key_rotate(session_); }))
+            fail_half_done(*stop,
+                           "the nodes have changed, but the key has not: run 'hactl key rotate'");
         if (const auto now = control::present_status(session_.run_dir); now && now->witness)
             fmt::print(
                 "The witness has a key of its own. If strangers may get the old host, also run: "
@@ -390,6 +452,8 @@ class NodeCommand {
         const ChangePhase phase = status_.nodes.at(rank(status_.self)).record.change_phase;
         if (is_open(phase) && phase != ChangePhase::kFinishing)
             refuse("an earlier configuration change is still in progress on this node");
+        if (!session_.dry_run && !control::find_node(status_, name_))
+            forget_errand(session_, task());
         if (session_.rotates_key && unfinished(session_, kKeyErrand)) return part_from_old_host();
         fmt::print("Nothing has changed: {}.\n", why);
     }
@@ -466,7 +530,27 @@ class NodeCommand {
         return planned;
     }
 
-    void move_groups_off(NodeId leaver, bool is_trial) const {
+    // Each step has been tried, but a start may still fail, and the cluster may change meanwhile.
+    void move_and_remove(NodeId leaver, const config::FileSet& files) {
+        Errand& errand =
+            errand_.emplace(session_, config::ErrandNote{task(), "node remove " + name_});
+        note_key_errand();
+        const auto stop = stop_of([&] {
+            move_groups_off(leaver, /*is_trial=*/false);
+            Proposal change(session_, {files});
+            change.begin();
+            forget_errand(session_, task());  // the nodes go on by themselves
+            finish(change);
+        });
+        if (!stop) return;
+        if (!session_.has_changed) throw Stop(*stop);
+        errand.must_finish();
+        fail_half_done(
+            *stop,
+            fmt::format("groups were told to leave {}, but its removal is not finished", name_));
+    }
+
+    void move_groups_off(NodeId leaver, bool is_trial) {
         const ClusterStatus now = session_.status();
         for (const GroupSummary& group : now.groups) {
             if (group.owner != leaver) continue;
@@ -479,13 +563,13 @@ class NodeCommand {
             const auto stop = stop_of([&] {
                 session_.request(request);
                 if (is_trial) return;
+                session_.has_changed = true;
                 session_.await_wish(request, now, kGroupLeavesWithin);
                 fmt::print("{} has moved to {}.\n", group.shown(), name_of(now, heir));
             });
             if (stop)
-                fail(stop->code == ExitCode::kNotYet ? ExitCode::kRefused : stop->code,
-                     fmt::format("{} could not be moved away from {}: {}", group.shown(), name_,
-                                 stop->what()));
+                fail(stop->code, fmt::format("{} could not be moved away from {}: {}",
+                                             group.shown(), name_, stop->what()));
         }
     }
 
@@ -510,6 +594,7 @@ class NodeCommand {
     Files files_;  // on disk
     config::Settings settings_;
     LinkOwners owners_;
+    std::optional<Errand> errand_;
     std::optional<Errand> key_errand_;
 };
 

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <thread>
+
 #include "tools/hactl/frame/errand.hpp"
 #include "tools/hactl/host/private_directory.hpp"
 
@@ -37,6 +39,21 @@ TEST(HactlSession, a_failed_errand_leaves_its_note_only_if_it_has_to_be_finished
     EXPECT_TRUE(unfinished(options, note.command));
     std::ignore = Errand(options, {"task", "data remove 10.0.0.5"});
     EXPECT_FALSE(unfinished(options, note.command));
+}
+
+TEST(HactlSession, commands_at_the_same_moment_keep_the_notes_of_each_other) {
+    const PrivateDirectory directory;
+    ASSERT_FALSE(directory.path().empty());
+    const Options options{.run_dir = directory.path(), .state_dir = directory.path()};
+    const auto work = [&](const std::string& task) {
+        for (int round = 0; round < 10; ++round) {
+            const Errand errand(options, {task, task});
+            EXPECT_TRUE(unfinished(options, task));
+        }
+    };
+    const Errand first(options, {"upgrade", "upgrade"});
+    const std::jthread other(work, "lost");
+    work("key rotate");
 }
 
 }  // namespace

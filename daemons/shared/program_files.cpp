@@ -12,7 +12,9 @@
 namespace hb::master {
 
 std::string find_program(const std::string& dir, const std::string& name) {
-    for (const std::string& path : {dir + "/" + name, dir + "/" + name + "/" + name}) {
+    const std::string installed = dir + "/" + name;
+    const std::string built = installed + "/" + name;
+    for (const std::string& path : {installed, built}) {
         struct stat there{};
         if (::stat(path.c_str(), &there) == 0 && S_ISREG(there.st_mode) &&
             ::access(path.c_str(), X_OK) == 0)

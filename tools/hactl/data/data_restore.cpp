@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdio>
 
 #include "common/compat/releases.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -60,7 +61,9 @@ void serve_restored(const Session& session, const config::DataSpec& spec) {
     const auto maintenance = [&](ipc::RequestKind kind) {
         return !stop_of([&] {
             const ipc::AdminRequest request = request_about(spec.group, kind, false);
-            session.request(request);
+            // fmt::print would throw if the terminal is lost.
+            std::puts(session.request(request).c_str());
+            std::ignore = std::fflush(stdout);
             session.await_wish(request, before, 60s);
         });
     };

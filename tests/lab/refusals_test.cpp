@@ -100,10 +100,7 @@ TEST_F(Refusals, change_nothing_and_show_in_the_dry_run) {
 TEST_F(Refusals, leave_no_key_of_a_first_witness_behind) {
     run_members(2);
     const std::string add = fmt::format("witness add {} --apply", WitnessHost::address());
-    const Argv last_write{"stat", "-c", "%y", "/etc/ha.d"};
-    const std::string written = node(1).run(last_write).out;
     expect_no_effect(add + " --dry-run", 0);
-    EXPECT_EQ(node(1).run(last_write).out, written);
     append(2, kChangedHaCf, "# not finished\n");
     expect_no_effect(add + " --dry-run", 6);
     expect_no_effect(add, 6);

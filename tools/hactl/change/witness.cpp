@@ -170,25 +170,9 @@ class WitnessEdit {
 
     [[nodiscard]] Plan try_out() {
         expect_untouched();
-        if (session_.dry_run && !old_key_ && !key_.empty()) return try_without_key_file();
         Plan plan;
         with_key_file(/*is_trial=*/true, [&] { plan = proposal_.try_out(); });
         return plan;
-    }
-
-    // A dry run writes no key, and without one the nodes cannot try the line. So the line is
-    // checked here, and the nodes try the rest of the file.
-    [[nodiscard]] Plan try_without_key_file() const {
-        Proposed wanted = proposed();
-        const config::Loaded loaded = config::load_directory(
-            session_.config_dir, own_node(session_.status()).name, {&wanted.texts});
-        for (const config::Diagnostic& found : loaded.diagnostics)
-            if (found.severity == Severity::kError && found.at.file.ends_with("ha.cf"))
-                refuse(fmt::format("{}: {}", to_string(found.at), found.text), wanted.if_wrong);
-        wanted.texts = {
-            .files = {{.name = "ha.cf",
-                       .text = fmt::format("{}{}\n", with_line(original_, ""), kWitnessComment)}}};
-        return Proposal(session_, std::move(wanted)).try_out();
     }
 
     void write_key(const std::string& text) const {

@@ -36,15 +36,13 @@ ExitCode run_cancel(const Session& session) {
     return ExitCode::kDone;
 }
 
-// The suite's own files are in effect, but those of a group are not.
-ExitCode report_half_applied(const Session& session, const ClusterStatus& before,
-                             ReloadOutcome outcome) {
+// Something has changed, but not all files of the groups are in effect.
+ExitCode report_half_applied(const Session& session, ReloadOutcome outcome) {
     const ExitCode code =
         has_finding(outcome, Severity::kError) ? ExitCode::kBadConfig : ExitCode::kNotYet;
     outcome.text.insert(0, "half done: ");
     if (!session.json) fail(code, with_errors_and_changes(outcome));
-    const bool has_changed = !outcome.changes.empty() || group_files_have_changed(session, before);
-    fmt::print("{}\n", reload_json(outcome, /*dry_run=*/false, has_changed));
+    fmt::print("{}\n", reload_json(outcome, /*dry_run=*/false, true));
     return code;
 }
 
@@ -98,8 +96,9 @@ ExitCode run_apply(const Session& session) {
         outcome = proposal.outcome();
     }
     if (session.names.empty()) outcome = apply_group_files(session, std::move(outcome));
-    if (!outcome.ok && session.group.empty() && !session.dry_run)
-        return report_half_applied(session, before, std::move(outcome));
+    if (!outcome.ok && session.group.empty() && !session.dry_run &&
+        (!outcome.changes.empty() || group_files_have_changed(session, before)))
+        return report_half_applied(session, std::move(outcome));
     return report_applied(session, before, outcome);
 }
 

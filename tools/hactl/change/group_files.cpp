@@ -203,7 +203,8 @@ void name_files_left_out(const Session& session, const ClusterStatus& status) {
 }  // namespace
 
 void try_group_files(const Session& session, const ReloadOutcome& planned) {
-    if (::geteuid() != 0 || std::ranges::count(planned.changes, "files", &ReloadChange::what) > 0)
+    if (planned.changes.empty() || ::geteuid() != 0 ||
+        std::ranges::count(planned.changes, "files", &ReloadChange::what) > 0)
         return;
     const auto status = status_when(session, kReportedWithin, all_have_reported);
     const auto differs = [](const NodeSummary& node) { return node.config_differs.any(); };
@@ -212,9 +213,8 @@ void try_group_files(const Session& session, const ReloadOutcome& planned) {
         ReloadOutcome tried = send_files(session, status, state.group, /*is_trial=*/true);
         tried.text =
             fmt::format("the files of {}: {}", shown_name(status, state.group), tried.text);
-        if (!planned.changes.empty())
-            tried.text +=
-                "\nTo apply only the suite's own files, name them, as in 'hactl apply ha.cf'.";
+        tried.text +=
+            "\nTo apply only the suite's own files, name them, as in 'hactl apply ha.cf'.";
         expect_accepted(tried, ExitCode::kBadConfig);
         // The other nodes take the tried files back only after they have answered.
         session.await(kComparedWithin, all_are_compared);

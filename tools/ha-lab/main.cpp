@@ -238,7 +238,8 @@ void add_chaos_command(CLI::App& app, chaos::CampaignOptions& o, Action& chosen)
     option("--profile", o.profiles, "NAME",
            "pair, witness, three, nodes or routed; all if none is named");
     option("--workload", o.workloads, "NAME", "services or postgresql; both if none is named");
-    option("--theme", o.theme, "NAME", "of every round: plain, cut, rollback, rescue or any")
+    option("--theme", o.theme, "NAME",
+           "of every round: plain, cut, rollback, rescue, strain or any")
         ->capture_default_str();
     option("--rounds", o.rounds, "N", "of each history")
         ->check(CLI::Range(0, 1000))

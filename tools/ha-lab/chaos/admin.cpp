@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "daemons/control/exit_code.hpp"
+#include "tools/ha-lab/chaos/advice.hpp"
 #include "tools/ha-lab/chaos/judges.hpp"
 
 namespace hb::chaos {
@@ -122,7 +123,7 @@ void Admin::free_guest(const Scene& scene) {
     }
 }
 
-void Admin::force_fullest_copy(const Scene& scene) {
+bool Admin::force_fullest_copy(const Scene& scene) {
     const std::vector<Commit> commits = stage_.database()->commits();
     Erasure erasure{clock_.now()};
     unsigned fullest = 0;
@@ -132,13 +133,15 @@ void Admin::force_fullest_copy(const Scene& scene) {
         erasure.erased.insert(copy.begin(), copy.end());
         const std::ptrdiff_t count = std::ranges::count_if(
             commits, [&](const Commit& commit) { return copy.contains(commit.number); });
-        if (count <= most) continue;
+        if (count <= most || !is_advised(scene, "data force", look.node)) continue;
         most = count;
         fullest = look.node;
         erasure.left = {copy};
     }
+    if (fullest == 0) return false;
     give(*data_step_, fullest, data_step_->fill("data force {group} --yes"), true);
     commands_.back().gives_up = std::move(erasure);
+    return true;
 }
 
 // The admin acts only on what a status asks for, and has asked for some time.
@@ -163,10 +166,11 @@ void Admin::decide_on_data(const Scene& scene) {
         primary == 0 || waiting.empty() || waiting.contains(primary) || (is_split && !has_forced_);
     // `hactl lost` has chosen a copy already.
     if (data_step_->kind->has(kAcceptsLoss)) has_forced_ = false;
-    if (has_forced_) return force_fullest_copy(scene);
-    if (primary == 0) return;
+    has_forced_ = has_forced_ && force_fullest_copy(scene);
+    if (has_forced_ || primary == 0) return;
     const Database& database = *stage_.database();
     for (const unsigned node : waiting) {
+        if (!is_advised(scene, "data rebuild", node)) continue;
         Erasure erasure{clock_.now(), database.in_copy(node), {database.in_copy(primary)}};
         give(*data_step_, node, data_step_->fill("data rebuild {group} --yes"), true);
         commands_.back().gives_up = std::move(erasure);
@@ -190,7 +194,8 @@ void Admin::tidy_up(const Scene& scene) {
         std::map<std::string, const Step*> due;
         for (const auto& [name, step] : remedied_)
             for (const Remedy& remedy : step.kind->remedies)
-                if (look.problems.contains(std::string(remedy.problem)))
+                if (look.problems.contains(std::string(remedy.problem)) &&
+                    (remedy.command != kCleanup || is_advised(scene, kCleanup, look.node)))
                     due[std::string(remedy.command)] = &step;
         for (const auto& [words, step] : due)
             give(*step, look.node, words, true);

@@ -2,6 +2,7 @@
 // how they end. After a round it does only what the manual leaves to an admin: it gives a command
 // again that did not get through, and applies the remedies of the steps so far. It decides
 // between copies of the data only after a rollback, an accepted loss, or a restore that broke off.
+// It cleans up, forces and rebuilds only where the remedy of a problem names that command.
 #pragma once
 
 #include <map>
@@ -37,7 +38,8 @@ class Admin {
     void interrupt(const Step& step);
     void free_guest(const Scene& scene);
     void decide_on_data(const Scene& scene);
-    void force_fullest_copy(const Scene& scene);
+    // Returns false if no status advises that.
+    bool force_fullest_copy(const Scene& scene);
 
     Stage& stage_;
     Observer& observer_;

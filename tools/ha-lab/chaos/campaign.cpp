@@ -24,10 +24,10 @@ struct NamedTheme {
     std::string_view name;
     Theme theme;
 };
-constexpr std::array kThemes = {NamedTheme{"any", Theme::kAny}, NamedTheme{"plain", Theme::kPlain},
-                                NamedTheme{"cut", Theme::kCut},
-                                NamedTheme{"rollback", Theme::kRollback},
-                                NamedTheme{"rescue", Theme::kRescue}};
+constexpr std::array kThemes = {
+    NamedTheme{"any", Theme::kAny},       NamedTheme{"plain", Theme::kPlain},
+    NamedTheme{"cut", Theme::kCut},       NamedTheme{"rollback", Theme::kRollback},
+    NamedTheme{"rescue", Theme::kRescue}, NamedTheme{"strain", Theme::kStrain}};
 
 // Returns why the workload cannot run here, or nothing.
 std::string cannot_run(const Workload& workload, const CampaignOptions& options,

@@ -6,6 +6,10 @@
 #include <cstring>
 #include <fstream>
 
+#include "tools/ha-lab/chaos/slow_files.hpp"
+#include "tools/ha-lab/chaos/slow_work.hpp"
+#include "tools/ha-lab/lab/sql_session.hpp"
+
 namespace hb::chaos {
 namespace {
 
@@ -18,6 +22,15 @@ static_assert(std::endian::native == std::endian::little);
 
 // Many histories share a machine, and a few commits a second show every loss.
 constexpr lab::CommitWriters::Pace kGentlePace{.between_commits = 300ms, .before_retry = 500ms};
+
+constexpr long kPagesOfLoad = (kStrainTime + 5s).count() / kMillisecondsOfPage;
+// All pages of the load stay in memory until a checkpoint writes them.
+constexpr const char* kRoomForLoad = "shared_buffers = 8MB\n";
+
+std::string adding_pages(long pages) {
+    return fmt::format("INSERT INTO large SELECT repeat('x', 980) FROM generate_series(1, 8 * {})",
+                       pages);
+}
 
 void search_file(const Disks::Path& file, Numbers& found) {
     std::error_code gone;
@@ -45,8 +58,16 @@ void search_below(const Disks::Path& directory, Numbers& found) {
 
 Database::Database(lab::Cluster& cluster, const Disks& disks, const Clock& clock,
                    const std::string& address)
-    : disks_(disks), clock_(clock), servers_(cluster, lab::Arbiter::kNone) {
+    : disks_(disks),
+      clock_(clock),
+      lab_(cluster.lab()),
+      address_(address),
+      servers_(cluster, lab::Arbiter::kNone) {
     for (unsigned node = 1; node <= cluster.lab().size(); ++node) {
+        cluster.node(node).write_file(kWorkDiary, "", 0666);
+        // The driver gives the server no environment of ours.
+        cluster.node(node).write_file("/etc/ld.so.preload",
+                                      "/media/build/tools/ha-lab/chaos/libslow_shim.so\n");
         boot(node, true);
         servers_.shell(node, fmt::format("chown postgres {}", Servers::kDisk));
         cluster.node(node).write_file(
@@ -55,7 +76,7 @@ Database::Database(lab::Cluster& cluster, const Disks& disks, const Clock& clock
                         disks.shelf_in_node(node, kData, std::string(kLatestBackup)).string()),
             0755);
     }
-    servers_.make_database(1);
+    servers_.make_database(1, lab::CommitWriters::kTable, kRoomForLoad);
     writers_.emplace(cluster.lab(), address, kGentlePace, kMark);
 }
 
@@ -72,6 +93,74 @@ void Database::block_replication(unsigned node, bool blocked) {
                   "add chain inet sql sent { type filter hook output priority 0; }\n"
                   "add rule inet sql sent oifname != lo tcp dport 5432 drop\n"
                 : "add table inet sql\ndelete table inet sql\n");
+}
+
+bool Database::write(const std::string& sql) {
+    bool is_done = false;
+    lab_.client().inside([&] {
+        const lab::SqlSession::GivesUp is_late = lab::SqlSession::after(2 * kDeadtime);
+        is_done = lab::SqlSession(address_, is_late).ask(sql, is_late).error.empty();
+    });
+    return is_done;
+}
+
+bool Database::load() {
+    return write("DROP TABLE IF EXISTS large; CREATE TABLE large (x text)") &&
+           write("CHECKPOINT") && write(adding_pages(kPagesOfLoad));
+}
+
+bool Database::begin_wal_file() {
+    return write("SET synchronous_commit = remote_apply; SELECT pg_switch_wal(); " +
+                 adding_pages(1));
+}
+
+bool Database::grow_table() {
+    return write("SET synchronous_commit = local; " + adding_pages(20));
+}
+
+// That is more than the server keeps in files for reuse.
+bool Database::write_much_wal() {
+    return write(
+        "SET synchronous_commit = local; SELECT count(pg_logical_emit_message(true, 'chaos', "
+        "repeat('x', 1000000))) FROM generate_series(1, 20)");
+}
+
+void Database::drop_table() {
+    dropper_ = {};
+    drops_.push_back({clock_.now(), kNever});
+    dropper_ = std::jthread([this](const std::stop_token& stop) {
+        // The message makes a later try wait for the replica too, if the table is gone by then.
+        constexpr const char* kDrop =
+            "SET client_min_messages = warning; DROP TABLE IF EXISTS large; "
+            "SELECT pg_logical_emit_message(true, 'chaos', '')";
+        constexpr const char* kLeavesDeadHost =
+            "tcp_user_timeout=1000 keepalives_idle=1 keepalives_interval=1";
+        const lab::SqlSession::GivesUp is_stopped = [&] { return stop.stop_requested(); };
+        lab_.client().inside([&] {
+            for (; !is_stopped(); std::this_thread::sleep_for(kGentlePace.before_retry)) {
+                const lab::SqlAnswer answer =
+                    lab::SqlSession(address_, is_stopped, kLeavesDeadHost).ask(kDrop, is_stopped);
+                if (!answer.error.empty() || !answer.warning.empty()) continue;
+                const std::lock_guard lock(mutex_);
+                drops_.back().until = clock_.now();
+                return;
+            }
+        });
+    });
+}
+
+std::vector<Span> Database::drops() const {
+    const std::lock_guard lock(mutex_);
+    return drops_;
+}
+
+std::vector<Work> Database::works() const {
+    std::vector<Work> all;
+    for (unsigned node = 1; node <= lab_.size(); ++node)
+        for (const Work& work : read_work_diary(lab_.node(node).read_file(kWorkDiary), node,
+                                                clock_.uptime_at_beginning()))
+            all.push_back(work);
+    return all;
 }
 
 std::vector<Commit> Database::commits() const {

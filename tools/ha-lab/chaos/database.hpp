@@ -4,7 +4,9 @@
 // tell which commits it holds, although its server is down or must not be started.
 #pragma once
 
+#include <mutex>
 #include <optional>
+#include <thread>
 
 #include "tools/ha-lab/chaos/clock.hpp"
 #include "tools/ha-lab/chaos/disks.hpp"
@@ -23,6 +25,19 @@ class Database {
     void boot(unsigned node, bool has_volume);
     void block_replication(unsigned node, bool blocked);
 
+    // These write through the group's address, and return false if that fails or takes seconds.
+    // After a checkpoint, the large table is written anew. Slow work on it outlasts a strain.
+    bool load();
+    // The WAL goes on in a new file, which the replica has too.
+    bool begin_wal_file();
+    // These two do not wait for the replica.
+    bool grow_table();
+    bool write_much_wal();
+    // A client tries this until it is acknowledged.
+    void drop_table();
+
+    [[nodiscard]] std::vector<Span> drops() const;
+    [[nodiscard]] std::vector<Work> works() const;
     [[nodiscard]] std::vector<Commit> commits() const;
     // Through the group's address.
     [[nodiscard]] bool has_written_lately() const;
@@ -34,12 +49,18 @@ class Database {
     [[nodiscard]] std::optional<Audit> audit(const Look& look);
 
   private:
+    bool write(const std::string& sql);
     [[nodiscard]] Disks::Path driver_files(unsigned node) const;
 
     const Disks& disks_;
     const Clock& clock_;
+    lab::Lab& lab_;
+    const std::string address_;
     lab::ReplicatedPostgresql servers_;
     std::optional<lab::CommitWriters> writers_;
+    mutable std::mutex mutex_;  // of drops_
+    std::vector<Span> drops_;
+    std::jthread dropper_;
 };
 
 }  // namespace hb::chaos

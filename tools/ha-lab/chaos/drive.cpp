@@ -8,6 +8,7 @@
 #include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -77,6 +78,8 @@ void Drive::post_guard() {
 
 void Drive::fill(bool full) {
     ballast_.reset();
+    grows_ = full;
+    takes_only_crumbs_ = false;
     if (!full) return;
     ballast_ = lab::Fd(
         lab::must(::openat(root_.get(), ".", O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600), "a ballast"));
@@ -85,7 +88,16 @@ void Drive::fill(bool full) {
 }
 
 void Drive::keep_full() {
-    if (!ballast_ || hangs_) return;
+    if (!grows_ || hangs_) return;
+    if (takes_only_crumbs_) {
+        constexpr fsblkcnt_t kBlocksOfLargeFile = 256;
+        struct statvfs room{};
+        lab::must(::fstatvfs(root_.get(), &room), "the room on a drive");
+        grows_ = room.f_bavail < kBlocksOfLargeFile;
+        for (fsblkcnt_t left = room.f_bavail; grows_ && left > 0; --left)
+            if (::fallocate(ballast_.get(), 0, taken_, kBlockBytes) == 0) taken_ += kBlockBytes;
+        return;
+    }
     for (const off_t piece : {kBlockBytes << 10, kBlockBytes})
         while (::fallocate(ballast_.get(), 0, taken_, piece) == 0)
             taken_ += piece;

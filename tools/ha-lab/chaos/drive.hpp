@@ -27,6 +27,8 @@ class Drive {
     // A full drive takes back the room that has become free, as a program that goes on writing
     // does.
     void keep_full();
+    // From now on it takes back only odd blocks, and nothing once a large file has gone.
+    void take_only_crumbs() { takes_only_crumbs_ = true; }
     void hang(bool hangs);
     [[nodiscard]] bool hangs() const { return hangs_; }
 
@@ -39,6 +41,8 @@ class Drive {
     lab::Fd alive_;    // the guard waits until this is closed
     off_t taken_ = 0;
     pid_t guard_ = -1;
+    bool grows_ = false;
+    bool takes_only_crumbs_ = false;
     bool hangs_ = false;
 };
 

@@ -18,6 +18,15 @@ inline constexpr Parts kData = 1U << 2;
 inline constexpr Parts kVolume = 1U << 3;   // the data, and the driver's files beside it
 inline constexpr Parts kBallots = 1U << 4;  // of the witness
 
+// A node, all others, or both.
+struct Hosts {
+    unsigned node = 0;
+    bool itself = true;
+    bool others = true;
+
+    [[nodiscard]] bool include(unsigned one) const { return one == node ? itself : others; }
+};
+
 class Hands {
   public:
     enum class Wire { kService, kHeartbeat };
@@ -49,6 +58,22 @@ class Hands {
     virtual void attach_volume(unsigned node, bool attached) = 0;
     // The node reaches no other database, but clients and heartbeats reach it.
     virtual void block_replication(unsigned node, bool blocked) = 0;
+
+    // Sends SIGKILL to one process that serves a client.
+    virtual void kill_backend(unsigned node) = 0;
+
+    // Writes a large table, and leaves its pages to the next checkpoint or recovery.
+    virtual void load_database() = 0;
+    // `work` is a word of slow_files.hpp.
+    virtual void slow_down(Hosts hosts, const std::string& work, bool is_slow) = 0;
+    // The table grows until the data volumes are full, those of the others first. The WAL has room
+    // in its present file.
+    virtual void fill_with_table(Hosts hosts) = 0;
+    // The data volumes are full, and the WAL needs more.
+    virtual void fill_with_wal(Hosts hosts) = 0;
+    // A client tries until it succeeds. Nothing takes the table's room when that becomes free.
+    virtual void drop_table() = 0;
+    virtual void make_room_on_volumes() = 0;
 
     // If that was hb-master, the suite is cleaned up and started again, as systemd does it.
     virtual void kill(unsigned node, const std::string& daemon) = 0;

@@ -19,10 +19,12 @@ bool has_named(const Record& record, unsigned node, const Act& act) {
 std::string_view limit_of_waiting(const Record& record, const Act& act, const Round& round) {
     const Kind& kind = *act.step.kind;
     if (!kind.has(kBlocksData)) return {};
-    if (!kind.has(kHangsDisk)) return limit::kFullVolume;
+    const bool hits_primary =
+        had_service(record, kDataGroup, act.step.node, {act.span.from, act.span.from});
+    // A plain server refuses the writes too.
+    if (!kind.has(kHangsDisk)) return hits_primary ? limit::kFullVolume : "";
     // A primary whose state disk hangs too cannot store its promise to the replica.
-    const bool needs_arbiter = kind.has(kMovesAny) && had_service(record, kDataGroup, act.step.node,
-                                                                  {act.span.from, act.span.from});
+    const bool needs_arbiter = kind.has(kMovesAny) && hits_primary;
     return needs_arbiter && record.profile.nodes == 2 && !round.witness_counts ? limit::kPairWaits
                                                                                : "";
 }

@@ -13,20 +13,16 @@ Violations all_findings(const Record& record) {
         std::string_view name;
         Violations (*look_at)(const Record&);
     };
-    static constexpr std::array kJudges = {Judge{"two runs", judge_two_runs},
-                                           Judge{"no takeover", judge_takeovers},
-                                           Judge{"needless stop", judge_stops},
-                                           Judge{"no recovery", judge_recovery},
-                                           Judge{"exit code", judge_exit_codes},
-                                           Judge{"untrue status", judge_status},
-                                           Judge{"no answer", judge_answers},
-                                           Judge{"sick disk", judge_sick_disks},
-                                           Judge{"crash", judge_crashes},
-                                           Judge{"growth", judge_growth},
-                                           Judge{"lost commit", judge_commits},
-                                           Judge{"two primaries", judge_primaries},
-                                           Judge{"bare mount point", judge_mount_points},
-                                           Judge{"witness aside", judge_witness}};
+    static constexpr std::array kJudges = {
+        Judge{"two runs", judge_two_runs},       Judge{"no takeover", judge_takeovers},
+        Judge{"needless stop", judge_stops},     Judge{"no recovery", judge_recovery},
+        Judge{"exit code", judge_exit_codes},    Judge{"untrue status", judge_status},
+        Judge{"no answer", judge_answers},       Judge{"sick disk", judge_sick_disks},
+        Judge{"work killed", judge_slow_work},   Judge{"long pause", judge_pauses},
+        Judge{"no way out", judge_way_out},      Judge{"crash", judge_crashes},
+        Judge{"growth", judge_growth},           Judge{"lost commit", judge_commits},
+        Judge{"two primaries", judge_primaries}, Judge{"bare mount point", judge_mount_points},
+        Judge{"witness aside", judge_witness}};
     Violations all;
     for (const Judge& one : kJudges)
         for (const Violation& found : one.look_at(record))

@@ -70,6 +70,15 @@ struct Tally {
 // Nothing is copied to the place of a volume that is missing.
 [[nodiscard]] Violations judge_mount_points(const Record& record);
 
+// A recovery or checkpoint that advances is not ended, unless a ready replica takes over from the
+// recovery.
+[[nodiscard]] Violations judge_slow_work(const Record& record);
+// With nothing else amiss, writes wait neither for the checkpoint of a planned move nor for the
+// recovery of a crashed primary.
+[[nodiscard]] Violations judge_pauses(const Record& record);
+// With nothing else amiss, DROP TABLE gets through while data volumes are full, and writes follow.
+[[nodiscard]] Violations judge_way_out(const Record& record);
+
 // The node has answered, and names no problem but those that a whole cluster may have.
 [[nodiscard]] bool says_all_well(const Look& look);
 // In what the scene differs from a whole cluster at rest; empty: in nothing.

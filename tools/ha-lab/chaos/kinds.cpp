@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "tools/ha-lab/chaos/kind_rows.hpp"
+
 namespace hb::chaos {
 namespace {
 
@@ -23,18 +25,6 @@ bool changes_nodes(const Profile& profile) {
 
 bool is_routed(const Profile& profile) {
     return profile.is_routed;
-}
-
-bool has_database(const Profile& profile) {
-    return profile.has_database;
-}
-
-bool keeps_nodes(const Profile& profile) {
-    return !profile.changes_nodes;
-}
-
-bool keeps_nodes_with_database(const Profile& profile) {
-    return keeps_nodes(profile) && has_database(profile);
 }
 
 // The condition has the name of the kind.
@@ -83,7 +73,6 @@ constexpr Effects kOldState = kForgetsVotes | kLosesWitness | kRestartsSuites;
 constexpr Effects kOldFiles = kRevertsFiles | kRestartsSuites;
 
 const std::vector<std::string_view> kBackups = {kFirstBackup, kLatestBackup};
-const std::vector<Remedy> kCleanUp = {{"no-takeover", "cleanup"}, {"group-failed", "cleanup"}};
 
 const std::vector<Kind> kKinds = {
     // --- the network
@@ -434,53 +423,6 @@ const std::vector<Kind> kKinds = {
              h.boot(s.node);
          }},
 
-    // --- the database
-    {.name = "kill-database",
-     .weight = 4,
-     .fits = has_database,
-     .effects = kMovesGroup | kBreaksService | kCutsReplication,
-     .choices = {"postgres", "postgres", "hb-postgresql"},
-     .group = kDataGroup,
-     .told = "every {choice} of {node} is killed",
-     .begin = [](Hands& h, const Step& s) { h.kill(s.node, s.choice); },
-     .remedies = kCleanUp},
-    {.name = "replication-blocked",
-     .weight = 4,
-     .fits = has_database,
-     .effects = kCutsReplication,
-     .length = Length::kAny,
-     .occupies = "the replication of {node}",
-     .told = "the firewall of {node} keeps it from the other databases",
-     .begin = [](Hands& h, const Step& s) { h.block_replication(s.node, true); },
-     .told_repair = "{node} reaches the other databases again",
-     .repair = [](Hands& h, const Step& s) { h.block_replication(s.node, false); }},
-    {.name = "data-rebuild",
-     .fits = has_database,
-     .effects = kDiscardsCopy,
-     .group = kDataGroup,
-     .aim = Aim::kStandby,
-     .command = "data rebuild {group} --yes"},
-    {.name = "data-restart",
-     .since = kVersionWithSelfTests,
-     .weight = 3,
-     .fits = has_database,
-     .effects = kCutsReplication,
-     .group = kDataGroup,
-     .command = "data restart {group} --timeout 40",
-     .claim = Claim::kDataRestarted},
-    {.name = "data-restore",
-     .since = kVersionWithSelfTests,
-     .weight = 3,
-     .fits = keeps_nodes_with_database,
-     .effects = kRestoresBackup | kMovesGroup | kMaintains,
-     .choices = {kLatestBackup},
-     .restores = kData,
-     .group = kDataGroup,
-     .aim = Aim::kOwner,
-     .command = "data restore {group} --yes --timeout 40 /etc/fetch-backup",
-     .claim = Claim::kDataRestored,
-     .remedies = {{"maintenance", "maintenance off"}}},
-
     // --- BGP
     {.name = "bgp-shutdown",
      .weight = 5,
@@ -537,7 +479,7 @@ const std::vector<Kind> kKinds = {
      .begin = begin_condition,
      .told_repair = "stops on {node} are quick again",
      .repair = end_condition,
-     .remedies = {{"stop-too-slow", "cleanup"}}},
+     .remedies = {{"stop-too-slow", kCleanup}}},
     {.name = "start-fails",
      .weight = 1,
      .effects = kBreaksService,
@@ -754,12 +696,17 @@ const std::vector<Kind> kKinds = {
 }  // namespace
 
 const std::vector<Kind>& kinds() {
-    return kKinds;
+    static const std::vector<Kind> all = [] {
+        std::vector<Kind> rows = database_kinds();
+        rows.insert(rows.begin(), kKinds.begin(), kKinds.end());
+        return rows;
+    }();
+    return all;
 }
 
 const Kind* find_kind(std::string_view name) {
-    const auto found = std::ranges::find(kKinds, name, &Kind::name);
-    return found == kKinds.end() ? nullptr : &*found;
+    const auto found = std::ranges::find(kinds(), name, &Kind::name);
+    return found == kinds().end() ? nullptr : &*found;
 }
 
 unsigned Step::desk() const {

@@ -55,6 +55,12 @@ inline constexpr Effects kReplacesHost = 1ULL << 33;
 inline constexpr Effects kRestoresBackup = 1ULL << 34;  // of the database, as the admin wants it
 // The manual attaches conditions to these commands, so a round is built around one of them.
 inline constexpr Effects kIsRescue = kDeclaresLost | kReplacesHost | kRestoresBackup;
+inline constexpr Effects kSlowsData = 1ULL << 35;  // recoveries or checkpoints take long
+inline constexpr Effects kOutgrowsVolume = 1ULL << 36;
+// These need a database that takes writes, so a round begins with one of them.
+inline constexpr Effects kIsStrain = kSlowsData | kOutgrowsVolume;
+inline constexpr Effects kNeedsBlackout = 1ULL << 37;  // it shows when all nodes have lost power
+inline constexpr Effects kOnlyFollows = 1ULL << 38;    // it is brought, and never drawn
 
 // The choices of a step that restores: the backup from before the first round, or before its own.
 inline constexpr std::string_view kFirstBackup = "first";
@@ -81,7 +87,7 @@ enum class Claim {
 };
 
 // How long a step lasts until its repair.
-enum class Length { kNone, kMoment, kAny, kLong, kSickness };
+enum class Length { kNone, kMoment, kAny, kLong, kSickness, kStrain };
 
 // Which node a step needs, in relation to its group at the beginning of the round.
 enum class Aim { kAnyNode, kOwner, kStandby };
@@ -91,6 +97,8 @@ struct Remedy {
     std::string_view problem;  // an id of `hactl status --json`
     std::string_view command;  // given on the node that names the problem
 };
+
+inline constexpr std::string_view kCleanup = "cleanup";
 
 struct Kind;
 
@@ -128,7 +136,7 @@ struct Kind {
     std::vector<std::string_view> choices;
     Parts restores = 0;        // from the backup that the choice names
     std::string_view group;    // empty: any
-    std::string_view brings;   // a kind that follows at once, since this one shows only then
+    std::string_view brings;   // the kind that has to follow for this one to show; may be {choice}
     Aim aim = Aim::kAnyNode;   // elsewhere it does nothing, or is refused
     std::string_view problem;  // the id by which the status has to name it
 

@@ -16,6 +16,6 @@ inline constexpr std::string_view kForgottenVote = "two primaries: restored vote
 inline constexpr std::string_view kLastCopy = "commits: last copy erased or given up";
 inline constexpr std::string_view kUnsaved = "commits: rewound after a rollback";
 inline constexpr std::string_view kPairWaits = "writes wait: pair without a witness";
-inline constexpr std::string_view kFullVolume = "writes wait: full data volume";
+inline constexpr std::string_view kFullVolume = "writes fail: full volume of the primary";
 
 }  // namespace hb::chaos::limit

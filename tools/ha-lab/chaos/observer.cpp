@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "daemons/hb-master/state/generation_store.hpp"
+#include "tools/ha-lab/chaos/advice.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
 
 namespace hb::chaos {
@@ -45,8 +46,11 @@ void read_status(const nlohmann::json& status, Look& look) {
         if (group.at("state").get<std::string>() != "running") continue;
         look.running[name] = node_number(group.at("owner"));
     }
-    for (const nlohmann::json& problem : status.at("problems"))
+    for (const nlohmann::json& problem : status.at("problems")) {
         look.problems.insert(problem.at("id").get<std::string>());
+        for (const Advice& advice : read_advice(problem.value("remedy", "")))
+            look.advice.push_back(advice);
+    }
 }
 
 // A process that ends meanwhile has no figures.

@@ -19,6 +19,7 @@ enum class Style { kMixed, kGentle, kSingle };
 Theme draw_theme(std::uint64_t seed) {
     const std::uint64_t lot = sim::Prng(~seed).below(100);
     if (lot >= 85) return Theme::kRescue;
+    if (lot >= 70) return Theme::kStrain;
     return lot < 12 ? Theme::kCut : lot < 32 ? Theme::kRollback : Theme::kPlain;
 }
 
@@ -29,6 +30,8 @@ class RoundPlanner {
         const std::uint64_t lot = prng_.below(100);
         style_ = lot < 12 ? Style::kSingle : lot < 28 ? Style::kGentle : Style::kMixed;
         if (theme_ == Theme::kRescue && profile.changes_nodes) theme_ = Theme::kPlain;
+        if (theme_ == Theme::kStrain && (profile.changes_nodes || !profile.has_database))
+            theme_ = Theme::kPlain;
         if (theme_ != Theme::kPlain) style_ = Style::kMixed;
         focus_ = any_node();
         desk_ = any_node();
@@ -53,6 +56,10 @@ class RoundPlanner {
             add_rescue(kind, 0);
             return steps_;
         }
+        if (kind.has(kIsStrain)) {
+            add_strain(kind, 0);
+            return steps_;
+        }
         Step step = make_step(kind, 0s);
         step.aim = kind.aim;
         if (kind.has(kIsTakenOver)) step.lasts = takeover_limit(profile_) + 500ms;
@@ -69,6 +76,11 @@ class RoundPlanner {
         if (theme_ == Theme::kRescue) {
             const Kind& kind = draw_kind(0, kIsRescue);
             add_rescue(kind, prng_.between(1, 3));
+        }
+        if (theme_ == Theme::kStrain) {
+            // Other faults excuse most of what a strain does, so it is often alone.
+            const Kind& kind = draw_kind(0, kIsStrain);
+            add_strain(kind, prng_.chance(500) ? 0 : prng_.between(1, 3));
         }
         if (theme_ == Theme::kCut) add_cut_and_fault();
         if (theme_ == Theme::kRollback) add_rollback();
@@ -117,6 +129,25 @@ class RoundPlanner {
         if (kind.has(kRestoresBackup)) step.at = kDeadtime;
         steps_.push_back(step);
         add_at_random(faults, step.at + between(kDeadtime / 2, 3 * kDeadtime));
+    }
+
+    void add_strain(const Kind& kind, std::int64_t faults) {
+        Step step = make_step(kind, 0s);
+        step.aim = kind.aim;
+        steps_.push_back(step);
+        // The replica has time to replay what the strain has written.
+        const Time soon = between(kDeadtime / 2, kDeadtime);
+        if (kind.has(kNeedsBlackout))
+            for (unsigned node = 1; node <= profile_.nodes; ++node)
+                add_outage(node, soon, soon + between(100ms, kDeadtime));
+        if (!kind.brings.empty()) {
+            step.kind = find_kind(step.fill(kind.brings));
+            step.at = kind.has(kOutgrowsVolume) ? between(100ms, 4 * kDeadtime) : soon;
+            step.lasts = step.kind->length == Length::kNone ? 0s : step.lasts + kDeadtime;
+            step.choice.clear();
+            steps_.push_back(step);
+        }
+        add_at_random(faults, between(soon, kLastBeginning));
     }
 
     // As the manual asks, the host is off, and is switched on only when it can reach the others.
@@ -193,7 +224,12 @@ class RoundPlanner {
     unsigned any_node() { return 1 + static_cast<unsigned>(prng_.below(profile_.nodes)); }
 
     [[nodiscard]] bool allows(const Kind& kind) const {
-        if (kind.has(kChangesNodes)) return false;
+        if (kind.has(kChangesNodes | kOnlyFollows)) return false;
+        // The node of a step with an aim is not known yet, so it occupies that thing on every node.
+        if (!kind.occupies.empty() && std::ranges::any_of(steps_, [&](const Step& step) {
+                return step.aim != Aim::kAnyNode && step.kind->occupies == kind.occupies;
+            }))
+            return false;
         // After a rollback it may be the last copy, and the admin looks before he discards that.
         if (kind.has(kDiscardsCopy) && theme_ == Theme::kRollback) return false;
         // The lab could not write a backup to such a disk.
@@ -214,7 +250,8 @@ class RoundPlanner {
         std::uint64_t highest = 0;
         for (const Kind& kind : kinds()) {
             if (!allows(kind) || (kind.effects & needed) != needed) continue;
-            if (subject == 0 ? kind.has(kTouchesDisk | kIsRescue) : !kind.has(subject)) continue;
+            if (subject == 0 ? kind.has(kTouchesDisk | kIsRescue | kIsStrain) : !kind.has(subject))
+                continue;
             std::uint64_t seed = salt;
             for (const char letter : kind.name)
                 seed = seed * 131 + static_cast<unsigned char>(letter);
@@ -243,6 +280,7 @@ class RoundPlanner {
         if (length == Length::kNone) return 0s;
         if (length == Length::kMoment) return between(5ms, 400ms);
         if (length == Length::kSickness) return between(kSickTimeout / 2, 5 * kSickTimeout / 2);
+        if (length == Length::kStrain) return kStrainTime;
         if (length == Length::kLong || lot < 60)
             return between(until_taken_over, until_taken_over + 3s);
         return lot < 80 ? between(50ms, kDeadtime) : between(kDeadtime, until_taken_over);

@@ -20,6 +20,7 @@ enum class Theme {
     kCut,       // a cut of any length, and a second fault right after its repair
     kRollback,  // a disk goes back or is missing, most often while the other nodes are away too
     kRescue,    // the admin gives a host up, replaces it, or restores the database, among faults
+    kStrain,    // the database is large or full, alone or among faults
 };
 
 struct Plan {

@@ -245,7 +245,11 @@ class Player {
         record_.commands = admin_.commands();
         record_.stalls = stalls_.stalls();
         record_.erasures = stage_.erasures();
-        if (stage_.database() != nullptr) record_.commits = stage_.database()->commits();
+        if (const Database* const database = stage_.database()) {
+            record_.commits = database->commits();
+            record_.works = database->works();
+            record_.drops = database->drops();
+        }
         history_.violations = judge(record_);
     }
 

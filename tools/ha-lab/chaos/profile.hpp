@@ -66,6 +66,13 @@ inline constexpr Time kHandover = 2s;
 // These are shorter than the defaults, so that a round takes seconds and not minutes.
 inline constexpr Time kSickTimeout = 9s;
 inline constexpr Time kFailbackDelay = 3s;
+// The time limit for a start or a stop of the database, and the length of a strain, which exceeds
+// it even if the hosts have to boot first.
+inline constexpr Time kDataTimeout = 15s;
+inline constexpr Time kStrainTime = kDataTimeout + 12s;
+// Beside a ready replica, slow work holds no commit up for longer. Most of it is for a busy
+// machine.
+inline constexpr Time kLongestPause = 10s;
 // The longest stop for which docs/reference/promises.md says "never" of a node that is cut off.
 inline constexpr Time kLongestSafeStop = kDeadtime / 4 + kHandover;
 // The groups of a lost node run elsewhere after this time. Half of it is for a busy machine. A

@@ -49,6 +49,14 @@ struct Commit {
 };
 using Numbers = std::set<long>;  // of commits
 
+// A slow recovery or checkpoint, for as long as it advanced.
+struct Work {
+    unsigned node = 0;
+    bool is_recovery = false;
+    Span span;
+    bool was_killed = false;
+};
+
 // A fault or an admin, and not the suite, has done away with a copy of the data.
 struct Erasure {
     Time at{};
@@ -87,6 +95,12 @@ struct DataLook {
     bool all_follow = true;  // each other copy is good, and a replica
 };
 
+// A command that the remedy of a problem names.
+struct Advice {
+    std::string words;  // the arguments of hactl
+    unsigned node = 0;  // 0: the remedy leaves that to the admin
+};
+
 // One answer of `hactl status --json`.
 struct Look {
     unsigned node = 0;
@@ -102,6 +116,7 @@ struct Look {
     std::optional<DataLook> data;
     std::set<std::string> stopped;  // by an admin
     bool is_due = true;  // the suite runs there, and the lab is not stopping or freezing it
+    std::vector<Advice> advice = {};
 };
 
 // The whole cluster at one time.
@@ -158,6 +173,8 @@ struct Record {
     std::vector<Span> stalls;  // in which the machine did not run a small program in time
     std::vector<Commit> commits;
     std::vector<Erasure> erasures;
+    std::vector<Work> works;
+    std::vector<Span> drops;  // of the large table, from the first try until the acknowledgement
 };
 
 }  // namespace hb::chaos

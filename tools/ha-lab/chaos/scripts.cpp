@@ -66,6 +66,12 @@ Plan cut_during_start() {
                                   scripted("all-cables", 2, 2s, 10s, "kept")}});
 }
 
+// node1 is the primary. The strain lasts longer than the time limit of a start or a stop.
+Plan strain(std::string_view kind, std::string_view choice, Steps then) {
+    then.insert(then.begin(), scripted(kind, 1, 0s, kStrainTime, choice));
+    return plan_of(kWitnessed.with_database(), {then});
+}
+
 }  // namespace
 
 const std::vector<Script>& scripts() {
@@ -75,7 +81,16 @@ const std::vector<Script>& scripts() {
         {"missing-volume", "aea21af0", "bare mount point", missing_volume()},
         {"restored-replica", "aea21af0", "lost commit", restored_replica()},
         {"second-cut", "e360721", "two runs", second_cut()},
-        {"cut-during-start", "e360721", "two runs", cut_during_start()}};
+        {"cut-during-start", "e360721", "two runs", cut_during_start()},
+        {"long-recovery", "942283ed", "work killed",
+         strain("slow-recovery", {},
+                {scripted("power-off", 1, 2s, 3s), scripted("power-off", 2, 2s, 3s)})},
+        {"long-checkpoint", "942283ed", "long pause",
+         strain("slow-checkpoint", "move", {scripted("move", 1, 2s, 2s)})},
+        {"killed-backend", "942283ed", "long pause",
+         strain("slow-crash", {}, {scripted("kill-backend", 1, 2s, 2s)})},
+        {"full-volumes", "942283ed", "no way out",
+         strain("table-fills-volume", "all nodes", {scripted("drop-table", 1, 5s, 5s)})}};
     return all;
 }
 

@@ -64,6 +64,9 @@ std::string edited_ha_cf(lab::Cluster& cluster, const Plan& plan, const Programs
         for (const lab::Cable cable : {lab::Cable::kService, lab::Cable::kHeartbeat})
             text += fmt::format("ucast {} {}  # node{}\n", lab::interface_name(cable),
                                 cluster.node(kGuest).address(cable), kGuest);
+    if (plan.profile.has_database && programs.are_at_least(kVersionWithSelfTests))
+        for (const char* action : {"start", "stop"})
+            text += fmt::format("agent_timeout {} {}ms Replicated\n", action, kDataTimeout.count());
     if (programs.are_at_least(kVersionWithSelfTests))
         text += fmt::format("files {} {} test='test ! -e {}' reload=true\n", kFilesGroup,
                             kSiteDirectory, kSiteMistake);

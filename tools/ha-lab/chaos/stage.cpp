@@ -9,6 +9,8 @@
 
 #include "common/model/routing.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
+#include "tools/ha-lab/chaos/slow_files.hpp"
+#include "tools/ha-lab/lab/backends.hpp"
 
 namespace hb::chaos {
 namespace {
@@ -376,6 +378,42 @@ void Stage::restore(unsigned n, Parts parts, const std::string& backup) {
 void Stage::copy_files(unsigned from, unsigned to) {
     for (const std::string path : kConfigurationFiles)
         node(to).write_file(path, node(from).read_file(path), path.ends_with("keys") ? 0600 : 0644);
+}
+
+// --- the database --------------------------------------------------------------------------------
+
+void Stage::kill_backend(unsigned n) {
+    has_missed_ = !is_awake(n) || !lab::kill_backend(node(n));
+}
+
+void Stage::slow_down(Hosts hosts, const std::string& work, bool is_slow) {
+    for (unsigned n = 1; n <= lab_.size(); ++n)
+        if (hosts.include(n)) node(n).write_file(kSlowConditions + work, is_slow ? "yes\n" : "");
+}
+
+void Stage::fill_volumes(Hosts hosts, bool full) {
+    for (unsigned n = 1; n <= lab_.size(); ++n)
+        if (hosts.include(n)) fill_disk(n, kVolume, full);
+}
+
+// A replica dies of the last rows, and the primary is full before it has heard of that.
+void Stage::fill_with_table(Hosts hosts) {
+    const bool is_loaded = database_->load() && database_->begin_wal_file();
+    fill_volumes({.node = hosts.node, .itself = false, .others = hosts.others}, true);
+    has_missed_ = !is_loaded || !database_->grow_table();
+    fill_volumes({.node = hosts.node, .itself = hosts.itself, .others = false}, true);
+}
+
+void Stage::fill_with_wal(Hosts hosts) {
+    fill_volumes(hosts, true);
+    // Only a primary with room gets through that.
+    has_missed_ = database_->write_much_wal() == hosts.itself;
+}
+
+void Stage::drop_table() {
+    for (unsigned n = 1; n <= lab_.size(); ++n)
+        disks_.drive(n, kVolume).take_only_crumbs();
+    database_->drop_table();
 }
 
 // --- behind the suite's back ---------------------------------------------------------------------

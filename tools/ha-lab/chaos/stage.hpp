@@ -81,6 +81,13 @@ class Stage final : public Hands {
         hosts_.at(node).has_volume = attached;
     }
     void block_replication(unsigned node, bool blocked) override;
+    void kill_backend(unsigned node) override;
+    void load_database() override { has_missed_ = !database_->load(); }
+    void slow_down(Hosts hosts, const std::string& work, bool is_slow) override;
+    void fill_with_table(Hosts hosts) override;
+    void fill_with_wal(Hosts hosts) override;
+    void drop_table() override;
+    void make_room_on_volumes() override { fill_volumes({}, false); }
     void kill(unsigned node, const std::string& daemon) override;
     void kill_everything(unsigned node) override;
     void stop_suite(unsigned node) override;
@@ -122,6 +129,7 @@ class Stage final : public Hands {
     void supervise(unsigned node, std::vector<Death>& deaths);
     void start(unsigned node);
     void start_routing();
+    void fill_volumes(Hosts hosts, bool full);
     [[nodiscard]] bool is_configured(unsigned node);
 
     const Clock& clock_;

@@ -41,6 +41,15 @@ void tell_run(const Run& run, std::vector<Remark>& lines) {
     tell(run.span.until, run.stop_began == kNever ? "has lost" : "has stopped");
 }
 
+void tell_work(const Work& work, std::vector<Remark>& lines) {
+    if (work.span.until - work.span.from < 1s) return;
+    const std::string what = fmt::format("    a slow {} on node{}",
+                                         work.is_recovery ? "recovery" : "checkpoint", work.node);
+    lines.push_back({work.span.from, what + " begins"});
+    lines.push_back(
+        {work.span.until, what + (work.was_killed ? " is killed" : " is slow no more")});
+}
+
 // One line for the first and one for the last commit of each primary.
 void tell_primaries(const Record& record, std::vector<Remark>& lines) {
     std::map<std::string, std::pair<const Commit*, const Commit*>> terms;
@@ -86,6 +95,10 @@ std::string tell_history(const Record& record, const Violations& violations) {
     for (const Run& run : record.runs)
         tell_run(run, lines);
     tell_primaries(record, lines);
+    for (const Work& work : record.works)
+        tell_work(work, lines);
+    for (const Span& drop : record.drops)
+        lines.push_back({drop.until, "    DROP TABLE is acknowledged"});
     for (const Command& command : record.commands) {
         if (command.is_tidying)
             lines.push_back({command.span.from,

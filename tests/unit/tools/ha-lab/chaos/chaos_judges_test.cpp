@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tools/ha-lab/chaos/advice.hpp"
 #include "tools/ha-lab/chaos/circumstances.hpp"
 #include "tools/ha-lab/chaos/coverage.hpp"
 #include "tools/ha-lab/chaos/judges.hpp"
@@ -207,11 +208,88 @@ TEST(ChaosJudges, every_node_names_a_sick_disk) {
     EXPECT_EQ(c.verdict(), "");
 }
 
-TEST(ChaosJudges, writes_may_wait_for_a_full_volume_but_not_for_one_that_hangs) {
+TEST(ChaosJudges, only_a_full_volume_of_the_primary_excuses_missing_writes) {
     const Case c(kWithWitness.with_database());
     EXPECT_EQ(Case(c).did("volume-hangs", 1, {12s, 40s}).verdict(), "sick disk");
     EXPECT_THAT(limits_met(Case(c).did("volume-full", 1, {12s, 40s}).record),
                 ::testing::ElementsAre(limit::kFullVolume));
+    EXPECT_EQ(Case(c).did("volume-full", 2, {12s, 40s}).verdict(), "sick disk");
+}
+
+// The strain lasts from 12 s to 39 s. A commit passes each second, but for the pause.
+Case strained(const char* strain, const char* follower, Span pause, unsigned successor = 2) {
+    Case c(kWithWitness.with_database());
+    c.did(strain, 1, {12s, 39s}).record.acts[0].step.choice = follower;
+    c.did(follower, 1, {14s, 14s});
+    for (Time at = 10s; at < 60s; at += 1s) {
+        if (at > pause.from && at < pause.until) continue;
+        const bool is_later = at > pause.from;
+        c.record.commits.push_back(
+            {at / 1s, is_later ? successor : 1, is_later ? "second" : "first", {at, at}});
+    }
+    return c;
+}
+
+TEST(ChaosJudges, writes_do_not_wait_for_slow_work_beside_a_ready_replica) {
+    for (const auto& [strain, follower] :
+         {std::pair{"slow-checkpoint", "move"}, std::pair{"slow-crash", "kill-backend"}}) {
+        SCOPED_TRACE(strain);
+        EXPECT_EQ(strained(strain, follower, {14s, 19s}).verdict(), "");
+        const Case waits = strained(strain, follower, {14s, 30s});
+        EXPECT_EQ(waits.verdict(), "long pause");
+        EXPECT_EQ(Case(waits).did("replication-blocked", 2, {15s, 20s}).verdict(), "");
+        EXPECT_EQ(Case(waits).stalled({15s, 20s}).verdict(), "");
+    }
+}
+
+TEST(ChaosJudges, work_that_advances_is_ended_only_by_a_fault_or_for_a_ready_replica) {
+    const auto after_blackout = [](std::vector<Work> works, unsigned successor) {
+        Case c = strained("slow-recovery", "power-off", {14s, 35s}, successor);
+        c.did("power-off", 2, {14s, 15s}).record.works = std::move(works);
+        return c;
+    };
+    const Work killed{.node = 1, .is_recovery = true, .span = {17s, 32s}, .was_killed = true};
+    EXPECT_EQ(after_blackout({{1, true, {17s, 34s}, false}}, 1).verdict(), "");
+    EXPECT_EQ(after_blackout({killed}, 1).verdict(), "work killed");
+    EXPECT_EQ(after_blackout({killed}, 1).did("kill-database", 1, {32s, 32s}).verdict(), "");
+    EXPECT_EQ(after_blackout({killed}, 2).verdict(), "");
+    EXPECT_EQ(after_blackout({killed, {2, true, {17s, 34s}, false}}, 2).verdict(), "work killed");
+
+    Case move = strained("slow-checkpoint", "move", {29s, 31s});
+    move.record.works = {{1, false, {14s, 29s}, true}};
+    EXPECT_EQ(move.verdict(), "work killed");
+}
+
+TEST(ChaosJudges, dropping_a_table_is_the_way_out_of_a_full_volume) {
+    const auto with = [](Time dropped, Time writes) {
+        Case c = strained("table-fills-volume", "drop-table", {12s, writes}, 1);
+        c.record.drops = {{14s, dropped}};
+        return c.verdict();
+    };
+    EXPECT_EQ(with(20s, 21s), "");
+    EXPECT_EQ(with(40s, 41s), "no way out");
+    EXPECT_EQ(with(kNever, 21s), "no way out");
+    EXPECT_EQ(with(20s, 41s), "no way out");
+}
+
+TEST(ChaosAdvice, a_command_is_advised_only_where_a_remedy_names_it) {
+    const auto nodes_for = [](const char* words, const char* remedy) {
+        Scene scene = scene_at_rest(2);
+        scene.looks[0].advice = read_advice(remedy);
+        std::vector<unsigned> nodes;
+        for (const unsigned node : {1U, 2U})
+            if (is_advised(scene, words, node)) nodes.push_back(node);
+        return nodes;
+    };
+    using ::testing::ElementsAre;
+    EXPECT_THAT(nodes_for("cleanup", "repair the cause"), ElementsAre());
+    EXPECT_THAT(nodes_for("cleanup", "run 'hactl cleanup web --node node2'"), ElementsAre(2));
+    EXPECT_THAT(nodes_for("cleanup", "run 'hactl cleanup web' on node1."), ElementsAre(1));
+    const char* const both =
+        "run 'hactl data force web' on the node that you want, then 'hactl data rebuild web' on "
+        "node2";
+    EXPECT_THAT(nodes_for("data force", both), ElementsAre(1, 2));
+    EXPECT_THAT(nodes_for("data rebuild", both), ElementsAre(2));
 }
 
 TEST(ChaosJudges, a_stalled_round_never_passes) {

@@ -7,6 +7,7 @@
 #include "tools/ha-lab/chaos/plan.hpp"
 #include "tools/ha-lab/chaos/scripts.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
+#include "tools/ha-lab/chaos/slow_work.hpp"
 #include "tools/ha-lab/chaos/story.hpp"
 
 namespace hb::chaos {
@@ -25,7 +26,9 @@ TEST(ChaosKinds, every_row_is_complete) {
         EXPECT_EQ(ends, kind.length != Length::kNone);
         EXPECT_EQ(ends, !step.ending().empty());
         EXPECT_TRUE(kind.repair == nullptr || !kind.occupies.empty());
-        for (const std::string_view name : {kind.brings, kind.taken_back_by})
+        for (const std::string_view name : kind.brings == "{choice}"
+                                               ? kind.choices
+                                               : std::vector{kind.brings, kind.taken_back_by})
             EXPECT_TRUE(name.empty() || find_kind(name) != nullptr);
     }
 }
@@ -110,6 +113,19 @@ TEST(ChaosPlan, a_lost_host_is_off_and_returns_after_all_other_repairs) {
     }
 }
 
+TEST(ChaosPlan, a_strain_meets_a_cluster_at_rest_and_no_other_sick_disk_if_it_fills_one) {
+    const auto harms_disk_of_node = [](const Step& step) {
+        return step.kind->has(kHarmsDisk) && !step.kind->has(kLosesWitness);
+    };
+    for (const auto& round :
+         make_plan(kProfiles[2].with_database(), 1, kRounds, Theme::kStrain).rounds) {
+        const Kind& kind = *round.front().kind;
+        ASSERT_TRUE(kind.has(kIsStrain));
+        EXPECT_TRUE(!kind.has(kSlowsData) || round.front().lasts > kDataTimeout);
+        EXPECT_TRUE(!kind.has(kHarmsDisk) || std::ranges::count_if(round, harms_disk_of_node) == 1);
+    }
+}
+
 TEST(ChaosPlan, any_kind_can_come_first) {
     const Plan plan = make_plan(kProfiles.back().with_database(), 1, 1);
     for (const Kind& kind : kinds()) {
@@ -148,6 +164,23 @@ TEST(ChaosDiary, tells_from_when_until_when_the_service_ran) {
     EXPECT_EQ(runs[1].span.until.count(), 5007);
     EXPECT_TRUE(runs[1].stop_began == kNever);
     EXPECT_TRUE(runs[2].span.until == kNever);
+}
+
+TEST(ChaosDiary, tells_whether_slow_work_was_killed) {
+    const auto killed = [](const std::string& ending) {
+        std::vector<bool> all;
+        for (const Work& work :
+             read_work_diary("5000 7 recovery pauses\n5080 7 recovery goes-on\n" + ending, 1, 4s))
+            all.push_back(work.was_killed);
+        return all;
+    };
+    using ::testing::ElementsAre;
+    EXPECT_THAT(killed(""), ElementsAre(false));
+    EXPECT_THAT(killed("5081 7 recovery pauses\n"), ElementsAre(true));
+    EXPECT_THAT(killed("5081 7 recovery quits\n"), ElementsAre(true));
+    EXPECT_THAT(killed("9000 7 recovery quits\n"), ElementsAre(false));
+    EXPECT_THAT(killed("9000 7 recovery pauses\n"), ElementsAre(false, true));
+    EXPECT_THAT(killed("5081 8 checkpoint pauses\n"), ElementsAre(false, true));
 }
 
 }  // namespace

@@ -23,7 +23,8 @@
 //     ha_suite, other       median, values, error, and the commits `acknowledged` and `lost`;
 //                           `other` is null if it is not installed here
 //     ratio, promised       of the two medians; `more_is_better` says which way the promise goes;
-//                           `promised` is 0 if the other is a release (--beside)
+//                           `promised` is 0 if the other is a release (--beside), but for the idle
+//                           database beside 0.3.0
 #pragma once
 
 #include <string>

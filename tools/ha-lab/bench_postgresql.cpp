@@ -1,6 +1,8 @@
 // Replicated PostgreSQL: the time without writes beside Patroni's, and the throughput beside
 // synchronous replication that is set up by hand. With --beside, a release takes the place of both.
-// The disks of the lab are memory for all of them, except in the rows about a busy database.
+// Only a release is measured beside an idle database.
+//
+// The disks of the lab are memory in the rows that begin with "postgresql", and ext4 in the others.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/sysmacros.h>
@@ -8,6 +10,7 @@
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <map>
 #include <memory>
 #include <optional>
@@ -16,6 +19,8 @@
 #include <utility>
 
 #include "tools/ha-lab/bench_table.hpp"
+#include "tools/ha-lab/chaos/programs.hpp"
+#include "tools/ha-lab/lab/backends.hpp"
 #include "tools/ha-lab/lab/loop_device.hpp"
 #include "tools/ha-lab/lab/replicated_postgresql.hpp"
 #include "tools/ha-lab/lab/sql_session.hpp"
@@ -29,21 +34,35 @@ constexpr CommitWriters::Pace kBenchPace = {.between_commits = 10ms, .before_ret
 constexpr Duration kCalmBeforeFault = 3s;
 constexpr Duration kWritesAfterFault = 1s;
 constexpr Duration kLoadBeforeFault = 10s;
+constexpr unsigned kPagesOfGigabyte = 131'072;
+// What a start leaves to be done is not rest.
+constexpr Duration kCalmBeforeIdle = 30s;
+
+enum class DatabaseEvent : std::uint8_t { kPrimaryDies, kReplicaDies, kPlannedMove, kBackendDies };
+enum class DatabaseSize : std::uint8_t { kSmallInMemory, kIdleOnDisk, kLargeOnDisk, kChangedPages };
 
 // The tests make their databases small. These are PostgreSQL's defaults, but for wal_keep_size.
-constexpr const char* kUsualSettings = R"(
-max_connections = 100
-shared_buffers = 128MB
-min_wal_size = 80MB
-max_wal_size = 1GB
-wal_keep_size = 256MB
-autovacuum = on
-)";
+Patroni::Settings settings_for(DatabaseSize size) {
+    Patroni::Settings all = {{"max_connections", "100"}, {"shared_buffers", "128MB"},
+                             {"min_wal_size", "80MB"},   {"max_wal_size", "1GB"},
+                             {"wal_keep_size", "256MB"}, {"autovacuum", "on"}};
+    if (size != DatabaseSize::kChangedPages) return all;
+    // Nothing writes the changed pages before the event, and a rewind finds its WAL.
+    all["shared_buffers"] = "1280MB";
+    all["max_wal_size"] = "4GB";
+    all["checkpoint_timeout"] = "30min";
+    all["wal_keep_size"] = "1536MB";
+    return all;
+}
 
-enum class DatabaseEvent : std::uint8_t { kPrimaryDies, kReplicaDies, kPlannedMove };
-enum class DatabaseSize : std::uint8_t { kSmallInMemory, kLargeOnDisk };
+std::string settings_text_for(DatabaseSize size) {
+    std::string text;
+    for (const auto& [name, value] : settings_for(size))
+        text += fmt::format("{} = {}\n", name, value);
+    return text;
+}
 
-// For a large database, each node gets an ext4 in a file on this machine's disk.
+// Unless the database is in memory, each node gets an ext4 in a file on this machine's disk.
 class DatabaseDisks {
   public:
     DatabaseDisks(DatabaseSize size, std::string mount_point)
@@ -62,10 +81,25 @@ class DatabaseDisks {
         const CommandResult mounted = node.run(
             {"sh", "-ec",
              fmt::format("mkdir -p {0} /run/disk; mount -t tmpfs none /run/disk; mknod /run/disk/d "
-                         "b {1} {2}; mount /run/disk/d {0}; chown postgres {0}",
+                         "b {1} {2}; mount -o noinit_itable /run/disk/d {0}; chown postgres {0}",
                          mount_point_, major(disk->number()), minor(disk->number()))},
             ReplicatedPostgresql::kGenerous);
         if (mounted.exit_code != 0) throw LabError("the disk cannot be mounted: " + mounted.err);
+    }
+
+    // The requests that the devices have completed, with those of ext4's journal.
+    [[nodiscard]] double writes() const {
+        constexpr int kFieldOfWrites = 5;
+        double sum = 0;
+        for (const auto& [node, disk] : disks_) {
+            std::ifstream stat(fmt::format("/sys/dev/block/{}:{}/stat", major(disk->number()),
+                                           minor(disk->number())));
+            double field = 0;
+            for (int n = 0; n < kFieldOfWrites; ++n)
+                if (!(stat >> field)) throw LabError("no statistics of " + disk->path());
+            sum += field;
+        }
+        return sum;
     }
 
   private:
@@ -99,17 +133,32 @@ class ManagedDatabase {
     virtual bool was_reachable(const AcknowledgedCommit& commit) = 0;
 };
 
+// An idle pair has the timers that `hactl init` writes.
+ClusterConfig cluster_for(DatabaseSize size) {
+    ClusterConfig config = ReplicatedPostgresql::config(Arbiter::kWitness);
+    if (size != DatabaseSize::kIdleOnDisk) return config;
+    config.deadtime = "5s";
+    config.initdead = "12s";
+    return config;
+}
+
 class SuiteDatabase final : public ManagedDatabase {
   public:
     explicit SuiteDatabase(const LabOptions& options,
                            DatabaseSize size = DatabaseSize::kSmallInMemory)
         : disks_(size, ReplicatedPostgresql::kDisk),
           lab_(options),
-          cluster_(lab_, ReplicatedPostgresql::config(Arbiter::kWitness)),
+          cluster_(lab_, cluster_for(size)),
           database_(cluster_, Arbiter::kWitness) {
-        for (const unsigned n : {1U, 2U})
+        for (const unsigned n : {1U, 2U}) {
             disks_.mount(lab_.node(n));
-        database_.make_database(1, CommitWriters::kTable, kUsualSettings);
+            // The suite's own writes are counted too.
+            if (size == DatabaseSize::kIdleOnDisk)
+                database_.shell(
+                    n, fmt::format("mkdir {0}/state; mount --bind {0}/state /var/lib/ha-suite",
+                                   ReplicatedPostgresql::kDisk));
+        }
+        database_.make_database(1, CommitWriters::kTable, settings_text_for(size));
         database_.start(kBenchPace);
     }
 
@@ -140,6 +189,30 @@ class SuiteDatabase final : public ManagedDatabase {
         return data.at("record");
     }
 
+    // Leaves no client, and nothing to be written.
+    void come_to_rest() {
+        writers().stop();
+        for (const unsigned n : {1U, 2U}) {
+            database_.sql(n, "CHECKPOINT");
+            database_.shell(n, fmt::format("sync -f {}", ReplicatedPostgresql::kDisk));
+        }
+    }
+    [[nodiscard]] bool is_whole() { return database_.whole().has_value(); }
+    [[nodiscard]] double disk_writes() const { return disks_.writes(); }
+    // Of all processes that both nodes have or had.
+    [[nodiscard]] double cpu_ms() {
+        double sum = 0;
+        for (const unsigned n : {1U, 2U}) {
+            std::ifstream stat(lab_.node(n).cgroup() + "/cpu.stat");
+            std::string name;
+            double microseconds = 0;
+            if (!(stat >> name >> microseconds) || name != "usage_usec")
+                throw LabError("the nodes have no control groups that count their CPU time");
+            sum += microseconds / 1000;
+        }
+        return sum;
+    }
+
   private:
     DatabaseDisks disks_;
     Lab lab_;
@@ -152,7 +225,7 @@ class PatroniDatabase final : public ManagedDatabase {
     PatroniDatabase(const LabOptions& options, DatabaseSize size)
         : disks_(size, Patroni::kHome),
           lab_(options),
-          patroni_(lab_, ReplicatedPostgresql::programs(),
+          patroni_(lab_, ReplicatedPostgresql::programs(), settings_for(size),
                    [this](Node& node) { disks_.mount(node); }) {
         ask_database(lab_, patroni_.wait_two_copies(), CommitWriters::kTable);
         writers_ = std::make_unique<CommitWriters>(lab_, kVip, kBenchPace);
@@ -177,8 +250,8 @@ class PatroniDatabase final : public ManagedDatabase {
 class WriteGaps {
   public:
     WriteGaps(ManagedDatabase& database, unsigned runs, DatabaseSize size)
-        : database_(database), runs_(runs), is_busy_(size == DatabaseSize::kLargeOnDisk) {
-        if (!is_busy_) return;
+        : database_(database), runs_(runs), size_(size) {
+        if (size_ != DatabaseSize::kLargeOnDisk) return;
         Node& primary = database_.lab().node(database_.wait_two_copies());
         // This scale makes 2 GB.
         const CommandResult made =
@@ -192,20 +265,23 @@ class WriteGaps {
         std::this_thread::sleep_for(kCalmBeforeFault + 1000ms * side.runs.values.size() / runs_);
         const unsigned primary = database_.wait_two_copies();
         const unsigned replica = 3 - primary;
-        const unsigned next = event == DatabaseEvent::kReplicaDies ? primary : replica;
-        const auto report = is_busy_ ? begin_load(primary, replica) : nullptr;
-        const LabTime begin = wait_commit(primary);
-        if (event == DatabaseEvent::kPlannedMove)
-            database_.move(primary, replica);
-        else
-            database_.lab().node(3 - next).power_off();
+        unsigned next = event == DatabaseEvent::kReplicaDies ? primary : replica;
+        const auto report =
+            size_ == DatabaseSize::kLargeOnDisk ? begin_load(primary, replica) : nullptr;
+        if (size_ == DatabaseSize::kChangedPages) change_pages(primary, replica);
+        const LabTime begin = wait_commit(primary).acknowledged;
+        const bool host_dies =
+            event == DatabaseEvent::kPrimaryDies || event == DatabaseEvent::kReplicaDies;
+        if (host_dies) database_.lab().node(3 - next).power_off();
+        if (event == DatabaseEvent::kPlannedMove) database_.move(primary, replica);
+        if (event == DatabaseEvent::kBackendDies) next = crash(primary);
         wait_commit(next);
         // A manager that interrupts the writes a second time is charged for the longer pause.
         std::this_thread::sleep_for(kWritesAfterFault);
-        side.runs.values.push_back(to_ms(longest_gap(begin, wait_commit(next))));
+        side.runs.values.push_back(to_ms(longest_gap(begin, wait_commit(next).acknowledged)));
         count_commits(next, side);
         if (report) database_.lab().node(replica).signal(*report, SIGINT);
-        if (event != DatabaseEvent::kPlannedMove) database_.boot(3 - next);
+        if (host_dies) database_.boot(3 - next);
     }
 
   private:
@@ -230,18 +306,52 @@ class WriteGaps {
         return report;
     }
 
-    // Returns the time at which the node has acknowledged a commit that began after this call.
-    LabTime wait_commit(unsigned node) {
+    // Leaves 1 GB of changed pages in the memory of the primary, and a replica that has replayed
+    // them.
+    void change_pages(unsigned primary, unsigned replica) {
+        Lab& lab = database_.lab();
+        ask_database(lab, primary,
+                     "SET synchronous_commit = remote_apply; DROP TABLE IF EXISTS changed; "
+                     "CREATE TABLE changed (x text) WITH (autovacuum_enabled = off); "
+                     "CREATE EXTENSION IF NOT EXISTS pg_buffercache");
+        for (const unsigned node : {primary, replica})
+            ask_database(lab, node, "CHECKPOINT");
+        // In pieces, so that the replica never falls so far behind that it is dropped.
+        constexpr unsigned kPieces = 32;
+        for (unsigned piece = 0; piece < kPieces; ++piece)
+            ask_database(lab, primary,
+                         fmt::format("SET synchronous_commit = remote_apply; INSERT INTO changed "
+                                     "SELECT repeat('x', 1980) FROM generate_series(1, 4 * {})",
+                                     kPagesOfGigabyte / kPieces));
+        std::this_thread::sleep_for(kCalmBeforeFault);
+        const std::string changed =
+            ask_database(lab, primary, "SELECT count(*) FROM pg_buffercache WHERE isdirty").at(0);
+        if (database_.wait_two_copies() != primary ||
+            std::stoul(changed) < kPagesOfGigabyte * 99 / 100)
+            throw LabError(
+                fmt::format("the primary has moved, or has only {} changed pages", changed));
+    }
+
+    // Returns the node that serves afterwards, which is the manager's choice.
+    unsigned crash(unsigned primary) {
+        if (!kill_backend(database_.lab().node(primary))) throw LabError("there is no backend");
+        std::this_thread::sleep_for(200ms);  // the other backends end within this time
+        return wait_commit(std::nullopt).node;
+    }
+
+    // Returns a commit of the node, or of any, that began after this call.
+    AcknowledgedCommit wait_commit(std::optional<unsigned> node) {
         const LabTime since = LabClock::now();
         std::optional<AcknowledgedCommit> commit;
         const auto has_come = [&] {
             commit = database_.writers().begun_after(since);
-            return commit && commit->node == node && database_.was_reachable(*commit);
+            return commit && commit->node == node.value_or(commit->node) &&
+                   database_.was_reachable(*commit);
         };
         if (!database_.lab().wakeup().wait(ReplicatedPostgresql::kGenerous, has_come, 1ms, 20ms))
-            throw LabError(fmt::format("node{} acknowledges no commit:\n{}", node,
-                                       database_.lab().log().text(0, 30)));
-        return commit->acknowledged;
+            throw LabError("no commit is acknowledged where it is due:\n" +
+                           database_.lab().log().text(0, 30));
+        return *commit;
     }
 
     Duration longest_gap(LabTime begin, LabTime end) {
@@ -269,7 +379,7 @@ class WriteGaps {
 
     ManagedDatabase& database_;
     const unsigned runs_;
-    const bool is_busy_;
+    const DatabaseSize size_;
     std::size_t acknowledged_ = 0;
     std::set<long> lost_;
 };
@@ -345,7 +455,8 @@ double throughput_by_hand(const BenchTable& table) {
     Lab lab(table.lab());
     Cluster cluster(lab, ReplicatedPostgresql::config(Arbiter::kNone));  // it is never started
     ReplicatedPostgresql database(cluster, Arbiter::kNone);
-    database.make_database(1, CommitWriters::kTable, kUsualSettings);
+    database.make_database(1, CommitWriters::kTable,
+                           settings_text_for(DatabaseSize::kSmallInMemory));
     const std::string primary = lab.node(1).address(Cable::kService);
     const std::string as_postgres = "runuser -u postgres -- " + ReplicatedPostgresql::programs();
     const char* const data = ReplicatedPostgresql::kData;
@@ -388,6 +499,58 @@ void compare_throughput(BenchTable& table) {
     table.keep(std::move(row));
 }
 
+// Both pairs rest at the same time, so whatever else the machine does weighs on both. A run is a
+// minute.
+void compare_idle(BenchTable& table) {
+    Comparison cpu{.name = "idle database: CPU time",
+                   .unit = "ms per minute on both nodes",
+                   .other = "a release",
+                   .how_to_get_other = "--beside"};
+    Comparison writes = cpu;
+    writes.name = "idle database: disk writes";
+    writes.unit = "writes per minute on both nodes";
+    if (!table.wanted(cpu.name) && !table.wanted(writes.name)) return;
+    std::vector<LabOptions> labs = {table.lab()};
+    if (const auto release = lab_of_release(table)) {
+        labs.push_back(*release);
+        const chaos::Programs programs(release->programs);
+        const bool is_yardstick = programs.are_at_least("0.3.0") && !programs.are_at_least("0.3.1");
+        for (Comparison* row : {&cpu, &writes}) {
+            row->other = release->programs;
+            row->promised_ratio = is_yardstick ? 0.2 : 0;
+            row->theirs = Comparison::Side{};
+        }
+    }
+    const auto values_of = [](Comparison& row, std::size_t pair) -> std::vector<double>& {
+        return (pair == 0 ? row.ours : *row.theirs).runs.values;
+    };
+    std::vector<std::unique_ptr<SuiteDatabase>> pairs;
+    cpu.ours.runs.name = "idle database";
+    table.repeat({&cpu.ours.runs, &writes.ours.runs}, [&] {
+        if (pairs.empty()) {
+            for (const LabOptions& lab : labs)
+                pairs.emplace_back(std::make_unique<SuiteDatabase>(lab, DatabaseSize::kIdleOnDisk))
+                    ->come_to_rest();
+            std::this_thread::sleep_for(kCalmBeforeIdle);
+        }
+        std::vector<std::pair<double, double>> before;
+        before.reserve(pairs.size());
+        for (const auto& pair : pairs)
+            before.emplace_back(pair->cpu_ms(), pair->disk_writes());
+        std::this_thread::sleep_for(1min);
+        for (std::size_t n = 0; n < pairs.size(); ++n) {
+            const double used = pairs[n]->cpu_ms() - before[n].first;
+            const double written = pairs[n]->disk_writes() - before[n].second;
+            // A pair whose server has stopped is cheap, and must not count.
+            if (!pairs[n]->is_whole()) throw LabError("an idle pair has lost a copy");
+            values_of(cpu, n).push_back(used);
+            values_of(writes, n).push_back(written);
+        }
+    });
+    for (Comparison* row : {&cpu, &writes})
+        if (table.wanted(row->name)) table.keep(std::move(*row));
+}
+
 }  // namespace
 
 void measure_postgresql(BenchTable& table) {
@@ -404,7 +567,12 @@ void measure_postgresql(BenchTable& table) {
                        DatabaseSize::kLargeOnDisk);
     compare_write_gaps(table, "busy database: a planned move", kPlannedMove, 0.5,
                        DatabaseSize::kLargeOnDisk);
+    compare_write_gaps(table, "1 GB of changed pages: a planned move", kPlannedMove, 0.5,
+                       DatabaseSize::kChangedPages);
+    compare_write_gaps(table, "1 GB of changed pages: a backend is killed", kBackendDies, 1,
+                       DatabaseSize::kChangedPages);
     compare_throughput(table);
+    compare_idle(table);
 }
 
 }  // namespace hb::lab

@@ -100,8 +100,8 @@ void BenchTable::print_comparisons() const {
                    "runs", c.unit);
         print_side("ha-suite", c.ours);
         if (!c.theirs) {
-            fmt::print("    The comparison with {} is missing (tools/install-deps bench).\n",
-                       c.other);
+            fmt::print("    The comparison with {} is missing ({}).\n", c.other,
+                       c.how_to_get_other);
             continue;
         }
         print_side(c.other, *c.theirs);

@@ -56,6 +56,7 @@ struct Comparison {
     bool more_is_better = false;
     Side ours = {};
     std::optional<Side> theirs = {};  // none: this machine lacks the other
+    std::string how_to_get_other = "tools/install-deps bench";
 
     [[nodiscard]] std::optional<double> ratio() const;
     [[nodiscard]] bool kept(unsigned runs) const;

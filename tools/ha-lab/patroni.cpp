@@ -29,8 +29,12 @@ bool Patroni::is_installed() {
                                [](const char* path) { return std::filesystem::exists(path); });
 }
 
-Patroni::Patroni(Lab& lab, std::string programs, std::function<void(Node&)> prepare)
-    : lab_(lab), programs_(std::move(programs)), prepare_(std::move(prepare)) {
+Patroni::Patroni(Lab& lab, std::string programs, Settings settings,
+                 std::function<void(Node&)> prepare)
+    : lab_(lab),
+      programs_(std::move(programs)),
+      settings_(std::move(settings)),
+      prepare_(std::move(prepare)) {
     for (unsigned n = 1; n <= kNodes; ++n)
         boot(n);
 }
@@ -76,8 +80,9 @@ std::string Patroni::configuration(const Node& node) const {
     all["watchdog"]["mode"] = "off";
     Json& shared = all["bootstrap"]["dcs"];
     shared = {{"ttl", 5}, {"loop_wait", 1}, {"retry_timeout", 2}, {"synchronous_mode", true}};
+    shared["primary_start_timeout"] = 0;
     shared["postgresql"]["use_pg_rewind"] = true;
-    shared["postgresql"]["parameters"]["wal_keep_size"] = "256MB";
+    shared["postgresql"]["parameters"] = settings_;
     all["bootstrap"]["initdb"] = Json::array(
         {"no-sync", "no-locale", Json{{"encoding", "UTF8"}}, Json{{"wal-segsize", "1"}}});
     Json& server = all["postgresql"];

@@ -1,9 +1,10 @@
 // Patroni on the nodes of a lab, for comparison: PostgreSQL in synchronous mode on node1 and node2,
 // and etcd on three nodes. Its timers are the shortest that are stable: ttl 5, loop_wait 1 and
-// retry_timeout 2.
+// retry_timeout 2. With primary_start_timeout 0, it does not wait for a primary that has crashed.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -16,11 +17,13 @@ class Patroni {
     static constexpr unsigned kNodes = 3;
     static constexpr const char* kHome = "/var/lib/patroni-bench";
 
+    using Settings = std::map<std::string, std::string>;  // of PostgreSQL
+
     [[nodiscard]] static bool is_installed();
 
     // Boots all nodes. `programs` is the directory of PostgreSQL's programs. `prepare` is called
     // after each boot of a node with a database.
-    Patroni(Lab& lab, std::string programs, std::function<void(Node&)> prepare);
+    Patroni(Lab& lab, std::string programs, Settings settings, std::function<void(Node&)> prepare);
 
     void boot(unsigned node);
     // Waits until a primary has a synchronous replica, and returns the primary. Throws LabError.
@@ -36,6 +39,7 @@ class Patroni {
 
     Lab& lab_;
     const std::string programs_;
+    const Settings settings_;
     const std::function<void(Node&)> prepare_;
 };
 

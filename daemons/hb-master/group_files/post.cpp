@@ -7,6 +7,7 @@ namespace hb::master {
 namespace {
 
 constexpr Duration kRepeatParcel = 100ms;
+constexpr Duration kSoonestParcelRepeat = 4ms;
 constexpr unsigned kMostRepeatFactor = 10;
 // With the head of its frame, such a parcel passes every MTU.
 constexpr std::size_t kLeastParcelBytes = 512;
@@ -14,6 +15,14 @@ constexpr std::size_t kRememberedLetters = 8;
 
 bool is_same_letter(const auto& a, const auto& b) {
     return a.about == b.about && a.talk == b.talk && a.is_answer == b.is_answer;
+}
+
+// One lost datagram loses a parcel, and nothing travels until it is repeated. At a loss of 1 %, the
+// largest letter has 300 such pauses, so they must follow the speed of the link.
+Duration wait_for_receipt(Duration round_trip, unsigned losses) {
+    const unsigned repeats = std::min(losses, kMostRepeatFactor - 1);
+    return std::min<Duration>(std::max(2 * round_trip, kSoonestParcelRepeat) * (1U << repeats),
+                              kRepeatParcel * (repeats + 1));
 }
 
 Parcel receipt_for(const Parcel& piece, std::uint32_t arrived) {
@@ -55,7 +64,7 @@ void Post::begin(Way& way) {
 
 void Post::transmit(Way& way) {
     const Letter& letter = way.leaving.front();
-    way.again = clock_.now() + kRepeatParcel * std::min(way.losses + 1, kMostRepeatFactor);
+    way.again = clock_.now() + wait_for_receipt(way.round_trip, way.losses);
     send_({.node = letter.node,
            .about = letter.about,
            .talk = letter.talk,
@@ -75,6 +84,11 @@ void Post::take_receipt(Way& way, const Parcel& receipt) {
     if (way.leaving.empty() || !is_same_letter(way.leaving.front(), receipt)) return;
     if (receipt.offset == 0) way.sent = 0;  // the peer has lost the beginning
     if (receipt.offset <= way.sent) return;
+    // After a repeat, the receipt may be that of the first copy. The limit keeps real losses from
+    // making the link look slow.
+    const Duration took =
+        std::min(clock_.now() - way.waits_since, 2 * wait_for_receipt(way.round_trip, 0));
+    way.round_trip += (took - way.round_trip) / 8;
     way.progress = way.waits_since = clock_.now();
     // Slowly, because the losses may come from a small MTU.
     if (std::exchange(way.losses, 0) == 0)
@@ -123,8 +137,9 @@ void Post::repeat() noexcept {
             begin(way);
             continue;
         }
-        ++way.losses;
-        way.parcel_bytes = std::max(way.parcel_bytes / 2, kLeastParcelBytes);
+        // A single loss on a fast link is chance. Otherwise the MTU is small, or the link is slow.
+        if (++way.losses > 1 || now >= way.waits_since + kRepeatParcel)
+            way.parcel_bytes = std::max(way.parcel_bytes / 2, kLeastParcelBytes);
         transmit(way);
     }
     arm();

@@ -43,7 +43,8 @@ class Post {
         std::deque<Letter> leaving;
         std::uint32_t sent = 0;  // of the first, as far as receipts have come
         std::size_t parcel_bytes = limits::kParcelBytes;
-        unsigned losses = 0;  // in a row
+        unsigned losses = 0;         // in a row
+        Duration round_trip = 50ms;  // a moving average
         MonoTime again = kForever;
         MonoTime waits_since{};
         std::optional<Parcel> coming;  // `bytes` has all that has come, and `offset` its length

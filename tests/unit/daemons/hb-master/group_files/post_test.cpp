@@ -47,6 +47,38 @@ TEST_F(TwoPosts, ALetterPassesASmallMtu) {
     EXPECT_TRUE(delivered == std::vector{long_text});
 }
 
+// This is a loss of about 1 % of the datagrams. Each parcel and each receipt needs 1 ms.
+TEST_F(TwoPosts, ALossCostsAFewRoundTrips) {
+    constexpr std::size_t kParcels = 500;
+    sender.send({.talk = 1, .sealed = std::string(kParcels * limits::kParcelBytes, 'a')});
+    std::size_t pieces = 0;
+    for (std::size_t step = 0; step < 5 * kParcels && delivered.empty(); ++step) {
+        clock.go_on(1ms);
+        if (under_way.empty()) continue;
+        if (!under_way.front().is_receipt && ++pieces % 8 == 0)
+            under_way.pop_front();
+        else
+            carry_one();
+    }
+    EXPECT_EQ(delivered.size(), 1U);
+}
+
+TEST_F(TwoPosts, ALinkThatHasBecomeSlowIsNotFilledWithCopies) {
+    const std::string text(200 * limits::kParcelBytes, 'a');
+    sender.send({.talk = 1, .sealed = text});
+    carry_for(1s);
+    sender.send({.talk = 2, .sealed = text});
+    std::size_t bytes = 0;
+    for (int step = 0; step < 2000 && delivered.size() < 2; ++step) {
+        const std::size_t arriving = under_way.size();
+        clock.go_on(15ms);
+        for (std::size_t n = 0; n < arriving; ++n)
+            bytes += carry_one().bytes.size();
+    }
+    EXPECT_EQ(delivered.size(), 2U);
+    EXPECT_LT(bytes, text.size() + text.size() / 10);
+}
+
 TEST_F(TwoPosts, ALateCopyOfAnEarlierLetterDisturbsNothing) {
     sender.send({.about = 1, .talk = 1, .sealed = "first"});
     sender.send({.about = 2, .talk = 2, .sealed = long_text});

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
+#include <ranges>
 #include <thread>
 #include <tuple>
 
@@ -99,14 +100,15 @@ Result<Containers> take_containers(Engine& engine, const ContainerNote& note) {
 // These commands have no time limit of their own, which could leave a part of compose running.
 void start_planned(Engine& engine, const CarePlan& plan, const Containers& all) {
     const auto start = [&](const auto& is_meant) {
-        std::vector<std::string> words = {"start"};
-        for (const EngineContainer& container : all) {
+        std::vector<std::string> ids;
+        // The engine lists the newest first, and compose makes a service after those that it needs.
+        for (const EngineContainer& container : all | std::views::reverse) {
             if (!is_meant(container)) continue;
             say(fmt::format("starting the container {} again (its exit code was {})",
                             container.name, container.exit_code));
-            words.push_back(container.id);
+            ids.push_back(container.id);
         }
-        if (words.size() > 1) std::ranges::for_each(engine.run(std::move(words)).complaints, say);
+        engine.start_side_by_side(ids);
     };
     start([&](const EngineContainer& container) { return plan.start.contains(container.id); });
     if (plan.bring_up.empty()) return;

@@ -93,6 +93,18 @@ CommandResult Engine::ask(std::vector<std::string> words) const {
     return result;
 }
 
+// One command with several ids would start them one after the other.
+void Engine::start_side_by_side(const std::vector<std::string>& ids) const {
+    constexpr std::ptrdiff_t kMostAtOnce = 8;
+    for (auto next = ids.begin(); next != ids.end();) {
+        std::vector<std::string> words = {"sh", "-c", R"(for id; do "$0" start "$id" & done; wait)",
+                                          program_};
+        const auto end = std::ranges::next(next, kMostAtOnce, ids.end());
+        words.insert(words.end(), std::exchange(next, end), end);
+        std::ranges::for_each(run_command(std::move(words)).complaints, say);
+    }
+}
+
 Result<Containers> Engine::candidates() const {
     if (runtime::find_in_path(program_).empty()) return failure(program_ + " is not installed");
     CommandResult said =

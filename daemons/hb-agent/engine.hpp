@@ -38,6 +38,8 @@ class Engine {
     [[nodiscard]] CommandResult run(std::vector<std::string> words) const;
     // The same with a time limit.
     [[nodiscard]] CommandResult ask(std::vector<std::string> words) const;
+    // As Docker does when it applies the policies. Complaints go to the log.
+    void start_side_by_side(const std::vector<std::string>& ids) const;
 
   private:
     [[nodiscard]] std::set<std::string> own_projects(const Containers& all,

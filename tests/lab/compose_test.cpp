@@ -50,6 +50,18 @@ TEST_F(ComposeStack, a_failing_listener_for_events_is_a_problem_only_where_it_ru
     cluster().wait("the problem is gone", [&] { return lacks_problem(2, "program-fails"); });
 }
 
+// Docker's shutdown waits for a listener that stays.
+TEST_F(ComposeStack, the_listener_is_replaced_after_an_event) {
+    const auto holds = [&](const char* script) {
+        return node(1).run({"env", "-C", "/usr/local/bin", "sh", "-c", script}).exit_code == 0;
+    };
+    ASSERT_TRUE(holds("pid=$(cat listener); rm listener; touch event; kill $pid"));
+    cluster().wait("another one listens", [&] {
+        return holds("test -s told && ! kill -0 $(cat told) && kill -0 $(cat listener)");
+    });
+    nothing_moved();
+}
+
 TEST_F(ComposeStack, does_not_move_to_a_node_without_its_image) {
     put(2, "no-image", "");
     wait_problem(1, "unit-missing");

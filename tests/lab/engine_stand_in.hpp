@@ -16,7 +16,8 @@ container*) echo '[{"Id": "0123456789abcdef", "Name": "/app",
                     "State": {"Status": "'$(cat state)'", "StartedAt": "'$(cat run)'"}}]';;
 start* | "compose up"*) echo $$ >run; echo running >state;;
 events*--until*) echo die;;
-events*changed*) [ -e no-events ] || { echo $$ >listener; exec sleep infinity; }
+events*changed*) [ ! -e event ] || { rm event; echo $$ >told; echo changed; exec sleep infinity; }
+                 [ -e no-events ] || { echo $$ >listener; exec sleep infinity; }
                  echo no events >&2; exit 1;;
 stop* | "compose stop") echo exited >state;;
 "compose config"*) echo '{"name": "app", "services": {"app": {"image": "web"}}}';;

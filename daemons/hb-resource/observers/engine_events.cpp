@@ -1,5 +1,7 @@
 #include "daemons/hb-resource/observers/engine_events.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <limits>
 #include <utility>
@@ -23,11 +25,20 @@ EngineEvents::EngineEvents(runtime::EventLoop& loop, std::string filter,
       program_(loop, {.on_end = [this](const runtime::ChildEnd& end) { ended(end); },
                       .on_line =
                           [this](std::string_view line) {
-                              if (line == kEngineEventLine) changed();
+                              if (line == kEngineEventLine) hang_up();
                           }}) {}
 
 void EngineEvents::changed() noexcept {
     tell_.arm(std::max(loop_.now(), told_at_ + pause_));
+}
+
+// The event may be the beginning of Docker's shutdown, which waits 5 s for each listener to go. The
+// look that follows starts a new one, which is told what has happened in between.
+void EngineEvents::hang_up() {
+    const runtime::WallTime now = loop_.wall_time();
+    heard_until_ = fmt::format("{}.{:09}", now.seconds, now.nanoseconds);
+    is_hanging_up_ = true;
+    program_.kill();
 }
 
 void EngineEvents::follow(Duration pause) {
@@ -40,6 +51,7 @@ void EngineEvents::follow(Duration pause) {
     for (const char* filter : {filter_.c_str(), "type=container", "event=create", "event=start",
                                "event=die", "event=update"})
         spec.argv.insert(spec.argv.end(), {"--filter", filter});
+    if (!heard_until_.empty()) spec.argv.push_back("--since=" + heard_until_);
     spec.environment = {std::string("PATH=") + config::kScriptPath, "HOME=/root"};
     spec.most_lines = std::numeric_limits<std::size_t>::max();
     spec.is_ordinary = true;
@@ -51,10 +63,11 @@ void EngineEvents::ended(const runtime::ChildEnd& end) {
     constexpr Duration kHasWorked = 5s;
     constexpr Duration kForRestart = 1min;
     constexpr int kNoDocker = 127;  // so the agent uses podman
-    if (end.status && end.status->code == kNoDocker) program_.forget_failures();
-    // The engine has gone, and has probably taken the containers along.
+    const bool has_hung_up = std::exchange(is_hanging_up_, false);
+    if (has_hung_up || (end.status && end.status->code == kNoDocker)) program_.forget_failures();
+    // The engine may have gone, and has then probably taken the containers along.
     // It is expected back soon, and they must not wait for the next regular call.
-    if (end.lived >= kHasWorked) expected_until_ = loop_.now() + kForRestart;
+    if (has_hung_up || end.lived >= kHasWorked) expected_until_ = loop_.now() + kForRestart;
     if (loop_.now() < expected_until_) changed();
 }
 

@@ -25,12 +25,15 @@ class EngineEvents {
 
   private:
     void changed() noexcept;
+    void hang_up();
     void ended(const runtime::ChildEnd& end);
 
     runtime::EventLoop& loop_;
     std::string filter_;
     std::move_only_function<void() noexcept> on_change_;
     bool is_needed_ = false;
+    bool is_hanging_up_ = false;
+    std::string heard_until_;  // as `--since` takes it
     Duration pause_{};
     MonoTime told_at_ = kNever;
     MonoTime expected_until_ = kNever;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/model/docker_guard.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 
@@ -74,11 +75,20 @@ constexpr HostWording kHostWordings[] = {
 static_assert(std::size(kHostWordings) ==
               static_cast<std::size_t>(values_of(HostTrouble::Kind{}).last) + 1);
 
+// The suite does not start this program, so a reload would not help.
+constexpr HostWording kGuardWording = {
+    HostTrouble::Kind::kProgramFails, "program-fails",
+    "after a power failure, Docker on {node} could start a second copy of a container",
+    "see that Docker's unit has the line 'ExecStartPre=-timeout 60 /usr/lib/ha-suite/hb-agent "
+    "--before-docker'. If it has, repair the cause, and run that command by hand"};
+
 }  // namespace
 
 Problem problem_of(const HostTrouble& trouble, const std::string& node) {
     const HostWording& wording =
-        *std::ranges::find(kHostWordings, trouble.kind, &HostWording::kind);
+        trouble.kind == kGuardWording.kind && trouble.about == kDockerGuard
+            ? kGuardWording
+            : *std::ranges::find(kHostWordings, trouble.kind, &HostWording::kind);
     const std::string& about = trouble.about;
     const std::string text =
         fmt::format(fmt::runtime(wording.text), fmt::arg("node", node), fmt::arg("about", about),

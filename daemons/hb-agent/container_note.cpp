@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <tuple>
 
@@ -41,8 +42,19 @@ std::string policies_directory() {
     return fmt::format("{}/restart-policies", kStateDir);
 }
 
+std::filesystem::path started_directory() {
+    return policies_directory() + "/started";
+}
+
+std::string started_path(const Call& call) {
+    std::string name = call.instance;
+    std::ranges::replace(name, '/', '_');
+    return started_directory() / name;
+}
+
 void keep_text(const std::string& path, const std::string& text) {
     ::mkdir(policies_directory().c_str(), 0700);
+    ::mkdir(std::filesystem::path(path).parent_path().c_str(), 0700);
     if (const auto kept = runtime::replace_durably(path, text); !kept) say(kept.error().text);
 }
 
@@ -97,6 +109,35 @@ std::string kept_restart_policy(const EngineContainer& container) {
 
 bool has_kept_policy(const EngineContainer& container) {
     return !kept_text(policy_path(container)).empty();
+}
+
+void keep_as_started(const Call& call) {
+    const std::string text = nlohmann::json(call.parameters)
+                                 .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    if (text != kept_text(started_path(call))) keep_text(started_path(call), text);
+}
+
+void forget_as_started(const Call& call) {
+    std::error_code none;
+    std::filesystem::remove(started_path(call), none);
+}
+
+void forget_all_started() {
+    std::error_code none;
+    std::filesystem::remove_all(started_directory(), none);
+}
+
+std::vector<config::Parameters> kept_as_started() {
+    std::vector<config::Parameters> all;
+    std::error_code none;
+    for (const auto& entry : std::filesystem::directory_iterator(started_directory(), none)) {
+        const auto kept = nlohmann::json::parse(kept_text(entry.path()), nullptr, false);
+        if (!kept.is_object() || kept.empty()) continue;
+        config::Parameters& given = all.emplace_back();
+        for (const auto& [name, value] : kept.items())
+            if (value.is_string()) given[name] = value.get<std::string>();
+    }
+    return all;
 }
 
 void keep_docker_root(const std::string& directory) {

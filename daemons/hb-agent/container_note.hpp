@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "daemons/hb-agent/agent.hpp"
 #include "daemons/hb-agent/containers_core.hpp"
@@ -19,7 +20,13 @@ void keep_restart_policy(const EngineContainer& container);
 // Whether that has been done for any version of the container's service.
 [[nodiscard]] bool has_kept_policy(const EngineContainer& container);
 
-// The directory of Docker's files. It is empty unless Docker has had to be asked.
+// The parameters of the resources that have been started here and not stopped. They outlive a boot.
+void keep_as_started(const Call& call);
+void forget_as_started(const Call& call);
+void forget_all_started();
+[[nodiscard]] std::vector<config::Parameters> kept_as_started();
+
+// The directory of Docker's files. It is empty until Docker has been asked.
 void keep_docker_root(const std::string& directory);
 [[nodiscard]] std::string kept_docker_root();
 

@@ -149,6 +149,7 @@ Answer start_containers(const Call& call) {
     Engine engine(call);
     const auto before = engine.candidates();
     if (!before) return {Code::kNotInstalled, before.error().text};
+    prepare_guard(engine, call, true);
     const ContainerNote former = read_container_note(call);
     ContainerNote note{.is_starting = true};
     std::vector<std::string> up = {"up", "-d", "--no-build"};
@@ -215,6 +216,7 @@ Answer stop_containers(const Call& call) {
         if (Answer ended = end_processes_of(note, call); ended.code != Code::kSuccess) return ended;
     }
     write_container_note(call, {});
+    forget_as_started(call);
     return {};
 }
 
@@ -239,8 +241,8 @@ Answer monitor_containers(const Call& call) {
     ContainerNote note = read_container_note(call);
     const auto all = take_containers(engine, note);
     if (!all) return judge_by_processes(note, call, all.error().text);
-    note_docker_root(engine, *all);
     const bool is_any_active = std::ranges::any_of(*all, &EngineContainer::is_active);
+    if (call.is_probe) prepare_guard(engine, call, false);
     // A probe asks whether anything is here, or else whether it could be.
     if (call.is_probe && is_any_active) return {};
     if (call.is_probe) {
@@ -252,6 +254,8 @@ Answer monitor_containers(const Call& call) {
     rules.is_deploying = engine.stack() != nullptr && engine.stack()->is_at_work();
     note.is_starting = false;
     const CarePlan plan = care_for(engine, *all, note, rules, call);
+    // Containers that are down do not wait for this.
+    if (plan.start.empty() && plan.bring_up.empty()) prepare_guard(engine, call, true);
     // A failure would stop the healthy containers too, only to start them here again.
     if (const std::string& fault = plan.failure.empty() ? plan.repaired : plan.failure;
         !fault.empty() && call.may_repair && is_any_active && has_no_spare())

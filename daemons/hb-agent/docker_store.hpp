@@ -7,11 +7,11 @@
 
 namespace hb::agent {
 
-// Asks Docker where its files are, unless they are where we would look for them.
-void note_docker_root(const Engine& engine, const Containers& all);
+// Notes what the guard will need at the next boot, and whether it can be relied on. Call it after
+// the engine has answered. `is_started` says that the resource is meant to run here.
+void prepare_guard(const Engine& engine, const Call& call, bool is_started);
 
-// Takes over the policies that the containers of haresources still have. Docker must not be
-// running.
+// The guard: it takes over the policies that the containers of haresources still have.
 [[nodiscard]] Answer before_docker_starts();
 
 }  // namespace hb::agent

@@ -74,5 +74,53 @@ TEST_F(ComposeStack, does_not_move_to_a_node_without_its_image) {
     wait_state(1, "exited");
 }
 
+// Docker keeps its files in an unusual place, and has a new container that still has its policy.
+class DockerGuard : public ComposeStack {
+  protected:
+    static constexpr const char* kStored = "/usr/local/bin/data/containers/new/hostconfig.json";
+
+    void start_dockerd(unsigned n) {
+        put(n, "dockerd", "#!/bin/sh\nsleep infinity\n");
+        node(n).spawn({"/usr/local/bin/dockerd"}, "dockerd");
+        cluster().wait("the agent has asked for Docker's directory",
+                       [&] { return node(n).has_file("/var/lib/ha-suite/restart-policies/root"); });
+        node(n).run({"mkdir", "-p", "/usr/local/bin/data/containers/new"});
+        put(n, "data/containers/new/config.v2.json",
+            R"({"Name": "/app", "Config": {"Labels": {"com.docker.compose.project": "app"}}})");
+    }
+    bool guard_takes_policy(unsigned n) {
+        put(n, kStored, R"({"RestartPolicy": {"Name": "always"}})");
+        node(n).run(
+            {"env", "PATH=/usr/local/bin:/usr/bin", "/media/libexec/hb-agent", "--before-docker"});
+        return !node(n).read_file(kStored).contains("always");
+    }
+};
+
+TEST_F(DockerGuard, is_a_problem_from_its_failure_until_it_has_passed) {
+    start_dockerd(2);
+    const std::string obstacle = std::string(kStored) + ".new";
+    node(2).run({"mkdir", obstacle});
+    EXPECT_FALSE(guard_takes_policy(2));
+    wait_problem(1, "program-fails");
+    node(2).run({"rmdir", obstacle});
+    EXPECT_TRUE(guard_takes_policy(2));
+    cluster().wait("the problem is gone", [&] { return lacks_problem(1, "program-fails"); });
+    nothing_moved();
+}
+
+TEST_F(DockerGuard, goes_by_what_was_started_here_while_the_configuration_is_broken) {
+    start_dockerd(1);
+    const std::string lines = node(1).read_file("/etc/ha.d/haresources");
+    const auto takes_it_with_broken_files = [&] {
+        node(1).write_file("/etc/ha.d/haresources", "no-such-" + lines);
+        const bool is_taken = guard_takes_policy(1);
+        node(1).write_file("/etc/ha.d/haresources", lines);
+        return is_taken;
+    };
+    EXPECT_TRUE(takes_it_with_broken_files());
+    hactl(1, {"move", "app", "node2"});
+    EXPECT_FALSE(takes_it_with_broken_files());
+}
+
 }  // namespace
 }  // namespace hb::lab

@@ -21,6 +21,7 @@ events*changed*) [ ! -e event ] || { rm event; echo $$ >told; echo changed; exec
                  echo no events >&2; exit 1;;
 stop* | "compose stop") echo exited >state;;
 "compose config"*) echo '{"name": "app", "services": {"app": {"image": "web"}}}';;
+info*) echo "$PWD/data";;
 image*) [ ! -e no-image ] || { echo No such image >&2; exit 1; };;
 esac
 )sh";

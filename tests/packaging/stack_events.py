@@ -1,7 +1,7 @@
 """The year of a site that is a compose stack."""
 import time
 
-from admin_hosts import AFTERMATH, at_once, build_image, c, check, give_stack, shell
+from admin_hosts import AFTERMATH, at_once, build_image, c, check, give_stack, shell, status
 from site_events import Site, starts
 
 # The web server and the migration crash until the database is up. The worker takes Docker's 10 s to stop.
@@ -131,8 +131,15 @@ def dockerd_does_not_answer_for_a_while(site):
     shell(site.owner, 'kill -STOP $(pidof dockerd); sleep 25; kill -CONT $(pidof dockerd)')
 
 
-@Stack.ending
-def the_stack_does_not_run_twice_after_a_power_failure(site):
+@Stack.event
+def docker_under_another_unit_is_reported(site):
+    shell(site.standby, 'systemctl stop docker.socket docker; systemd-run --unit=engine dockerd')
+    site.hosts.wait(lambda: any(problem['id'] == 'program-fails' for problem in status(site.owner)['problems']),
+                    'the status says that Docker has no guard')
+    shell(site.standby, 'systemctl stop engine; systemctl start docker')
+
+
+def cut_power_after_a_deployment(site):
     """The power fails while the new worker still has its policy. A container outside the cluster comes back."""
     shell(site.owner, 'docker run -d --name other --restart always localhost/web busybox sleep 1000')
     site.owner.write('/usr/bin/docker.new', DOCKER_WITHOUT_UPDATE)
@@ -147,3 +154,19 @@ def the_stack_does_not_run_twice_after_a_power_failure(site):
     site.hosts.switch_on(site.owner)
     running = site.owner.run('docker', 'ps', '--format={{.Names}}').split()
     check(running == ['other'] and starts(site.owner) == before, f'the engine has revived {running}')
+
+
+@Stack.ending
+def the_stack_does_not_run_twice_after_a_power_failure(site):
+    cut_power_after_a_deployment(site)
+
+
+@Stack.ending
+def nor_does_it_with_another_data_root_and_a_broken_configuration(site):
+    shell(site.owner, 'systemctl stop docker.socket docker; cp -a /var/lib/docker /srv/docker;'
+                      """sed -i 's|^{|{"data-root": "/srv/docker", |' /etc/docker/daemon.json;"""
+                      'systemctl start docker')
+    site.wait_whole(site.owner)
+    time.sleep(AFTERMATH)
+    shell(site.owner, 'sed -i s/Compose::/Compose:/ /etc/ha.d/haresources; sync')
+    cut_power_after_a_deployment(site)

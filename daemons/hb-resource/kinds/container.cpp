@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "common/config/host/compose_files.hpp"
+#include "common/model/docker_guard.hpp"
+#include "common/runtime/state_file.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
 #include "daemons/hb-resource/kinds/service.hpp"
 #include "daemons/hb-resource/observers/engine_events.hpp"
@@ -49,8 +51,11 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
                 events_->follow(is_probe ? kBetweenProbes : kBetweenLooks);
             host_.continue_with(id, [self = shared_from_this(), is_probe,
                                      repairs = may_repair()](OperationDone& done) {
-                if (self->events_)
+                if (self->events_) {
                     self->events_->set_needed(done.outcome == OperationDone::Outcome::kRunning);
+                    self->unguarded_ =
+                        runtime::read_state_file(kUnguardedFile).value_or("").value_or("");
+                }
                 if (is_probe)
                     self->take_probe(done);
                 else
@@ -70,6 +75,8 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     void leave_alone() override { is_kept_ = false; }
 
     [[nodiscard]] std::optional<HostTrouble> trouble() const override {
+        if (!unguarded_.empty())
+            return HostTrouble{HostTrouble::Kind::kProgramFails, kDockerGuard, unguarded_};
         return events_ ? events_->trouble() : std::nullopt;
     }
     [[nodiscard]] std::string agent_fault() const override {
@@ -140,6 +147,7 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     }
 
     std::string lacks_;
+    std::string unguarded_;
     bool is_kept_ = false;  // its group is not in maintenance
     std::optional<EngineEvents> events_;
 };

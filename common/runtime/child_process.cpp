@@ -249,6 +249,10 @@ void ChildProcess::end(Duration grace) noexcept {
     deadline_.arm(now() + grace);
 }
 
+void ChildProcess::extend(Duration timeout) noexcept {
+    if (pid_ > 0 && !terminated_ && timeout > Duration::zero()) deadline_.arm(now() + timeout);
+}
+
 // What left its process group is still in its cgroup.
 void ChildProcess::kill() noexcept {
     signal_group(SIGKILL);

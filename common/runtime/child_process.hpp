@@ -112,6 +112,8 @@ class ChildProcess {
     void signal_group(int signal) noexcept;
     // SIGTERM to the group now, SIGKILL after the grace: as if its deadline were here.
     void end(Duration grace) noexcept;
+    // Moves its deadline, unless it is being ended already.
+    void extend(Duration timeout) noexcept;
     // If it has ended: on_exit now, not from the loop.
     void check() noexcept;
     // The same for the one with this pid, if any. Whoever reaps orphans has to call it first.

@@ -64,9 +64,11 @@ struct AdminRequest {
     bool persist = false;             // with `stay`: through reboots
     bool dry_run = false;             // the request is answered, and not carried out
     std::optional<NodeId> node = {};  // that is to carry it out, instead of this one (O4)
+    bool needs_effect = false;        // D12: a force is refused unless the copy can start at once
     HB_MESSAGE(AdminRequest, admin_request, HB_F(id, Given{}), HB_F(kind), HB_F(scope),
                HB_F(group, NameOrNone{limits::kGroupNameBytes}), HB_F(stay), HB_F(target),
-               HB_F(force), HB_F(who), HB_F(is_of_change), HB_F(persist), HB_F(dry_run), HB_F(node))
+               HB_F(force), HB_F(who), HB_F(is_of_change), HB_F(persist), HB_F(dry_run), HB_F(node),
+               HB_F(needs_effect))
 };
 // A group is named with Scope::kGroup only, a node with what is done to one.
 inline std::string_view fault(const AdminRequest& r) {

@@ -42,6 +42,7 @@ const char* to_string(CauseKind kind) {
                           {kMaintenance, "maintenance"},
                           {kOwnerLacksData, "owner-lacks-data"},
                           {kOwnerSick, "owner-sick"},
+                          {kOwnerCrashed, "owner-crashed"},
                           {kNoRoute, "no-route"},
                           {kStopped, "stopped"}});
 }
@@ -87,6 +88,7 @@ std::string describe(CauseKind kind, std::string_view owner, std::string_view no
          {kMaintenance, "a group is not started while it is in maintenance"},
          {kOwnerLacksData, "the previous owner's copy of the data could not be used"},
          {kOwnerSick, "the previous owner's host was failing, so it stepped aside"},
+         {kOwnerCrashed, "the database crashed on the previous owner, and its replica was ready"},
          {kNoRoute, "{node} had lost its default route"},
          {kStopped, "an admin has stopped the group"}});
     return fmt::format(fmt::runtime(sentence), fmt::arg("owner", owner), fmt::arg("node", node));

@@ -48,12 +48,13 @@ enum class CauseKind : std::uint8_t {
     kMaintenance,
     // The coordinator has decided so (D2).
     kOwnerLacksData,
-    kNoSession,  // R4
-    kOwnerSick,  // H3
-    kNoRoute,    // H6
-    kStopped,    // only a status has it (O1)
+    kNoSession,     // R4
+    kOwnerSick,     // H3
+    kNoRoute,       // H6
+    kStopped,       // only a status has it (O1)
+    kOwnerCrashed,  // D30
 };
-HB_VALUES(CauseKind, kUnknown, kStopped)
+HB_VALUES(CauseKind, kUnknown, kOwnerCrashed)
 
 struct Cause {
     CauseKind kind{};

@@ -26,6 +26,7 @@ constexpr auto kConditionTable = [] {
         {kSteppedAside,  {kForbidden}, "has stepped aside until its host works again",
                          C::kOwnerSick},
         {kNoData,        {kForbidden}, "has no up-to-date copy of the data", C::kOwnerLacksData},
+        {kCrashed,       {kForbidden, kDown}, "has a database that has crashed", C::kOwnerCrashed},
         {kStartFailed,   {kForbidden}, "could not start the group", C::kOwnerFailed},
         {kRegrouped,     {kForbidden},
                          "lists a resource in this group that a peer runs in another group",

@@ -57,8 +57,9 @@ enum class ConditionKind : std::uint8_t {
     kPortBlocked,
     kProviderFails,  // its API; as far as is known, the address still points here (P1)
     kNotRouted,      // the provider's address does not point here
+    kCrashed,        // the primary has crashed, and its replica serves sooner (D30)
 };
-HB_VALUES(ConditionKind, kUnknown, kNotRouted)
+HB_VALUES(ConditionKind, kUnknown, kCrashed)
 
 [[nodiscard]] inline bool is_of_provider(ConditionKind kind) {
     return kind == ConditionKind::kProviderFails || kind == ConditionKind::kNotRouted;

@@ -1,5 +1,7 @@
 #include "common/model/data_record.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "common/base/words.hpp"
@@ -25,6 +27,20 @@ std::string_view fault(const DataRecord& record) {
         if (!record.names(node))
             return "yielded: refers to a node that is not in the list of in-sync nodes";
     return !record.exists() || is_data_word(record.lineage) ? "" : "lineage: must be a single word";
+}
+
+std::optional<std::uint32_t> DataWork::percent() const {
+    if (total == 0) return std::nullopt;
+    return static_cast<std::uint32_t>(100.0 * static_cast<double>(std::min(done, total)) /
+                                      static_cast<double>(total));
+}
+
+std::string describe(const DataWork& work) {
+    if (const auto percent = work.percent())
+        return fmt::format("{}, {} % of {} MiB", work.phase, *percent,
+                           ((work.total - 1) >> 20U) + 1);
+    return work.done == 0 ? work.phase
+                          : fmt::format("{}, {} MiB done", work.phase, work.done >> 20U);
 }
 
 bool DataEntry::is_member(NodeId self) const {

@@ -133,6 +133,7 @@ struct DataRulesDropped {
     bool d20_volume = false;     // a new copy is made although the volume is missing
     bool d21_behind = false;     // a copy behind the saved position counts as in sync
     bool d21_peer = false;       // positions are learned only from a running primary
+    bool d21_reached = false;    // a promotion does not look how far its recovery has come
     bool d22_saved = false;      // the simulated driver rewinds past the saved position
     bool d22_foreign = false;    // ... or across a timeline that the suite did not begin
     bool d23_ahead = false;      // a member starts although the other one has more
@@ -140,6 +141,12 @@ struct DataRulesDropped {
     bool d24_split = false;      // records with one id are taken for equal
     bool d26_order = false;      // the primary restarts without waiting for its replica
     bool d27_part = false;       // a database is removed with its replica in the in-sync set
+    bool d28_advances = false;   // a time limit ends work that advances
+    bool d29_prepare = false;    // a planned stop begins without a checkpoint
+    bool d30_give_way = false;   // a crashed primary recovers although its replica is ready
+    bool d30_revive = false;     // a server that crashes in maintenance stays down
+    bool d31_exchange = false;   // a third copy never becomes a member while the other two work
+    bool d12_effect = false;     // a force is accepted although the copy cannot start
 };
 
 // D3: may this node write the record after its present one? `of_other` is the entry that the other
@@ -199,6 +206,18 @@ struct DataServer {
               HB_F(restarts_unasked), HB_F(traits, Most{limits::kDataTraits}))
 };
 
+// Long work on a copy, as its driver reports it (D28).
+struct DataWork {
+    std::string phase = {};   // "recovery"; empty: there is no such work
+    std::uint64_t done = 0;   // in bytes
+    std::uint64_t total = 0;  // 0: not known
+
+    [[nodiscard]] std::optional<std::uint32_t> percent() const;
+    HB_FIELDS(DataWork, HB_F(phase, NameOrNone{limits::kDataWordBytes}), HB_F(done), HB_F(total))
+};
+// "recovery, 42 % of 286 MiB". It is empty if there is no work.
+[[nodiscard]] std::string describe(const DataWork& work);
+
 struct DataReport {
     DataEntry entry;  // as hb-resource knows it
     DataRole role{};
@@ -230,6 +249,8 @@ struct DataReport {
     bool is_stalled = false;                   // H2: a test write on this primary is overdue
     DataServer server = {};
     std::vector<std::uint64_t> restarts = {};  // D26: the servers that an admin wants restarted
+    DataWork work = {};
+    std::string remedy = {};  // for `problem`, if the driver knows one
     HB_FIELDS(DataReport, HB_F(entry), HB_F(role, OrUnknown{}), HB_F(state, OrUnknown{}),
               HB_F(lineage, NameOrNone{limits::kDataWordBytes}),
               HB_F(token, NameOrNone{limits::kDataWordBytes}),
@@ -241,7 +262,8 @@ struct DataReport {
               HB_F(history), HB_F(is_empty, YesOrNo{}),
               HB_F(caution, Sentence{limits::kDataProblemBytes}), HB_F(ends, OrNone{}),
               HB_F(has_weak_key), HB_F(is_stalled), HB_F(server, OrNone{}),
-              HB_F(restarts, Most{limits::kNodes}))
+              HB_F(restarts, Most{limits::kNodes}), HB_F(work, OrNone{}),
+              HB_F(remedy, Sentence{limits::kDataProblemBytes}))
 };
 [[nodiscard]] const DataReport* find_report(const std::vector<DataReport>& reports,
                                             const DataName& name);

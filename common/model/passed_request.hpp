@@ -24,9 +24,10 @@ struct PassedRequest {
     bool force = false;
     bool dry_run = false;
     std::string who;
+    bool needs_effect = false;
     HB_FIELDS(PassedRequest, HB_F(to), HB_F(incarnation), HB_F(serial), HB_F(kind), HB_F(scope),
               HB_F(group, NameOrNone{limits::kGroupNameBytes}), HB_F(target), HB_F(stay),
-              HB_F(persist), HB_F(force), HB_F(dry_run), HB_F(who))
+              HB_F(persist), HB_F(force), HB_F(dry_run), HB_F(who), HB_F(needs_effect))
 };
 
 struct PassedAnswer {

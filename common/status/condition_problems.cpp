@@ -21,6 +21,8 @@ struct ConditionWording {
 
 constexpr ConditionWording kConditionWordings[] = {
     {ConditionKind::kRestarting, "resource-restarting", "run 'journalctl -u ha-suite' on {node}"},
+    {ConditionKind::kCrashed, "resource-restarting",
+     "look for the cause in the server's log on {node}"},
     {ConditionKind::kFailed, "resource-failed",
      "repair the resource, or run 'hactl maintenance off {group}' so that ha-suite handles the "
      "failure"},
@@ -116,6 +118,8 @@ void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeI
     if (problem.is_outage) problem.explain(group.reason);
     if (one.kind == ConditionKind::kRestarting)
         problem.allow(kStepTime, filled("a resource of {group} is being restarted on {node}"));
+    if (one.kind == ConditionKind::kCrashed)
+        problem.allow(kStepTime, filled("the replica of {group} is taking over from {node}"));
     const auto is_same = [&](const Problem& p) { return p.node == node && p.id == problem.id; };
     if (!wording->is_of_host || std::ranges::none_of(out, is_same))
         out.push_back(std::move(problem));

@@ -357,7 +357,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             },
             [&](DriverCall& m) { agents_->call_driver(m, setup_.data_password); },
             [&](DataAnswer& m) { agents_->answer_for_data(std::move(m.done)); },
-            [&](PrimaryLost& m) { agents_->look_at_data(m.group, m.name); },
+            [&](PrimaryChanged& m) { agents_->look_at_data(m.group, m.name); },
             [&](ipc::DataWishes& m) {
                 const std::int64_t seconds = host_.clock().wall_time().seconds;
                 m.unix_time = static_cast<std::uint64_t>(std::max<std::int64_t>(seconds, 0));

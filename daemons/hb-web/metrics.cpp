@@ -49,6 +49,7 @@ const char* cause_label(CauseKind kind) {
                           {kOwnerGivesAway, "moved because it was asked to give the group away"},
                           {kOwnerFailed, "moved because the start failed there"},
                           {kOwnerSick, "its owner stepped aside"},
+                          {kOwnerCrashed, "moved because its database crashed there"},
                           {kNoRoute, "no default route"},
                           {kOwnerLacksData, "moved because its copy of the data was unusable"},
                           {kStopFailed, "its stop failed there: blocked until cleanup"},

@@ -8,6 +8,8 @@ int fuzz_data(const std::uint8_t* data, std::size_t size) {
     const std::string_view text(reinterpret_cast<const char*>(data), size);
     if (const auto status = hb::resource::parse_driver_status(text))
         HB_ASSERT(status->data != hb::CopyState::kGood || hb::is_data_word(status->lineage));
+    if (const auto work = hb::resource::parse_advance(text))
+        HB_ASSERT(hb::is_data_word(work->phase) && work->percent().value_or(0) <= 100);
     const auto one = hb::resource::parse_driver_status(text.substr(0, size / 2))
                          .value_or(hb::resource::DriverStatus{})
                          .history;

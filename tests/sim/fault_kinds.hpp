@@ -78,7 +78,7 @@ enum class FaultKind : std::uint8_t {
     kApply,        // an admin gives the files of one node to all
     kDataCrash,    // the database on one node
     kDataCut,      // replication, with the heartbeats whole
-    kDataSlow,     // replicas fall behind
+    kDataSlow,     // replicas fall behind, and recoveries and checkpoints take long
     kDataFails,    // the calls of the driver on one node
     kDataLost,     // the copy on one node, once in a run
     kDataRebuild,  // an admin asks for it

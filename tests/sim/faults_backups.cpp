@@ -80,7 +80,11 @@ void Faults::go_back(FaultKind kind) {
     if (is_whole || kind == FaultKind::kOldState) restore_state(node, backup.states[r]);
     for (std::size_t set = 0; set < cluster_.data().size(); set++) {
         SimData& data = cluster_.data()[set];
-        if (is_whole || kind == FaultKind::kOldData) data.restore(node.id(), backup.copies[r][set]);
+        const SimCopy& earlier = backup.copies[r][set];
+        if (kind == FaultKind::kOldData && earlier.log.size() % 4 == 1)
+            data.damage_log(node.id(), earlier.log.size());
+        else if (is_whole || kind == FaultKind::kOldData)
+            data.restore(node.id(), earlier);
         if (kind == FaultKind::kByHand) data.promote_by_hand(node.id());
     }
     undo(a_while(), [&node] { node.boot(); });

@@ -50,15 +50,19 @@ void Faults::data(FaultKind kind) {
         cluster_.mirrors().at(index).break_connection();
     } else if (kind == FaultKind::kDataCrash) {
         world.say(node.name(), "the database {} CRASHES", data.name());
-        database->crash(node.id());
+        database->kill_backend(node.id());
     } else if (kind == FaultKind::kDataCut) {
         world.say("world", "the replication of {} is CUT", data.name());
         data.cut(true);
         undo(lasts * 2, [&data] { data.cut(false); });
     } else if (kind == FaultKind::kDataSlow) {
-        world.say("world", "the replicas of {} are SLOW", data.name());
+        world.say("world", "the replicas, recoveries and checkpoints of {} are SLOW", data.name());
         data.slow_down(true);
-        undo(lasts * 2, [&data] { data.slow_down(false); });
+        if (database != nullptr) database->make_large(lasts * 2);
+        undo(lasts * 2, [&data, database] {
+            data.slow_down(false);
+            if (database != nullptr) database->make_large({});
+        });
     } else if (kind == FaultKind::kDataFails) {
         world.say(node.name(), "the driver of {} WILL FAIL", data.name());
         data.let_calls_fail(node.id());

@@ -177,17 +177,23 @@ void KernelAgents::call_driver(const resource::DriverCall& call, const std::stri
     node_.tell_master(Kind::kResource, ipc::CallStarted{.group = group});
     const std::vector<SimStore*>& all = node_.cluster().stores();
     (*std::ranges::find(all, call.spec.name, &SimStore::name))
-        ->call(node_.id(), call,
-               [this, group, &node = node_,
-                life = node_.life(Kind::kResource)](const resource::DriverDone& done) {
-                   Cluster& cluster = node.cluster();
-                   node.post(Kind::kResource, life,
-                             cluster.config().channel.draw(cluster.world().prng()),
-                             [this, group, done](auto&&...) {
-                                 node_.tell_master(Kind::kResource, ipc::CallFinished{group});
-                                 sink_(done);
-                             });
-               });
+        ->call(
+            node_.id(), call,
+            [this, group, &node = node_,
+             life = node_.life(Kind::kResource)](const resource::DriverDone& done) {
+                Cluster& cluster = node.cluster();
+                node.post(Kind::kResource, life,
+                          cluster.config().channel.draw(cluster.world().prng()),
+                          [this, group, done](auto&&...) {
+                              node_.tell_master(Kind::kResource, ipc::CallFinished{group});
+                              sink_(done);
+                          });
+            },
+            [this, &node = node_,
+             life = node_.life(Kind::kResource)](const resource::DriverAdvanced& advanced) {
+                node.post(Kind::kResource, life, Duration::zero(),
+                          [this, advanced](auto&&...) { sink_(advanced); });
+            });
 }
 
 void KernelAgents::end_driver_call(std::uint64_t id) {

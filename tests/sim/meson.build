@@ -16,7 +16,7 @@ sim_lib = static_library(
   'resource_process.cpp', 'service_net.cpp', 'sim_data.cpp', 'sim_kernel.cpp', 'sim_mirror.cpp',
   'sim_network.cpp', 'sim_provider.cpp', 'sim_store.cpp', 'sim_witness.cpp', 'world.cpp',
   'data_scripts.cpp', 'matrix.cpp', 'profiles.cpp', 'profiles_changes.cpp', 'profiles_data.cpp',
-  'profiles_rollback.cpp', 'profiles_routed.cpp', 'profiles_sick.cpp', 'profiles_witness.cpp',
+  'profiles_large.cpp', 'profiles_rollback.cpp', 'profiles_routed.cpp', 'profiles_sick.cpp', 'profiles_witness.cpp',
   'rules.cpp', 'runs.cpp', 'scripts.cpp', 'scripts_witness.cpp',
   '../../tools/hactl/operate/lost_plan.cpp',
   include_directories: root_inc,

@@ -102,6 +102,20 @@ Profile data_volume_returns() {
     });
 }
 
+Profile data_log_is_damaged() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        SimData& data = cluster.data().front();
+        const std::size_t readable = data.copy(kPrimaryNode).log.size();
+        const std::uint32_t write = make_old_write(cluster, kPrimaryNode);
+        power_both_off(cluster);
+        data.damage_log(kPrimaryNode, readable);
+        cluster.node(kPrimaryNode).boot();
+        expect_no_primary_without(cluster, write);
+        cluster.node(kReplicaNode).boot();
+        expect_no_primary_without(cluster, write);
+    });
+}
+
 Profile data_volume_is_missing() {
     return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
         SimData& data = cluster.data().front();

@@ -7,6 +7,7 @@
 namespace hb::sim::profiles {
 
 [[nodiscard]] Profile data_volume_returns();
+[[nodiscard]] Profile data_log_is_damaged();
 [[nodiscard]] Profile data_volume_is_missing();
 [[nodiscard]] Profile data_restored_replica_boots_alone();
 [[nodiscard]] Profile data_restored_node_meets_a_failing_peer();

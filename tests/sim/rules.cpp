@@ -8,6 +8,7 @@
 #include "tests/sim/profiles.hpp"
 #include "tests/sim/profiles_changes.hpp"
 #include "tests/sim/profiles_data.hpp"
+#include "tests/sim/profiles_large.hpp"
 #include "tests/sim/profiles_rollback.hpp"
 #include "tests/sim/profiles_routed.hpp"
 #include "tests/sim/profiles_sick.hpp"
@@ -545,6 +546,20 @@ const std::vector<Rule>& data_rules() {
              "D26 the replica restarts first", &D::d26_order, p::data_programs_are_replaced),
         rule("d27", "the stale copy of a removed database passes for in sync",
              "D27 the replica is dropped", &D::d27_part, p::data_is_removed),
+        rule("d21-reached", "a copy with a damaged log serves", kOlder, &D::d21_reached,
+             p::data_log_is_damaged),
+        rule("d12-effect", "a copy that never served deposes the primary", kLost, &D::d12_effect,
+             p::data_is_forced_without_vote),
+        rule("d28", "a long recovery is begun again and again",
+             "D28 work that advances is not killed", &D::d28_advances, p::data_recovery_is_long),
+        rule("d29", "clients wait for the whole checkpoint",
+             "D29 slow work lies outside the outage", &D::d29_prepare, p::data_checkpoint_is_long),
+        rule("d30-give-way", "clients wait for a recovery beside a ready replica",
+             "D30 a ready replica takes over", &D::d30_give_way, p::data_large_primary_crashes),
+        rule("d30-revive", "a crash in maintenance ends the service", kStuck, &D::d30_revive,
+             p::data_crashes_in_maintenance),
+        rule("d31", "the database cannot be moved to its third copy", kStuck, &D::d31_exchange,
+             p::data_moves_to_third_copy),
     };
     return all;
 }

@@ -20,6 +20,11 @@ bool is_prefix(const std::vector<std::uint32_t>& part, const std::vector<std::ui
     return part.size() <= whole.size() && std::equal(part.begin(), part.end(), whole.begin());
 }
 
+void end_at_damage(SimCopy& own) {
+    own.log.resize(std::min(own.log.size(), own.readable.value_or(own.log.size())));
+    own.readable.reset();
+}
+
 NodeId node_at(const std::string& host) {
     return node_id(static_cast<std::size_t>(host.front() - 'a'));
 }
@@ -31,7 +36,8 @@ void SimCopy::stop() {
     source.reset();
     token = waits = name = "";
     server = 0;
-    has_old_programs = false;
+    has_old_programs = is_prepared = false;
+    crashed.reset();
 }
 
 // Writes are numbered as they are made, so every log is sorted.
@@ -152,8 +158,24 @@ void SimData::note_death(NodeId node) {
 
 void SimData::crash(NodeId node) {
     note_death(node);
-    copies_.at(rank(node)).stop();
+    SimCopy& own = copies_.at(rank(node));
+    if (own.role != DataRole::kStopped) own.needs_recovery = true;
+    own.stop();
     changed();
+}
+
+void SimData::kill_backend(NodeId node) {
+    const SimCopy before = copy(node);
+    crash(node);
+    if (before.role != DataRole::kStopped)
+        copies_.at(rank(node)).crashed = {before.token, before.waits};
+}
+
+void SimData::damage_log(NodeId node, std::size_t readable) {
+    cluster_.world().say(cluster_.node(node).name(), "its log of {} is DAMAGED", name_);
+    note_rollback();
+    SimCopy& own = copies_.at(rank(node));
+    own.readable = std::min(readable, own.readable.value_or(readable));
 }
 
 std::optional<std::string> SimData::not_at_rest() const {
@@ -192,6 +214,7 @@ void SimData::promote_by_hand(NodeId node, unsigned writes) {
     if (own.data != CopyState::kGood) return;
     note_rollback();
     cluster_.world().say(cluster_.node(node).name(), "its copy of {} is PROMOTED BY HAND", name_);
+    end_at_damage(own);
     begin_timeline(own, "");
     for (; writes > 0; writes--) {
         own.safe_up_to = write_on(own);
@@ -216,6 +239,45 @@ void SimData::mount(NodeId node) {
 
 // ---- the driver
 
+// A call that is killed loses all its progress.
+bool SimData::is_at_long_work(Call& call) {
+    const resource::DriverAction& action = call.asked.action;
+    SimCopy& own = copies_.at(rank(call.node));
+    const bool starts = action.verb == Verb::kPromote || action.verb == Verb::kFollow ||
+                        action.verb == Verb::kRestart;
+    const bool stops = action.verb == Verb::kDemote && !action.is_drastic;
+    const bool recovers = starts && own.needs_recovery;
+    const bool checkpoints = (stops || action.verb == Verb::kPrepare) &&
+                             own.role == DataRole::kPrimary && !own.is_prepared;
+    if (!cluster_.config().driver_tells_history || (!recovers && !checkpoints) ||
+        cluster_.world().now() >= call.began + long_work_) {
+        if (starts) own.needs_recovery = false;
+        return false;
+    }
+    if (stops) own.waits = resource::kNobodyReplica;  // it has shut its clients out
+    advance(call, recovers ? "recovery" : "checkpoint");
+    return true;
+}
+
+std::optional<DriverDone::End> SimData::promote(const Call& call) {
+    const resource::DriverAction& action = call.asked.action;
+    SimCopy& own = copies_.at(rank(call.node));
+    if (own.data != CopyState::kGood && !cluster_.config().drop_resource.data.d2_good)
+        return DriverDone::End::kFailed;
+    own.stop();
+    const bool is_damaged = own.readable.has_value();
+    end_at_damage(own);
+    if (is_damaged && action.required && own.log.size() < action.required->offset)
+        return DriverDone::End::kFailed;
+    own.server = ++servers_;
+    own.role = DataRole::kPrimary;
+    own.token = action.token;
+    begin_timeline(own, action.token);
+    own.admission = action.admission.value();
+    own.waits = action.name;
+    return DriverDone::End::kOk;
+}
+
 std::optional<DriverDone::End> SimData::act(Call& call) {
     using enum DriverDone::End;
     const resource::DriverAction& action = call.asked.action;
@@ -224,6 +286,7 @@ std::optional<DriverDone::End> SimData::act(Call& call) {
                           action.verb == Verb::kFollow || action.verb == Verb::kRejoin;
     if (can_fail && failing_ == call.node) return kFailed;
     if (action.host.ends_with(kDeadLink)) return kFailed;
+    if (is_at_long_work(call)) return std::nullopt;
     switch (action.verb) {
         case Verb::kStatus:
         case Verb::kDiscard:
@@ -232,16 +295,10 @@ std::optional<DriverDone::End> SimData::act(Call& call) {
         case Verb::kRestart:
             return restart(call);
         case Verb::kPromote:
-            if (own.data != CopyState::kGood && !cluster_.config().drop_resource.data.d2_good)
-                return kFailed;
-            own.stop();
-            own.server = ++servers_;
-            own.role = DataRole::kPrimary;
-            own.token = action.token;
-            begin_timeline(own, action.token);
-            own.admission = action.admission.value();
-            own.waits = action.name;
-            return kOk;
+            return promote(call);
+        case Verb::kPrepare:
+            own.is_prepared = own.role == DataRole::kPrimary;
+            return own.is_prepared ? kOk : kFailed;
         case Verb::kWait:
             if (own.role != DataRole::kPrimary) return kFailed;
             own.admission = action.admission.value();
@@ -305,6 +362,11 @@ DriverDone::End SimData::verdict_on_rewind(NodeId node, NodeId primary) const {
 // The promotion goes on, and waits for the same replica.
 std::optional<DriverDone::End> SimData::restart(const Call& call) {
     SimCopy& own = copies_.at(rank(call.node));
+    if (const auto crashed = std::exchange(own.crashed, {}); crashed && !crashed->token.empty()) {
+        own.role = DataRole::kPrimary;
+        own.token = crashed->token;
+        own.waits = crashed->waits;
+    }
     if (own.role != DataRole::kPrimary) return DriverDone::End::kFailed;
     if (failing_ == call.node) {
         crash(call.node);
@@ -337,6 +399,8 @@ std::optional<DriverDone::End> SimData::follow(const Call& call) {
         reaches(call.node, *own.source))
         return kOk;
     if (own.role != DataRole::kReplica) own.server = ++servers_;
+    own.crashed.reset();
+    if (!action.host.empty()) end_at_damage(own);
     own.source.reset();
     own.name.clear();
     own.role = DataRole::kReplica;
@@ -379,6 +443,10 @@ std::string SimData::copy_lines(NodeId node) const {
     if (own.data != CopyState::kGood) return text;
     if (own.server != 0) text += fmt::format("server={}\n", own.server);
     if (own.has_old_programs) text += "upgraded=auto\nrestart=its programs are old\nchores=yes\n";
+    if (own.role == DataRole::kPrimary) text += "prepare=yes\n";
+    if (own.crashed) text += "crashed=yes\n";
+    if (own.role == DataRole::kStopped && own.needs_recovery && long_work_ > 10s)
+        text += fmt::format("unapplied={}\n", std::uint64_t{1} << 30U);
     text += fmt::format("stamp={}\n{}", own.stamp, history_lines(history_of(own)));
     if (!can_acknowledge(node) || hides_positions_) return text;
     const SimCopy* const replica = awaited_replica(node);

@@ -21,6 +21,8 @@ struct SimCopy {
     std::vector<std::uint32_t> log;
     std::uint64_t stamp = 0;
     std::optional<DataPosition> acknowledged;
+    bool needs_recovery = false;
+    std::optional<std::size_t> readable;  // a recovery ends after so many writes of the log
     // ---- known only to the checker
     std::uint32_t safe_up_to = 0;  // no write up to this one may be erased unasked
     bool is_earlier = false;       // its volume has returned, and hides a newer copy
@@ -33,6 +35,13 @@ struct SimCopy {
     std::size_t timeline = 0;  // on which a primary writes
     std::uint64_t server = 0;
     bool has_old_programs = false;
+    bool is_prepared = false;  // its last checkpoint will be short
+    // The promotion of a server that has ended because one of its processes died.
+    struct Crashed {
+        std::string token;
+        std::string waits;
+    };
+    std::optional<Crashed> crashed;
 
     resource::Admission admission = {};  // of a primary
 
@@ -61,13 +70,17 @@ class SimData final : public SimStore {
     // ---- faults
     void power_off(NodeId node) override { crash(node); }
     void crash(NodeId node);
+    void kill_backend(NodeId node);
+    // Recoveries and checkpoints take this long from now on.
+    void make_large(Duration work) { long_work_ = work; }
     void lose(NodeId node);
     void replace_programs(NodeId node);
     [[nodiscard]] unsigned restarts() const { return restarts_; }  // of primaries
     [[nodiscard]] unsigned restarts_before_replica() const { return restarts_before_replica_; }
     void create(NodeId node);  // an admin makes a new database
     [[nodiscard]] bool has_lost_a_copy() const { return has_lost_; }
-    // The next four are for a node that is off.
+    // The next five are for a node that is off.
+    void damage_log(NodeId node, std::size_t readable);
     void restore(NodeId node, const SimCopy& backup);
     void promote_by_hand(NodeId node, unsigned writes = 1);
     // `is_mount`: the driver can see that the volume is missing.
@@ -97,6 +110,8 @@ class SimData final : public SimStore {
     [[nodiscard]] std::string copy_lines(NodeId node) const;
     [[nodiscard]] bool reaches(NodeId replica, NodeId primary) const;
     [[nodiscard]] const SimCopy* awaited_replica(NodeId primary) const;
+    [[nodiscard]] bool is_at_long_work(Call& call);
+    [[nodiscard]] std::optional<resource::DriverDone::End> promote(const Call& call);
     void note_death(NodeId node);
     void tick();
     void stream();
@@ -124,6 +139,7 @@ class SimData final : public SimStore {
     unsigned restarts_ = 0;
     unsigned restarts_before_replica_ = 0;
     bool has_lost_ = false;
+    Duration long_work_{};
 };
 
 }  // namespace hb::sim

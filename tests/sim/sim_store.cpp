@@ -43,10 +43,11 @@ void SimStore::wake_watches(NodeId node) {
             plan(call.number, cluster_.config().agents.status.draw(cluster_.world().prng()));
 }
 
-void SimStore::call(NodeId node, const resource::DriverCall& asked, Done done) {
+void SimStore::call(NodeId node, const resource::DriverCall& asked, Done done, Advanced advanced) {
     const std::uint64_t number = next_call_++;
-    calls_.push_back({number, node, asked, std::move(done)});
     World& world = cluster_.world();
+    calls_.push_back(
+        {number, node, asked, std::move(done), std::move(advanced), world.now(), world.now()});
     const AgentTimes& times = cluster_.config().agents;
     const bool is_status = asked.action.verb == Verb::kStatus;
     if (!is_status && asked.action.verb != Verb::kWatch)
@@ -54,10 +55,26 @@ void SimStore::call(NodeId node, const resource::DriverCall& asked, Done done) {
                   name_, fmt::join(arguments_of(asked.action), " "));
     plan(number, (is_status ? times.status : times.start).draw(world.prng()));
     if (asked.timeout == Duration::zero() || is_status) return;
-    world.after(asked.timeout, [this, number] {
-        const auto call = std::ranges::find(calls_, number, &Call::number);
-        if (call != calls_.end()) finish(call, DriverDone::End::kTimedOut);
-    });
+    world.after(asked.timeout, [this, number] { time_out(number); });
+}
+
+void SimStore::time_out(std::uint64_t number) {
+    const auto call = std::ranges::find(calls_, number, &Call::number);
+    if (call == calls_.end()) return;
+    const bool is_fixed = cluster_.config().drop_resource.data.d28_advances;
+    const Duration left =
+        (is_fixed ? call->began : call->advanced_at) + call->asked.timeout - cluster_.world().now();
+    if (left <= Duration::zero()) return finish(call, DriverDone::End::kTimedOut);
+    cluster_.world().after(left, [this, number] { time_out(number); });
+}
+
+// The real driver reports twice a second, from its first second on.
+void SimStore::advance(Call& call, const char* phase) {
+    const WorldTime now = cluster_.world().now();
+    if (now < call.advanced_at + std::min<Duration>(500ms, cluster_.config().agents.timeout / 4))
+        return;
+    call.advanced_at = now;
+    call.advanced({call.asked.id, {phase, static_cast<std::uint64_t>(to_ms(now - call.began))}});
 }
 
 void SimStore::plan(std::uint64_t number, Duration delay) {
@@ -94,6 +111,7 @@ void SimStore::end_call(NodeId node, std::uint64_t id) {
         calls_, [&](const Call& c) { return c.node == node && c.asked.id == id; });
     if (call == calls_.end()) return;
     const Verb verb = call->asked.action.verb;
+    if (call->advanced_at != call->began) killed_work_++;
     if ((verb == Verb::kPromote || verb == Verb::kWait) && cluster_.world().prng().chance(500) &&
         act(*call))
         changed();

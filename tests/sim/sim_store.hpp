@@ -18,6 +18,7 @@ class Cluster;
 class SimStore {
   public:
     using Done = std::function<void(const resource::DriverDone&)>;
+    using Advanced = std::function<void(const resource::DriverAdvanced&)>;
     SimStore(Cluster& cluster, std::size_t group);
     SimStore(const SimStore&) = delete;
     SimStore& operator=(const SimStore&) = delete;
@@ -35,9 +36,11 @@ class SimStore {
     [[nodiscard]] virtual std::optional<std::string> not_at_rest() const = 0;
 
     // ---- the driver
-    void call(NodeId node, const resource::DriverCall& asked, Done done);
+    void call(NodeId node, const resource::DriverCall& asked, Done done, Advanced advanced);
     void end_call(NodeId node, std::uint64_t id);
     void kill_calls(NodeId node);  // without an answer
+    // How many calls have been ended, or have timed out, although they had advanced.
+    [[nodiscard]] unsigned killed_work() const { return killed_work_; }
     // The suite was killed, and the cleanup demotes the primary.
     virtual void clean_up(NodeId node) = 0;
 
@@ -53,6 +56,9 @@ class SimStore {
         NodeId node{};
         resource::DriverCall asked;
         Done done;
+        Advanced advanced;
+        WorldTime began{};
+        WorldTime advanced_at{};  // or `began`
         bool has_begun = false;
     };
 
@@ -67,6 +73,8 @@ class SimStore {
     [[nodiscard]] static IpAddress source_of(NodeId node);
     [[nodiscard]] bool is_awake(NodeId node) const;
     [[nodiscard]] bool has_cable(NodeId from, NodeId to) const;
+    // D28: the call's time limit begins again.
+    void advance(Call& call, const char* phase);
     void wake_watches(NodeId node);
 
     Cluster& cluster_;
@@ -78,11 +86,13 @@ class SimStore {
 
   private:
     void plan(std::uint64_t number, Duration delay);
+    void time_out(std::uint64_t number);
     void work(std::uint64_t number);
     void finish(std::list<Call>::iterator call, resource::DriverDone::End end);
 
     std::list<Call> calls_;
     std::uint64_t next_call_ = 1;
+    unsigned killed_work_ = 0;
     bool is_cut_ = false;
 };
 

@@ -142,6 +142,7 @@ pure_tests = files(
   'daemons/hb-resource/data/first_record_test.cpp',
   'daemons/hb-resource/data/mirror_rules_test.cpp',
   'daemons/hb-resource/data/peer_ends_test.cpp',
+  'daemons/hb-resource/data/preparation_test.cpp',
   'daemons/hb-resource/data/restarts_test.cpp',
   'daemons/hb-resource/groups/call_pacer_test.cpp',
   'daemons/hb-resource/groups/copy_watch_test.cpp',

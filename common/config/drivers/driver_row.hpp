@@ -20,6 +20,7 @@ struct DriverRow {
     // The kernel replicates the data, and the suite only decides who may go on alone.
     bool is_mirror = false;
     bool needs_strong_key = false;  // its password opens the data to the network
+    bool has_monitor = false;       // its action `monitor` answers one status after the other
     std::string_view product = {};  // for people
     std::string_view service = {};  // of the distribution, which must not be in the group
 

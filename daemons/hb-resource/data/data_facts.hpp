@@ -54,6 +54,8 @@ struct DataFacts {
     TestPace pace{};
     bool host_is_doubted = false;    // H1
     bool has_stepped_aside = false;  // H3, and no process of the group can run any more
+    bool awaits_preparation = false;       // D29: a planned stop of the group does
+    std::optional<NodeId> successor = {};  // D31: an admin wants the group there
 
     [[nodiscard]] const DataRecord& record() const { return entry.record; }
     [[nodiscard]] bool is_member() const { return entry.is_member(self); }

@@ -7,7 +7,13 @@
 namespace hb::resource {
 
 void DataOperations::add(const DataOperation& operation, MonoTime now) {
-    waiting_.push_back({operation.id, operation.operation, now + operation.timeout});
+    waiting_.push_back(
+        {operation.id, operation.operation, operation.timeout, now + operation.timeout});
+}
+
+void DataOperations::extend(MonoTime now) {
+    for (Waiting& waiting : waiting_)
+        if (waiting.operation != Operation::kStatus) waiting.deadline = now + waiting.timeout;
 }
 
 void DataOperations::cancel(const DataOperationCancelled& cancelled, DataOutput& out) {

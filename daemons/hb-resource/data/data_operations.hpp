@@ -26,6 +26,8 @@ class DataOperations {
   public:
     void add(const DataOperation& operation, MonoTime now);
     void cancel(const DataOperationCancelled& cancelled, DataOutput& out);
+    // D28: the time of each start and stop begins again.
+    void extend(MonoTime now);
     // Answers all of that kind.
     void answer(Operation operation, OperationDone::Outcome outcome, const std::string& detail,
                 DataOutput& out);
@@ -40,6 +42,7 @@ class DataOperations {
     struct Waiting {
         std::uint64_t id = 0;
         Operation operation{};
+        Duration timeout{};
         MonoTime deadline{};
     };
     std::vector<Waiting> waiting_;

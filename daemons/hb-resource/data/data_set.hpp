@@ -28,6 +28,7 @@ class DataSet {
     virtual void take(const DataOperation& operation, MonoTime now) = 0;
     virtual void take(const DataOperationCancelled& cancelled, DataOutput& out) = 0;
     virtual void take(const DriverDone& done, const DataFacts& facts, DataOutput& out) = 0;
+    virtual void take(const DriverAdvanced& /*advanced*/, MonoTime /*now*/) {}
     virtual void password_changed() {}
     // The group is stopped, so a primary that was found here is not wanted.
     virtual void disown() {}
@@ -51,6 +52,15 @@ class DataSet {
     [[nodiscard]] virtual std::optional<Kinship> beside_partner(const DataFacts& /*facts*/) const {
         return std::nullopt;
     }
+    // D28: the long work that its driver is doing.
+    [[nodiscard]] virtual DataWork work() const { return {}; }
+    [[nodiscard]] virtual bool start_awaits_work() const { return false; }
+    // D29: a planned stop would be shorter after a preparation, and that has not ended yet.
+    [[nodiscard]] virtual bool is_unprepared(const DataFacts& /*facts*/) const { return false; }
+    // The part of the last stop that a node which is cut off would have left out.
+    [[nodiscard]] virtual Duration clean_stop_took() const { return {}; }
+    // D30: the primary has crashed, and the group should go to its replica.
+    [[nodiscard]] virtual bool gives_way(const DataFacts& /*facts*/) const { return false; }
     // D19: a mirror can do without a record for a while.
     [[nodiscard]] virtual bool goes_by_record(const DataFacts& /*facts*/) const { return true; }
     // H2: a test write is due, and has not passed.

@@ -29,6 +29,8 @@ void DatabaseSet::take(const DataOperation& operation, MonoTime now) {
     has_looked_ = true;
     is_owner_ = operation.operation == Operation::kStart;
     if (!is_owner_) primary_.reset();
+    if (is_owner_) clean_stop_took_ = {};
+    crash_.revival_has_ended();
     copy_.forget_failure();
 }
 
@@ -57,8 +59,16 @@ void DatabaseSet::password_changed() {
     replica_.repeat_follow(copy_.runs(Verb::kFollow));
 }
 
+void DatabaseSet::take(const DriverAdvanced& advanced, MonoTime now) {
+    preparation_.take(advanced);
+    if (!copy_.take(advanced)) return;
+    operations_.extend(now);
+    crash_.recovery_advances();
+}
+
 void DatabaseSet::take(const DriverDone& done, const DataFacts& facts, DataOutput& out) {
     using enum OperationDone::Outcome;
+    preparation_.take(done, facts, out);
     if (check_.take(done, facts, out)) copy_.look_again();
     if (chores_.take(done, facts, out)) copy_.look_again();
     const std::optional<LocalCopy::Ended> ended = copy_.take(done, facts.now);
@@ -69,6 +79,14 @@ void DatabaseSet::take(const DriverDone& done, const DataFacts& facts, DataOutpu
     if (primary_) primary_->ended(*ended, facts.now);
     replica_.ended(*ended, facts.now);
     if (verb == Verb::kProbe && ended->ok()) commits_.test_passed(facts.pace, facts.now);
+    if (verb == Verb::kRestart && crash_.revives()) {
+        crash_.revival_has_ended();
+        if (!ended->ok()) primary_.reset();
+        out.actions.emplace_back(PrimaryChanged{facts.spec.group, facts.spec.name});
+    }
+    if (serves() || (ended->ok() && (verb == Verb::kFollow || verb == Verb::kRejoin))) crash_.end();
+    if (verb == Verb::kDemote && !ended->action.is_drastic && copy_.status().can_prepare)
+        clean_stop_took_ += ended->took;
     if (ended->was_cancelled) return;
     if (verb == Verb::kDiscard) has_discarded_ = true;
     if (verb == Verb::kDemote && ended->ok()) chores_.primary_has_ended();
@@ -118,6 +136,7 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
                             facts.spec.name),
                 out);
         primary_->see(status, facts.now);
+        loses_by_move_ = !status.weakness.empty();
         commits_.see(status.acknowledged, facts.pace, facts.now);
         if ((writes_nothing_ || !status.acknowledged) && !shows_trouble(facts))
             commits_.see_calm(facts.pace, facts.now);
@@ -130,9 +149,19 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
                                "the database stopped after it was promoted to primary", out);
         return;
     }
-    if (primary_) out.actions.emplace_back(PrimaryLost{facts.spec.group, facts.spec.name});
-    primary_.reset();
+    if (primary_ && !crash_.revives()) lose_primary(facts, out);
     operations_.answer(Operation::kStatus, kNotRunning, "", out);
+}
+
+void DatabaseSet::lose_primary(const DataFacts& facts, DataOutput& out) {
+    out.actions.emplace_back(PrimaryChanged{facts.spec.group, facts.spec.name});
+    crash_.begin(copy_.status(), loses_by_move_, facts);
+    // Another primary can only be one that an admin has started by hand.
+    const bool has_rival = std::ranges::any_of(facts.peers, [](const DataPeer& peer) {
+        return peer.report != nullptr && peer.report->role == DataRole::kPrimary;
+    });
+    if (has_rival || !unfit(facts).empty()) crash_.revival_has_ended();
+    if (!crash_.revives()) primary_.reset();
 }
 
 // ---- what holds
@@ -153,6 +182,16 @@ bool DatabaseSet::shows_trouble(const DataFacts& facts) const {
 bool DatabaseSet::wants_probe(const DataFacts& facts) const {
     return serves() && !facts.in_maintenance && !facts.is_leaving && !facts.is_stopping &&
            (facts.now >= commits_.test_due() || copy_.has_failed(Verb::kProbe));
+}
+
+bool DatabaseSet::can_prepare(const DataFacts& facts) const {
+    return serves() && copy_.status().can_prepare && !facts.is_cut_off &&
+           !facts.dropped.d29_prepare;
+}
+
+bool DatabaseSet::is_restart_due(const DataFacts& facts) const {
+    return serves() && !copy_.runs(Verb::kRestart) &&
+           restarts_.is_turn_of_primary(facts, copy_.status());
 }
 
 bool DatabaseSet::is_struggling() const {
@@ -309,20 +348,24 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
             return DriverAction{Verb::kDiscard};
         if (primary_->is_blocked(facts)) return std::nullopt;
         if (wants_probe(facts)) return DriverAction{Verb::kProbe};
-        return restarts_.is_turn_of_primary(facts, copy_.status())
+        return is_restart_due(facts) && !is_unprepared(facts)
                    ? std::optional(DriverAction{Verb::kRestart})
                    : std::nullopt;
     }
+    if (crash_.revives() && primary_)
+        return DriverAction{.verb = Verb::kRestart, .token = primary_->token()};
     if (is_owner_) {
         if (!primary_ || !operations_.has(Operation::kStart) || !facts.record().exists() ||
             !start_waits(facts).empty())
             return std::nullopt;
         const auto name = facts.dropped.d2_wait ? kNoReplica : primary_->awaited(facts);
         if (!name) return std::nullopt;
-        return DriverAction{.verb = Verb::kPromote,
-                            .token = primary_->token(),
-                            .name = *name,
-                            .admission = peer_ends_.admission(facts)};
+        return DriverAction{
+            .verb = Verb::kPromote,
+            .token = primary_->token(),
+            .name = *name,
+            .admission = peer_ends_.admission(facts),
+            .required = facts.dropped.d21_reached ? std::nullopt : check_.acknowledged(facts)};
     }
     if (facts.has_stepped_aside && !facts.is_leaving) return std::nullopt;
     if (facts.in_maintenance && !facts.is_dismissed) return action_in_maintenance(facts);
@@ -339,9 +382,11 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
 }
 
 // The primary ends the sessions of the old password, so a running replica needs the new one. It
-// also stops calling a primary that is known to have ended (D8).
+// also stops calling a primary that is known to have ended (D8), and returns after a crash (D30).
 std::optional<DriverAction> DatabaseSet::action_in_maintenance(const DataFacts& facts) const {
-    if (facts.is_leaving || copy_.status().role != DataRole::kReplica) return std::nullopt;
+    const bool revives = copy_.status().has_crashed && !facts.dropped.d30_revive;
+    if (facts.is_leaving || (copy_.status().role != DataRole::kReplica && !revives))
+        return std::nullopt;
     const std::optional<DriverAction> action = replica_.next_action(facts, copy_);
     if (!action || action->verb != Verb::kFollow) return std::nullopt;
     const auto may_serve = [&](const DataPeer& peer) {
@@ -352,7 +397,7 @@ std::optional<DriverAction> DatabaseSet::action_in_maintenance(const DataFacts& 
     };
     const bool is_due = action->host.empty() ? std::ranges::none_of(facts.peers, may_serve)
                                              : replica_.has_old_password();
-    return is_due ? action : std::nullopt;
+    return is_due || revives ? action : std::nullopt;
 }
 
 bool DatabaseSet::must_cancel(const DriverAction& running, const DataFacts& facts) const {
@@ -363,6 +408,7 @@ bool DatabaseSet::must_cancel(const DriverAction& running, const DataFacts& fact
         case Verb::kStop:
         case Verb::kStamp:
         case Verb::kTend:
+        case Verb::kPrepare:
         case Verb::kWatch:
         case Verb::kBringUp:
         case Verb::kOutdate:
@@ -374,8 +420,8 @@ bool DatabaseSet::must_cancel(const DriverAction& running, const DataFacts& fact
         case Verb::kWait:
             return demotes;
         case Verb::kRestart:
-            // A planned stop takes less time if it lets the restart end.
-            return demotes && next->is_drastic;
+            // A planned stop takes less time if it lets the restart end, but not a long recovery.
+            return demotes && (next->is_drastic || !running.token.empty());
         case Verb::kProbe:
             return next && next != running;
         case Verb::kDiscard:
@@ -384,6 +430,9 @@ bool DatabaseSet::must_cancel(const DriverAction& running, const DataFacts& fact
         case Verb::kRejoin:
             break;
     }
+    // D28: the server would be killed with the call, and begin its recovery again. A `follow` fails
+    // by itself when it gets to a primary that has died.
+    if (running.verb == Verb::kFollow && copy_.has_long_work()) return facts.is_leaving;
     if (running.host.empty()) return false;
     if (is_owner_ || facts.is_leaving) return true;
     // A call that talks to a dead primary would hold the takeover up. A peer whose hb-resource is
@@ -423,7 +472,10 @@ void DatabaseSet::answer_the_rest(const DataFacts& facts, DataOutput& out) {
     using enum OperationDone::Outcome;
     if (copy_.is_certain() && !copy_.may_be_primary())
         operations_.answer(Operation::kStop, kOk, "", out);
-    if (copy_.runs(Verb::kRestart)) operations_.answer(Operation::kStatus, kRunning, "", out);
+    if (copy_.runs(Verb::kRestart))
+        operations_.answer(Operation::kStatus,
+                           crash_.revives() && facts.in_maintenance ? kNotRunning : kRunning, "",
+                           out);
     // The first table needs to know whether this node is eligible.
     if (!is_owner_ && copy_.is_known() && (facts.record().exists() || facts.is_settled))
         operations_.answer(Operation::kStatus, kNotRunning, "", out);
@@ -477,6 +529,8 @@ void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
         replica_.judge(facts, copy_);
     }
     chores_.act(facts, copy_, out);
+    preparation_.act(can_prepare(facts) && (facts.awaits_preparation || is_restart_due(facts)),
+                     facts, out);
     if (copy_.is_known() && operations_.is_empty() && !is_owner_ && has_stopped(facts)) return;
     Duration interval = std::min(kLongestStatusPause, facts.spec.patience / kStatusesInPatience);
     if (serves() && primary_->expects_candidate(facts)) interval /= 4;
@@ -503,6 +557,8 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
                       .server = status.server,
                       .restarts = restarts_.asked()};
     report.weakness = status.weakness;
+    report.work = work();
+    report.remedy = status.remedy;
     report.server.unapplied = shown_lag(status.server.unapplied);
     if (status.data == CopyState::kGood) report.is_empty = status.is_empty;
     if (!facts.record().exists() && is_unused(status.is_empty, status.history))
@@ -521,6 +577,11 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
         report.lags = primary_->lags(facts);
         report.is_stalled =
             commits_.waits_since().value_or(kForever) <= facts.now - facts.pace.interval;
+    } else if (crash_.revives() && primary_) {
+        // The promotion goes on, so the replica has to keep calling (D8).
+        report.role = DataRole::kPrimary;
+        report.token = primary_->token();
+        report.host = copy_.host();
     } else if (own.state == CopyState::kAhead) {
         if (const DataPeer* const primary = facts.primary()) report.token = primary->report->token;
     } else {
@@ -535,6 +596,7 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
         facts.is_leaving || facts.has_stepped_aside ||
         (steps_out(facts) && !facts.spec.needs_two) ||
         (!is_owner_ && (!is_usable || is_resting || own.is_held || replica_.has_failed(facts) ||
+                        crash_.keeps_copy_down(facts.now) ||
                         (facts.record().names(self_) && !facts.is_member())));
     return report;
 }
@@ -547,6 +609,8 @@ MonoTime DatabaseSet::next_deadline(const config::DataSpec& spec, MonoTime from)
     next.at(operations_.next_deadline(from));
     next.at(commits_.test_due());
     next.at(chores_.next_deadline());
+    next.at(preparation_.next_deadline());
+    next.at(crash_.next_deadline());
     return next.get();
 }
 

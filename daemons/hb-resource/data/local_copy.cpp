@@ -39,9 +39,9 @@ void LocalCopy::begin(const DriverAction& action, const config::DataSpec& spec, 
     if (failure_ && is_same_but_for_link(failure_->action, action) &&
         now < failure_->at + failure_->pause)
         return;
-    call_ = Call{.id = ++out.last_id, .action = action};
+    call_ = Call{.id = ++out.last_id, .action = action, .began = now};
     is_poll_stale_ = is_poll_stale_ || changes_copy(action.verb);
-    is_promoting_ = is_promoting_ || action.verb == Verb::kPromote;
+    is_promoting_ = is_promoting_ || action.verb == Verb::kPromote || action.verb == Verb::kRestart;
     out.actions.emplace_back(
         DriverCall{call_->id, spec, action, limit_of(action.verb, spec.times)});
 }
@@ -106,7 +106,8 @@ void LocalCopy::note_effect(const DriverAction& action) {
     }
     // The next status says which server runs now.
     if (changes_role && action.verb != Verb::kFollow) status_.server.id = 0;
-    if (action.verb == Verb::kPromote) {
+    if (changes_role) status_.has_crashed = false;
+    if (action.verb == Verb::kPromote || (action.verb == Verb::kRestart && !action.token.empty())) {
         status_.role = DataRole::kPrimary;
         status_.token = action.token;
         status_.replicas.clear();
@@ -120,12 +121,19 @@ void LocalCopy::note_effect(const DriverAction& action) {
     is_promoting_ = false;
 }
 
+bool LocalCopy::take(const DriverAdvanced& advanced) {
+    if (!call_ || call_->id != advanced.id) return false;
+    call_->work = advanced.work;
+    return true;
+}
+
 std::optional<LocalCopy::Ended> LocalCopy::take(const DriverDone& done, MonoTime now) {
     if (done.id == poll_id_) return take_status(done, now);
     if (!call_ || call_->id != done.id) return std::nullopt;
     const Call call = *std::exchange(call_, std::nullopt);
     const Verb verb = call.action.verb;
-    Ended ended{.action = call.action, .end = done.end, .text = done.text};
+    Ended ended{
+        .action = call.action, .end = done.end, .text = done.text, .took = now - call.began};
     // For a driver of release 0.2.0, that exit code is a failure like any other.
     if (ended.end == DriverDone::End::kNeedsAdmin && !status_.stamp)
         ended.end = DriverDone::End::kFailed;

@@ -20,13 +20,14 @@ namespace hb::resource {
 struct DataAnswer {
     OperationDone done;
 };
-// The primary has ended by itself, so the group's monitor should ask for its status now.
-struct PrimaryLost {
+// The primary has ended by itself, or has returned, so the group's monitor should ask for its
+// status now.
+struct PrimaryChanged {
     GroupName group;
     DataName name;
 };
 using DataAction =
-    std::variant<DriverCall, EndDriverCall, DataAnswer, PrimaryLost, DataMark, Event>;
+    std::variant<DriverCall, EndDriverCall, DataAnswer, PrimaryChanged, DataMark, Event>;
 
 // The actions of all sets of data, and the ids of their calls.
 struct DataOutput {
@@ -42,6 +43,7 @@ class LocalCopy {
         bool was_cancelled = false;
         bool is_repeated_failure = false;
         std::string text;
+        Duration took{};
         [[nodiscard]] bool ok() const { return end == DriverDone::End::kOk; }
     };
 
@@ -59,6 +61,9 @@ class LocalCopy {
     // Returns nothing for the call of another set of data, and for a status that is out of date.
     [[nodiscard]] std::optional<Ended> take(const DriverDone& done, MonoTime now);
 
+    // Returns false if that is not the running action.
+    [[nodiscard]] bool take(const DriverAdvanced& advanced);
+
     // The newest status, with the effects of the actions since. Its role is kUnknown at first.
     [[nodiscard]] const DriverStatus& status() const { return status_; }
     [[nodiscard]] bool is_known() const { return status_.role != DataRole::kUnknown; }
@@ -70,6 +75,9 @@ class LocalCopy {
     }
     [[nodiscard]] const DriverAction* running() const { return call_ ? &call_->action : nullptr; }
     [[nodiscard]] bool runs(Verb verb) const { return call_ && call_->action.verb == verb; }
+    // The last that the running action has reported.
+    [[nodiscard]] DataWork work() const { return call_ ? call_->work : DataWork{}; }
+    [[nodiscard]] bool has_long_work() const { return call_ && !call_->work.phase.empty(); }
     [[nodiscard]] bool is_idle() const { return !call_ && !poll_id_; }
     [[nodiscard]] const DataEnds& ends() const { return ends_; }
     [[nodiscard]] std::string host() const {
@@ -88,6 +96,8 @@ class LocalCopy {
     struct Call {
         std::uint64_t id = 0;
         DriverAction action;
+        MonoTime began{};
+        DataWork work = {};
         bool is_cancelled = false;
     };
     struct Failure {

@@ -101,7 +101,7 @@ void MirrorSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fact
     if (mirror.link > MirrorLink::kStandAlone) must_connect_ = false;
     if (has_rejoined_ && mirror.is_connected()) memory_.is_rebuild_asked = false;
     if (is_serving_ && !is_primary())
-        out.actions.emplace_back(PrimaryLost{facts.spec.group, facts.spec.name});
+        out.actions.emplace_back(PrimaryChanged{facts.spec.group, facts.spec.name});
     is_serving_ = is_primary() && !operations_.has(Operation::kStop);
     if (std::exchange(logged_, mirror) != mirror) log_mirror(mirror, facts, out);
 }

@@ -69,13 +69,24 @@ bool PrimarySide::follows_us(const DataPeer& peer) const {
            peer.report->token == token_ && !peer.report->is_down;
 }
 
+bool PrimarySide::may_be_added(const DataPeer& peer, const DataFacts& facts) const {
+    const Seen* const seen = follows_us(peer) ? seen_of(peer) : nullptr;
+    return seen != nullptr && seen->makes_progress && seen->lag <= kNearlyCaughtUp &&
+           !facts.record().names(peer.node);
+}
+
+// D31
+const DataPeer* PrimarySide::wished_candidate(const DataFacts& facts) const {
+    const DataPeer* const wished = facts.successor ? facts.peer(*facts.successor) : nullptr;
+    return wished != nullptr && may_be_added(*wished, facts) && !facts.dropped.d31_exchange
+               ? wished
+               : nullptr;
+}
+
 const DataPeer* PrimarySide::candidate(const DataFacts& facts) const {
-    for (const DataPeer& peer : facts.peers) {
-        const Seen* const seen = follows_us(peer) ? seen_of(peer) : nullptr;
-        if (seen != nullptr && seen->makes_progress && seen->lag <= kNearlyCaughtUp &&
-            !facts.record().names(peer.node))
-            return &peer;
-    }
+    if (const DataPeer* const wished = wished_candidate(facts)) return wished;
+    for (const DataPeer& peer : facts.peers)
+        if (may_be_added(peer, facts)) return &peer;
     return nullptr;
 }
 
@@ -133,6 +144,7 @@ bool PrimarySide::wants_drop(const DataFacts& facts) const {
     const DataReport* const report = other == nullptr ? nullptr : other->report;
     if (report != nullptr && report->state == CopyState::kAhead) return false;
     if (facts.now < parts_until_ && !facts.dropped.d27_part) return true;
+    if (wished_candidate(facts) != nullptr && facts.now >= pause_.ends()) return true;
     const bool is_missing = other == nullptr || other->is_absent ||
                             (report != nullptr && report->is_down) ||
                             silence() >= facts.spec.patience;

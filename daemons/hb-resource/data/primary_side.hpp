@@ -69,6 +69,8 @@ class PrimarySide {
 
     [[nodiscard]] const Seen* seen_of(const DataPeer& peer) const;
     [[nodiscard]] bool follows_us(const DataPeer& peer) const;
+    [[nodiscard]] bool may_be_added(const DataPeer& peer, const DataFacts& facts) const;
+    [[nodiscard]] const DataPeer* wished_candidate(const DataFacts& facts) const;
     [[nodiscard]] const DataPeer* candidate(const DataFacts& facts) const;
     [[nodiscard]] Duration silence() const { return looked_at_ - confirmed_at_; }
 

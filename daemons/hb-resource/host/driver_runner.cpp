@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <limits>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -19,6 +20,10 @@ runtime::ChildSpec driver_process(const DriverCall& call, const DriverRunner::Su
     for (std::string& word : arguments_of(call.action))
         spec.argv.push_back(std::move(word));
     spec.environment = driver_environment(call.spec, with.node, call.action);
+    spec.environment.emplace_back("HA_DATA_PROGRESS=yes");
+    // Work may advance for hours, and its last line counts. No more than that line is kept.
+    if (call.action.verb != Verb::kStatus)
+        spec.most_lines = std::numeric_limits<std::size_t>::max() - 1;
     spec.input = with.password + '\n';
     spec.timeout = call.timeout;
     spec.grace = Duration::zero();
@@ -39,15 +44,46 @@ void DriverRunner::run(const DriverCall& asked, const Surroundings& surroundings
     call.verb = asked.action.verb;
     call.group = asked.spec.group;
     call.done = {.id = asked.id, .end = DriverDone::End::kFailed, .ends = surroundings.ends};
+    if (!ask_monitor(call, asked, surroundings)) start(call, asked, surroundings);
+}
+
+bool DriverRunner::ask_monitor(Call& call, const DriverCall& asked, const Surroundings& with) {
+    if (call.verb != Verb::kStatus || !asked.spec.row().has_monitor) return false;
+    DriverMonitor& monitor = monitors_.try_emplace(asked.spec.name, loop_).first->second;
+    if (monitor.is_busy()) return false;
+    runtime::ChildSpec spec = driver_process(asked, with);
+    spec.argv.at(1) = "monitor";
+    spec.input.clear();
+    spec.timeout = Duration::zero();
+    monitor.ask(spec, asked.timeout,
+                [this, &call, asked, with](auto outcome, std::string_view text) {
+                    using enum DriverMonitor::Outcome;
+                    // An ordinary call says what is wrong, and works also if the package was
+                    // exchanged.
+                    if (outcome == kEnded) return start(call, asked, with);
+                    call.done.end =
+                        outcome == kAnswered ? DriverDone::End::kOk : DriverDone::End::kTimedOut;
+                    call.done.text = outcome == kAnswered ? text : "the driver has timed out";
+                    call.has_ended = true;
+                    deliver_.arm(runtime::now());
+                });
+    return true;
+}
+
+void DriverRunner::start(Call& call, const DriverCall& asked, const Surroundings& with) {
     // These calls start no server. They run all the time, and making a control group can wait for a
     // lock of the whole kernel.
     if (call.verb != Verb::kStatus && call.verb != Verb::kWatch && call.verb != Verb::kStamp &&
-        call.verb != Verb::kTend)
+        call.verb != Verb::kTend && call.verb != Verb::kPrepare)
         call.place = cgroups_.make();
-    runtime::ChildSpec spec = driver_process(asked, surroundings);
+    runtime::ChildSpec spec = driver_process(asked, with);
     spec.cgroup = call.place.cgroup;
-    const auto take_line = [&call](std::string_view line) noexcept {
+    const auto take_line = [this, &call, timeout = asked.timeout](std::string_view line) noexcept {
         if (line.empty()) return;
+        if (auto work = call.verb == Verb::kStatus ? std::nullopt : parse_advance(line)) {
+            if (call.process) call.process->extend(timeout);
+            return callbacks_.on_advance({call.done.id, std::move(*work)});
+        }
         if (call.verb != Verb::kStatus) call.done.text.clear();
         if (call.done.text.size() < kMostStatusBytes) call.done.text.append(line).push_back('\n');
     };
@@ -65,14 +101,14 @@ void DriverRunner::run(const DriverCall& asked, const Surroundings& surroundings
         return;
     }
     if (call.pid >= 0) callbacks_.tell_master(ipc::CallFinished{call.pid});
-    call.done.text = fmt::format("cannot run {}: {}", surroundings.program, started.error().text);
+    call.done.text = fmt::format("cannot run {}: {}", with.program, started.error().text);
     call.has_ended = true;
     deliver_.arm(runtime::now());
 }
 
 void DriverRunner::end(std::uint64_t id) {
     const auto found = calls_.find(id);
-    if (found == calls_.end() || found->second.has_ended) return;
+    if (found == calls_.end() || found->second.has_ended || !found->second.process) return;
     found->second.is_killed = true;
     found->second.process->end(Duration::zero());
 }

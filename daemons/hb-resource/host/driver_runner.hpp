@@ -13,6 +13,7 @@
 #include "common/config/host/find_agent.hpp"
 #include "common/runtime/child_process.hpp"
 #include "daemons/hb-resource/host/call_cgroups.hpp"
+#include "daemons/hb-resource/host/driver_monitor.hpp"
 #include "daemons/hb-resource/ownership/sink.hpp"
 #include "daemons/shared/data/driver.hpp"
 
@@ -22,6 +23,7 @@ class DriverRunner {
   public:
     struct Callbacks {
         std::move_only_function<void(DriverDone) noexcept> on_done;
+        std::move_only_function<void(const DriverAdvanced&) noexcept> on_advance;
         TellMaster tell_master;  // a call that hb-master cannot be told of does not run
     };
     struct Surroundings {
@@ -47,6 +49,8 @@ class DriverRunner {
         bool has_ended = false;
     };
 
+    [[nodiscard]] bool ask_monitor(Call& call, const DriverCall& asked, const Surroundings& with);
+    void start(Call& call, const DriverCall& asked, const Surroundings& with);
     void exited(Call& call, const runtime::ExitStatus& status);
     void deliver() noexcept;
 
@@ -54,6 +58,7 @@ class DriverRunner {
     CallCgroups& cgroups_;
     Callbacks callbacks_;
     std::map<std::uint64_t, Call> calls_;
+    std::map<DataName, DriverMonitor> monitors_;
     runtime::Timer deliver_;
 };
 

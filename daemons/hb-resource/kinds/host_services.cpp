@@ -22,6 +22,10 @@ HostServices::HostServices(runtime::EventLoop& loop, Spec spec, Sink sink, Callb
                 .on_slow = [this](const GroupTrouble& line) noexcept { sink_(line); }}),
       drivers_(loop, scripts_.cgroups(),
                {.on_done = [this](DriverDone done) noexcept { driver_done(std::move(done)); },
+                .on_advance =
+                    [this](const DriverAdvanced& advanced) noexcept {
+                        if (has_core_) sink_(advanced);
+                    },
                 .tell_master = spec.tell_master}),
       units_(loop, {.on_done = [this](const OperationDone& done) noexcept { answer(done); },
                     .on_event = [this](const Event& event) noexcept { say(event); },

@@ -47,7 +47,9 @@ std::vector<NodeId> AdminWishes::destinations(const ipc::AdminRequest& r, const 
     std::vector<NodeId> others;
     if (r.kind == ipc::RequestKind::kStandby && g.is_ours() && known_.view)
         for (const Member& m : known_.view->members)
-            if (m.node != known_.s.self && can_have(m.node, g)) others.push_back(m.node);
+            if (m.node != known_.s.self && can_have(m.node, g) &&
+                !g.copies.third_copies.contains(m.node))
+                others.push_back(m.node);
     return others;
 }
 
@@ -173,6 +175,7 @@ std::string AdminWishes::refusal_of(NodeId node, const Group& g) const {
     if (g.maintenance.on) return kInMaintenance;
     Conditions found = conditions_.on(node, g);
     found.remove(ConditionKind::kGivesAway);  // a new wish replaces that one
+    if (g.copies.third_copies.contains(node)) found.remove(ConditionKind::kNoData);  // D31
     if (const Condition* const first = found.first(Outlook::kForbidden))
         return "the node " + in_words(*first);
     return found.has(ConditionKind::kNotReported) ? "the group is not in that node's haresources"
@@ -263,8 +266,10 @@ void AdminWishes::drop_what_is_over(MonoTime now) {
 void AdminWishes::drop_takeover(const Group& g, MonoTime now) {
     GroupWishes& w = wishes_[g];
     if (!w.wanted_since) w.wanted_since = now;  // from an earlier life of this process
+    Conditions own = conditions_.to_report(g);
+    if (g.copies.third_copies.contains(known_.s.self)) own.remove(ConditionKind::kNoData);
     const bool is_done = (g.row() && g.row()->owner == known_.s.self) ||
-                         g.state() == GroupState::kRunning || conditions_.to_report(g).forbid();
+                         g.state() == GroupState::kRunning || own.forbid();
     if (!is_done && now - *w.wanted_since < patience()) return;
     w.wanted = false;
     w.wanted_since.reset();

@@ -18,6 +18,7 @@ class Departure {
     void hurry() { hurried_ = true; }
 
     [[nodiscard]] bool is_asked() const { return asked_.has_value(); }
+    [[nodiscard]] bool is_hurried() const { return hurried_; }
     [[nodiscard]] bool is_said() const { return said_.has_value(); }
     [[nodiscard]] bool is_over() const { return over_; }
     [[nodiscard]] const std::optional<MonoTime>& said() const { return said_; }

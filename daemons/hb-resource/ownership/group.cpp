@@ -96,6 +96,7 @@ void Group::enter(GroupState to, StateCause why, const std::string& detail) {
     note_cause(to, why, detail);
     const GroupState was = std::exchange(state_, to);
     status_.last_line.clear();
+    status_.awaits_preparation = false;
     if (to != GroupState::kStopping && to != GroupState::kFailed) addresses_removed_ = false;
     switch (to) {
         case GroupState::kUnknown:

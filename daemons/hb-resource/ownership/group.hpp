@@ -55,6 +55,7 @@ struct GroupStatus {
     bool incomplete = false;         // L9: the agents are still to start what was added
     bool stop_waits = false;         // L9: until what was taken out of the group is gone
     bool let_go_when_known = false;  // L5: after a pause, as soon as it is known what is here
+    bool awaits_preparation = false;  // D29: it would be stopping otherwise
     bool hide_stopping = false;      // test only (L5 dropped)
 };
 
@@ -73,6 +74,7 @@ class Group : public GroupData {
     void note_running_since(MonoTime now) { status_.running_since = now; }
     void note_weak_evidence(bool weak) { status_.weak_evidence = weak; }
     void let_go_when_known(bool on) { status_.let_go_when_known = on; }
+    void await_preparation(bool on) { status_.awaits_preparation = on; }
     void hide_stopping(bool on) { status_.hide_stopping = on; }
     // L10. Returns true once in each stop.
     [[nodiscard]] bool end_start() { return !std::exchange(start_ended_, true); }

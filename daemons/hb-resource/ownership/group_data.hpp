@@ -90,6 +90,12 @@ struct GroupCopies {
     bool keeps_asking = false;    // the gate has to be open at the moment when `waits` ends
     bool holds_failback = false;  // the preferred node does not follow the owner's primary
     std::string unready = {};     // the copy would not serve properly
+    DataWork work = {};           // D28
+    bool recovers = false;        // D28: the start of the group waits for that work
+    bool is_unprepared = false;   // D29: a planned stop should wait
+    Duration clean_stop_took{};   // the part of the last stop that a hurried one leaves out
+    bool gives_way = false;       // D30
+    NodeSet third_copies = {};    // D31: they would become members for an admin's move
     // ---- for Sickness
     bool commits_wait = false;  // H2: a test write is due, and has not passed
     bool waits_for_replica = false;

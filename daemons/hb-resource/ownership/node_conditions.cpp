@@ -43,7 +43,9 @@ Conditions NodeConditions::own_faults(const Group& g) const {
     if (!g.sickness.stall.empty()) return all;
     add(g.status().trouble_kind, g.status().trouble);
     if (g.state() == GroupState::kStarting || g.state() == GroupState::kStopping)
-        add(kSlow, g.status().last_line);
+        add(kSlow, g.copies.work.phase.empty()
+                       ? g.status().last_line
+                       : "its database is at the " + describe(g.copies.work));
     if (!g.ports.failing.empty() && g.is_active())
         add(kPortClosed, fmt::format("nothing accepts connections on TCP port {} any more",
                                      fmt::join(g.ports.failing, ", ")));
@@ -61,6 +63,7 @@ Conditions NodeConditions::to_report(const Group& g) const {
     all.add_if(g.sickness.has_stepped_aside, kSteppedAside);
     all.add_if(known_.is_regrouped(g), kRegrouped);
     all.add_if_said(kNoData, g.copies.no_data);
+    all.add_if(g.copies.gives_way, kCrashed);
     // A service that runs has read its files already, and is not stopped for them.
     if (g.state() == GroupState::kStopped) all.add_if_said(kNoFiles, known_.files_of(g).no_files);
     return all;

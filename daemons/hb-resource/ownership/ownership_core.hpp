@@ -152,8 +152,8 @@ using OwnershipInput = std::variant<
     ipc::OldHeartbeatHeard, CommGone, GroupDone, GroupsDone, GroupTrouble, FailbackAllowed,
     GroupPlaces, NoCarrier, PingPlaces, NewSettings, StopRequested, MasterGone, ipc::GroupsHealth,
     FenceHere, FenceGone, ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer,
-    ipc::DataStanding, DataOperation, DataOperationCancelled, DriverDone, BgpState, HostTested,
-    GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding, ipc::Stored>;
+    ipc::DataStanding, DataOperation, DataOperationCancelled, DriverDone, DriverAdvanced, BgpState,
+    HostTested, GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding, ipc::Stored>;
 
 // ---- actions
 
@@ -217,7 +217,7 @@ using OwnershipAction =
     std::variant<ipc::ResourceHello, ipc::Publish, ipc::AdminAnswer, ipc::Watch, ipc::FenceWishes,
                  ipc::FenceRequest, StartGroup, StopGroup, EndStart, AskGroup, GroupReleased,
                  CompleteGroup, ForgetRestarts, LeaveAlone, AnnounceGroup, KeepAnnouncing,
-                 LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryLost,
+                 LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryChanged,
                  UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses, KillGroup,
                  ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
                  ipc::Store, TestPlan, Event>;

@@ -78,6 +78,7 @@ struct OwnershipCore::Impl {
     void on(const DataOperation& m, MonoTime now) { replicas.take(m, now); }
     void on(const DataOperationCancelled& m, MonoTime) { replicas.take(m); }
     void on(const DriverDone& m, MonoTime now) { replicas.take(m, now); }
+    void on(const DriverAdvanced& m, MonoTime now) { replicas.take(m, now); }
     void on(const GroupPlaces& m, MonoTime) { claims.places_are(m); }
     void on(const NoCarrier& m, MonoTime now) {
         conditions.carriers_are(m);
@@ -143,7 +144,7 @@ struct OwnershipCore::Impl {
     Fencing fencing{known, outbox, contact, conditions, maintenance};
     OwnerTable table{known, outbox, contact, conditions, connectivity};
     AddressClaims claims{known, outbox, contact, connectivity, fencing, table};
-    Replicas replicas{known, outbox, contact, fencing, claims.questions()};
+    Replicas replicas{known, outbox, contact, conditions, fencing, claims.questions()};
     WatchdogRules watchdog{known, contact, maintenance};
     FailedStarts failed_starts{known, outbox};
     Stopping stopping{known, groups, outbox, contact, maintenance, table};

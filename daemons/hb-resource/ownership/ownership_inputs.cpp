@@ -218,7 +218,8 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
             g.enter(GroupState::kRunning, StateCause::kAnswer);
             break;
         case GroupAnswer::kStopped:
-            if (!g.sickness.has_ailed()) stop_times.note(g, m.stop_took, now);
+            if (!g.sickness.has_ailed())
+                stop_times.note(g, m.stop_took - g.copies.clean_stop_took, now);
             if (was != GroupState::kUnknown && was != GroupState::kStopped) table.release(g);
             if (m.after_start && (was == GroupState::kStarting || was == GroupState::kRunning))
                 g.enter(GroupState::kStopped, StateCause::kStartFailed,

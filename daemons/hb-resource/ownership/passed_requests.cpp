@@ -55,7 +55,8 @@ void PassedRequests::pass(const ipc::AdminRequest& r, NodeId to, MonoTime now) {
                             .persist = r.persist,
                             .force = r.force,
                             .dry_run = r.dry_run,
-                            .who = r.who},
+                            .who = r.who,
+                            .needs_effect = r.needs_effect},
                  .view = report->view,
                  .until = now + ipc::kPassedPatience};
 }
@@ -106,7 +107,8 @@ std::optional<ipc::AdminRequest> PassedRequests::take(NodeId from) {
                              .who = asked.who + " on " + known_.name_of(from),
                              .persist = asked.persist,
                              .dry_run = asked.dry_run,
-                             .node = known_.s.self};
+                             .node = known_.s.self,
+                             .needs_effect = asked.needs_effect};
 }
 
 void PassedRequests::send_answer(NodeId to) {

@@ -14,9 +14,15 @@
 
 namespace hb::resource {
 
-Replicas::Replicas(const Situation& known, Outbox& outbox, const Contact& contact, Fencing& fencing,
+Replicas::Replicas(const Situation& known, Outbox& outbox, const Contact& contact,
+                   const NodeConditions& conditions, Fencing& fencing,
                    const AddressQuestions& questions)
-    : known_(known), outbox_(outbox), contact_(contact), fencing_(fencing), questions_(questions) {
+    : known_(known),
+      outbox_(outbox),
+      contact_(contact),
+      conditions_(conditions),
+      fencing_(fencing),
+      questions_(questions) {
     take_settings(false);
 }
 
@@ -76,6 +82,34 @@ void Replicas::take(const DriverDone& done, MonoTime now) {
         set.data->take(done, facts_of(set, now), output_);
 }
 
+void Replicas::take(const DriverAdvanced& advanced, MonoTime now) {
+    if (known_.s.dropped.data.d28_advances) return;
+    for (auto& [name, set] : sets_)
+        set.data->take(advanced, now);
+}
+
+// D12. A force that starts nothing would still depose a primary that serves in the meantime.
+std::string Replicas::why_no_effect(const Group& g, const DataFacts& facts) const {
+    const auto absent = std::ranges::find_if(facts.peers, &DataPeer::is_absent);
+    if (absent == facts.peers.end() || facts.dropped.d12_effect) return {};
+    const auto because = [&](std::string_view reason, const std::string& remedy) {
+        return fmt::format(
+            "this copy could not start, because {0}, and yet it would replace whatever {1} serves "
+            "in the meantime. Bring {1} back, or run 'hactl {2}' first",
+            reason, absent->name, remedy);
+    };
+    const std::string& shown = g.settings.shown();
+    if (g.maintenance.on) return because("the group is in maintenance", "maintenance off " + shown);
+    if (g.order.is_stopped) return because("an admin has stopped the group", "start " + shown);
+    if (known_.standby && !g.is_ours()) return because("this node is on standby", "active");
+    const std::string lost = fmt::format("lost {} --accept-data-loss", absent->name);
+    if (contact_.has_no_majority() || (facts.witness_counts && !contact_.quorum_ignored()))
+        return because("this node has no quorum and no vote from the witness", lost);
+    if (contact_.is_isolated()) return because("this node is isolated", lost);
+    const bool awaits_fencing = g.gate.is_fencing && !g.gate.reason.empty();
+    return awaits_fencing ? because("the fencing has not succeeded", lost) : "";
+}
+
 void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
     using enum ipc::RequestKind;
     std::vector<Set*> meant;
@@ -87,6 +121,10 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
         const DataReport own = set.data->report(facts);
         const Result<std::string> stake = stake_of(r.kind, facts, own);
         if (!stake) return outbox_.answer(r, false, stake.error().text);
+        if (const Group* const g = group_of(set);
+            r.kind == kDataForce && r.needs_effect && g != nullptr)
+            if (std::string why = why_no_effect(*g, facts); !why.empty())
+                return outbox_.answer(r, false, std::move(why));
         text += (text.empty() ? "" : " ") + *stake;
         meant.push_back(&set);
     }
@@ -136,6 +174,17 @@ bool Replicas::is_older(NodeId peer, const config::DataSpec& spec) const {
     return report && report->groups.contains(spec.group) && last_report(peer, spec.name) == nullptr;
 }
 
+// In the order of T4: a takeover goes before a move.
+std::optional<NodeId> Replicas::wished_owner(const Group& g) const {
+    std::optional<NodeId> wished = g.wishes.move_to;
+    for (const auto& [id, p] : known_.peers) {
+        const GroupReport* const said = known_.said_by(id, g.settings.name);
+        if (said != nullptr && said->wanted) return id;
+        if (said != nullptr && !wished) wished = said->move_to;
+    }
+    return wished;
+}
+
 DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
     const OwnershipSettings& s = known_.s;
     DataFacts facts{.spec = set.spec, .dropped = s.dropped.data, .self = s.self, .now = now};
@@ -182,6 +231,8 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
     facts.pace = TestPace(s.config.sick_timeout);
     facts.host_is_doubted = g->sickness.is_doubted();
     facts.has_stepped_aside = g->sickness.has_stepped_aside && !g->is_active();
+    facts.awaits_preparation = g->status().awaits_preparation;
+    if (set.spec.nodes.size() > 2 && !g->maintenance.on) facts.successor = wished_owner(*g);
     for (const PlacedAddress& place : g->addresses.places)
         facts.address_answered =
             std::max(facts.address_answered, questions_.answered(place).value_or(kNever));
@@ -230,16 +281,41 @@ std::string Replicas::why_other_starts(const Group& g, MonoTime now) const {
 // that began earlier would stop the owner, and might then have to be undone.
 bool Replicas::is_followed(const config::DataSpec& spec, const Group& g, MonoTime now) const {
     if (!g.row() || g.row()->owner == g.settings.preferred) return true;
-    const auto report_of = [&](NodeId node) {
-        if (const auto own = sets_.find(spec.name); node == known_.s.self)
-            return own == sets_.end() ? DataReport{}
-                                      : own->second.data->report(facts_of(own->second, now));
-        const DataReport* const said = last_report(node, spec.name);
-        return said == nullptr ? DataReport{} : *said;
-    };
-    const DataReport owner = report_of(g.row()->owner);
+    const DataReport owner = report_on(g.row()->owner, spec.name, now);
     return owner.role == DataRole::kPrimary && !owner.token.empty() &&
-           report_of(g.settings.preferred).token == owner.token;
+           report_on(g.settings.preferred, spec.name, now).token == owner.token;
+}
+
+DataReport Replicas::report_on(NodeId node, const DataName& name, MonoTime now) const {
+    if (const auto own = sets_.find(name); node == known_.s.self)
+        return own == sets_.end() ? DataReport{}
+                                  : own->second.data->report(facts_of(own->second, now));
+    const DataReport* const said = last_report(node, name);
+    return said == nullptr ? DataReport{} : *said;
+}
+
+// D31: each database of the group is replicated to these nodes, though not synchronously yet.
+NodeSet Replicas::third_copies(const Group& g, MonoTime now) const {
+    NodeSet found;
+    if (!g.row() || known_.s.config.nodes.size() < 3 || known_.s.dropped.data.d31_exchange)
+        return found;
+    for (std::size_t r = 0; r < known_.s.config.nodes.size(); ++r) {
+        const NodeId node = node_id(r);
+        bool is_outside = false;
+        const auto follows = [&](const config::DataSpec& spec) {
+            if (spec.group != g.settings.name) return true;
+            if (spec.is_mirror() || !spec.nodes.contains(node)) return false;
+            const DataReport owner = report_on(g.row()->owner, spec.name, now);
+            const DataReport own = report_on(node, spec.name, now);
+            is_outside = is_outside || !own.entry.record.names(node);
+            return owner.role == DataRole::kPrimary && !owner.token.empty() &&
+                   own.role == DataRole::kReplica && own.token == owner.token &&
+                   own.state == CopyState::kGood && !own.is_down;
+        };
+        if (known_.in_view(node) && std::ranges::all_of(specs_, follows) && is_outside)
+            found.insert(node);
+    }
+    return found;
 }
 
 void Replicas::judge_peers(const config::DataSpec& spec, const Group& g, MonoTime now) {
@@ -340,6 +416,21 @@ void Replicas::judge_succession(const DataSet& data, const DataFacts& facts, con
     if (g.sickness.is_sick()) copies.proof = std::max(copies.proof, proof_against_self(facts));
 }
 
+// D28 to D30
+void Replicas::judge_work(const DataSet& data, const DataFacts& facts, const Group& g) {
+    GroupCopies& copies = copies_[g];
+    if (copies.work.phase.empty()) copies.work = data.work();
+    copies.recovers = copies.recovers || data.start_awaits_work();
+    copies.clean_stop_took += data.clean_stop_took();
+    // A test that is merely late does not count, because the checkpoint itself keeps the disk busy.
+    if (data.is_unprepared(facts) && !g.sickness.is_sick() &&
+        conditions_.faults_on(facts.self, g).first(Impact::kInterrupted) == nullptr)
+        copies.is_unprepared = true;
+    if (!g.is_active() || !data.gives_way(facts)) return;
+    const Conditions there = known_.conditions_of(facts.partner()->node, g.settings.name);
+    if (objection({}, there, Motive::kOptional) == nullptr) copies.gives_way = true;
+}
+
 void Replicas::judge(MonoTime now) {
     if (specs_.empty() && !has_judged_) return;
     has_judged_ = true;
@@ -351,6 +442,7 @@ void Replicas::judge(MonoTime now) {
         if (g == known_.groups.end()) continue;
         GroupCopies& copies = copies_[g->second];
         judge_peers(spec, g->second, now);
+        copies.third_copies = third_copies(g->second, now);
         const auto set = sets_.find(spec.name);
         DataSet& data = *set->second.data;
         if (g->second.state() == GroupState::kStopped) data.disown();
@@ -362,6 +454,7 @@ void Replicas::judge(MonoTime now) {
         }
         const DataFacts facts = facts_of(set->second, now);
         judge_succession(data, facts, g->second);
+        judge_work(data, facts, g->second);
         // A driver that has not answered yet is no reason to take a group from its owner.
         const bool can_judge = data.knows_copy() || g->second.state() == GroupState::kStopped;
         if (copies.no_data.empty() && can_judge) copies.no_data = data.unfit(facts);

@@ -13,6 +13,7 @@
 #include "daemons/hb-resource/ownership/address_questions.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
+#include "daemons/hb-resource/ownership/node_conditions.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
@@ -21,8 +22,8 @@ namespace hb::resource {
 
 class Replicas {
   public:
-    Replicas(const Situation& known, Outbox& outbox, const Contact& contact, Fencing& fencing,
-             const AddressQuestions& questions);
+    Replicas(const Situation& known, Outbox& outbox, const Contact& contact,
+             const NodeConditions& conditions, Fencing& fencing, const AddressQuestions& questions);
 
     // ---- inputs
     void take_settings(bool other_password);
@@ -31,6 +32,7 @@ class Replicas {
     void take(const DataOperation& operation, MonoTime now);
     void take(const DataOperationCancelled& cancelled);
     void take(const DriverDone& done, MonoTime now);
+    void take(const DriverAdvanced& advanced, MonoTime now);
     void request(const ipc::AdminRequest& r, MonoTime now);
 
     // Sets GroupCopies, before the table is written and groups are started or stopped.
@@ -58,6 +60,11 @@ class Replicas {
     [[nodiscard]] const DataReport* last_report(NodeId peer, const DataName& name) const;
     [[nodiscard]] DataFacts facts_of(const Set& set, MonoTime now) const;
     [[nodiscard]] bool is_older(NodeId peer, const config::DataSpec& spec) const;
+    [[nodiscard]] std::optional<NodeId> wished_owner(const Group& g) const;
+    [[nodiscard]] std::string why_no_effect(const Group& g, const DataFacts& facts) const;
+    [[nodiscard]] DataReport report_on(NodeId node, const DataName& name, MonoTime now) const;
+    [[nodiscard]] NodeSet third_copies(const Group& g, MonoTime now) const;
+    void judge_work(const DataSet& data, const DataFacts& facts, const Group& g);
     void judge_peers(const config::DataSpec& spec, const Group& g, MonoTime now);
     [[nodiscard]] Proof proof_against_self(const DataFacts& facts) const;
     void judge_succession(const DataSet& data, const DataFacts& facts, const Group& g);
@@ -72,6 +79,7 @@ class Replicas {
     const Situation& known_;
     Outbox& outbox_;
     const Contact& contact_;
+    const NodeConditions& conditions_;
     Fencing& fencing_;
     const AddressQuestions& questions_;
     std::vector<config::DataSpec> specs_;  // also those of which this node has no copy

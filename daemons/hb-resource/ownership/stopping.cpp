@@ -2,7 +2,18 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace hb::resource {
+namespace {
+
+bool is_planned(CauseKind cause) {
+    using enum CauseKind;
+    return cause == kTakeover || cause == kMove || cause == kSentBack || cause == kFailback ||
+           cause == kOwnerLeaves || cause == kOwnerStandsBy || cause == kOwnerGivesAway;
+}
+
+}  // namespace
 
 void Stopping::after_pause(Duration gap, bool all_held) {
     if (known_.s.dropped.l5_let_go) return;
@@ -50,6 +61,27 @@ void Stopping::stop(const Group& g, StateCause why, const std::string& reason) {
     waits_ = true;
 }
 
+// D29. The group serves meanwhile, and the next call decides again.
+void Stopping::stop_as_planned(const Group& g, StateCause why, const std::string& reason) {
+    const auto has_it_too = [&](const auto& peer) {
+        const GroupReport* const said = known_.said_by(peer.first, g.settings.name);
+        return said != nullptr && said->state != GroupState::kStopped &&
+               said->state != GroupState::kUnknown;
+    };
+    if (g.copies.is_unprepared && g.state() == GroupState::kRunning && !g.maintenance.on &&
+        !known_.departure.is_hurried() && g.copies.must_stop.empty() &&
+        std::ranges::none_of(known_.peers, has_it_too))
+        return groups_.edit(g).await_preparation(true);
+    stop(g, why, reason);
+}
+
+void Stopping::stop_for_row(const Group& g, const Row& row) {
+    const std::string reason =
+        fmt::format("the group is now assigned to {} ({})", known_.name_of(row.owner), row.reason);
+    if (is_planned(row.cause.kind)) return stop_as_planned(g, StateCause::kMustStop, reason);
+    stop(g, StateCause::kMustStop, reason);
+}
+
 void Stopping::kill(const Group& g, const std::string& reason) {
     if (g.is_ours()) stop(g, StateCause::kMustStop, reason);
     end_start(g);
@@ -79,9 +111,13 @@ bool Stopping::may_go_on(const Group& g) const {
 
 void Stopping::stop_what_must(MonoTime now) {
     std::optional<OwnerTable::Loads> counts;
-    for (const auto& [name, g] : known_.groups)
+    for (const auto& [name, g] : known_.groups) {
+        if (g.status().awaits_preparation) groups_.edit(g).await_preparation(false);
         if (g.state() == GroupState::kRunning || g.state() == GroupState::kStarting)
             stop_if_it_must(g, counts, now);
+        // D28, D30: no time limit would end the recovery for which this stop has to wait.
+        if (g.copies.gives_way || g.copies.recovers) end_start(g);
+    }
     if (!contact_.is_lost()) return;
     for (const auto* all : {&known_.groups, &known_.retired})
         for (const auto& [name, g] : *all) {
@@ -106,11 +142,12 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     }
     if (is_leaving && !maintenance_.stays_on_leaving(g, now)) {
         const auto unaware = g.maintenance.on ? maintenance_.unaware_peer(g) : std::nullopt;
-        return stop(g, StateCause::kLeave,
-                    unaware ? fmt::format("this node is leaving the cluster, and {} has not yet "
-                                          "learned that the group is in maintenance",
-                                          known_.name_of(*unaware))
-                            : "this node is leaving the cluster");
+        return stop_as_planned(
+            g, StateCause::kLeave,
+            unaware ? fmt::format("this node is leaving the cluster, and {} has not yet "
+                                  "learned that the group is in maintenance",
+                                  known_.name_of(*unaware))
+                    : "this node is leaving the cluster");
     }
     // Also while this node leaves and waits until the others know: they rely on it no less.
     if (relies_on_contact && contact_.has_no_majority() && !maintenance_.may_keep(g))
@@ -125,10 +162,7 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     // M2, M3
     if (is_leaving || (g.maintenance.on && !maintenance_.another_has_it(g))) return;
     if (g.order.is_stopped) return stop(g, StateCause::kMustStop, "an admin has stopped the group");
-    if (g.row() && g.row()->owner != known_.s.self)
-        return stop(g, StateCause::kMustStop,
-                    fmt::format("the group is now assigned to {} ({})",
-                                known_.name_of(g.row()->owner), g.row()->reason));
+    if (g.row() && g.row()->owner != known_.s.self) return stop_for_row(g, *g.row());
     const bool is_unwanted = known_.standby || g.wishes.move_away ||
                              (g.wishes.move_to && *g.wishes.move_to != known_.s.self);
     if (!is_unwanted || !known_.membership_there || !known_.view || known_.i_coordinate()) return;
@@ -142,9 +176,10 @@ void Stopping::give_away(const Group& g, const OwnerTable::Loads& counts, MonoTi
     // A move is to the node that was asked for, or not yet: else no node would take the group.
     const bool as_asked = known_.standby || g.wishes.move_away || next == g.wishes.move_to;
     if (next && as_asked && *next == known_.view->id.coordinator)
-        stop(g, StateCause::kGiveAway,
-             fmt::format("an admin requested {}; {} takes over",
-                         g.wishes.move_to ? "a move" : "standby", known_.name_of(*next)));
+        stop_as_planned(
+            g, StateCause::kGiveAway,
+            fmt::format("an admin requested {}; {} takes over",
+                        g.wishes.move_to ? "a move" : "standby", known_.name_of(*next)));
 }
 
 }  // namespace hb::resource

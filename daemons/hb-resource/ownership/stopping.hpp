@@ -1,4 +1,4 @@
-// Stopping: when this node lets go of a group (T8, T11, T12, L2, L3, L5, L10, L11).
+// Stopping: when this node lets go of a group (T8, T11, T12, L2, L3, L5, L10, L11, D29, D30).
 #pragma once
 
 #include <string>
@@ -38,6 +38,8 @@ class Stopping {
 
   private:
     void stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>& counts, MonoTime now);
+    void stop_as_planned(const Group& g, StateCause why, const std::string& reason);
+    void stop_for_row(const Group& g, const Row& row);
     void end_start(const Group& g);
     void remove_addresses(const Group& g);
     void give_away(const Group& g, const OwnerTable::Loads& counts, MonoTime now);

@@ -92,6 +92,9 @@ void read_server_line(std::string_view key, std::string_view value, DriverStatus
     if (key == "blocked") status.is_blocked = value == "yes";
     if (key == "committing") status.is_committing = value == "yes";
     if (key == "chores") status.has_chores = value == "yes";
+    if (key == "prepare") status.can_prepare = value == "yes";
+    if (key == "crashed") status.has_crashed = value == "yes";
+    if (key == "remedy") status.remedy = sentence();
     if (key != "trait" || server.traits.size() == limits::kDataTraits) return;
     // A short mark tells values apart, and is of little use for guessing a secret.
     if (const std::string_view name = take_until(value, ' '); !name.empty() && is_data_word(name))
@@ -133,6 +136,7 @@ const char* to_string(Verb verb) {
                           {kStamp, "stamp"},
                           {kRestart, "restart"},
                           {kTend, "tend"},
+                          {kPrepare, "prepare"},
                           {kWatch, "watch"},
                           {kBringUp, "up"},
                           {kOutdate, "outdate"},
@@ -153,6 +157,7 @@ const char* purpose_of(Verb verb) {
                           {kStamp, "store its number and its acknowledged position"},
                           {kRestart, "be restarted"},
                           {kTend, "do its housekeeping"},
+                          {kPrepare, "be prepared for its stop"},
                           {kWatch, "be monitored for changes"},
                           {kBringUp, "be brought up"},
                           {kOutdate, "be marked as outdated"},
@@ -181,6 +186,7 @@ std::vector<std::string> driver_environment(const config::DataSpec& spec, const 
         all.push_back(fmt::format("HA_DATA_OPTION_{}={}", key, value));
     if (action.needs_tls) all.emplace_back("HA_DATA_TLS=yes");
     if (action.deletes_first) all.emplace_back("HA_DATA_DELETE_FIRST=yes");
+    if (action.required) all.push_back("HA_DATA_ACKNOWLEDGED=" + to_string(*action.required));
     if (!action.admission || action.admission->is_open) return all;
     std::string peers;
     for (const IpAddress& source : action.admission->sources)
@@ -200,6 +206,15 @@ DriverDone::End end_of(Verb verb, int exit_code) {
     if (verb == Verb::kFollow && exit_code == kExitDiverged) return kDiverged;
     if (verb == Verb::kFollow && exit_code == kExitNeedsAdmin) return kNeedsAdmin;
     return verb == Verb::kFollow && exit_code == kExitAhead ? kAhead : kFailed;
+}
+
+std::optional<DataWork> parse_advance(std::string_view line) {
+    if (take_until(line, '=') != "advancing") return std::nullopt;
+    const std::string_view phase = take_until(line, ' ');
+    const auto done = whole_number<std::uint64_t>(take_until(line, ' '));
+    const auto total = line.empty() ? 0 : whole_number<std::uint64_t>(line);
+    if (phase.empty() || !is_data_word(phase) || !done || !total) return std::nullopt;
+    return DataWork{std::string(phase), *done, *total};
 }
 
 Result<DriverStatus> parse_driver_status(std::string_view text) {

@@ -33,6 +33,7 @@ enum class Verb : std::uint8_t {
     kStamp,
     kRestart,
     kTend,
+    kPrepare,
     // The rest is for mirrors only.
     kWatch,
     kBringUp,
@@ -63,6 +64,7 @@ struct DriverAction {
     bool needs_tls = false;                   // of kFollow and kRejoin
     std::vector<std::string> stamp = {};      // the arguments of kStamp
     bool deletes_first = false;               // of kRejoin
+    std::optional<DataPosition> required = {};  // of kPromote: the recovery has to reach it (D21)
     bool operator==(const DriverAction&) const = default;
 };
 // The words that follow the instance on the command line.
@@ -80,13 +82,21 @@ struct DriverCall {
     std::uint64_t id = 0;
     config::DataSpec spec;
     DriverAction action;
-    Duration timeout{};                        // zero: none
+    Duration timeout{};  // zero: none. It begins again with each DriverAdvanced.
     std::vector<std::string> peer_hosts = {};  // of a status, whose answer says the way to them
 };
 // The call is killed, and answered when nothing of it is left.
 struct EndDriverCall {
     std::uint64_t id = 0;
 };
+
+// D28: the call has made progress.
+struct DriverAdvanced {
+    std::uint64_t id = 0;
+    DataWork work;
+};
+// Returns nothing for any other line of a driver's output.
+[[nodiscard]] std::optional<DataWork> parse_advance(std::string_view line);
 
 struct DriverDone {
     enum class End : std::uint8_t { kOk, kFailed, kTimedOut, kDiverged, kAhead, kNeedsAdmin };
@@ -128,7 +138,10 @@ struct DriverStatus {
     bool is_blocked = false;  // commits wait, although the last `wait` has said that they need not
     bool is_committing = false;  // a write is waiting for the log or for the replica
     bool has_chores = false;
+    bool can_prepare = false;
+    bool has_crashed = false;  // and the server would have restarted by itself without the suite
     std::string weakness;
+    std::string remedy;
     // Only a mirror has these.
     MirrorState mirror;
     std::uint64_t behind = 0;  // the bytes that a resync has to copy

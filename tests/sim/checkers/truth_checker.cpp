@@ -244,6 +244,10 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
                        !owner.group->conditions.has(ConditionKind::kNoRoute)
                    ? ""
                    : "its owner is no worse off for a route";
+    if (row.cause.kind == CauseKind::kOwnerCrashed)
+        return loser.group->conditions.has(ConditionKind::kCrashed)
+                   ? ""
+                   : "its database has not crashed";
     if (by_reach) return {};
     return "nobody asked for it, and the owner is eligible";
 }

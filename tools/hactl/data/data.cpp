@@ -22,6 +22,7 @@ std::optional<ipc::AdminRequest> change_data(const Session& session, const Clust
         refuse(fmt::format("{} has no replicated data", group->shown()));
     ipc::AdminRequest request = request_about(group->name, kind, /*acts=*/false);
     request.node = must(control::find_node_if_named(before, session.node));
+    request.needs_effect = kind == ipc::RequestKind::kDataForce;
     if (!session.decide([&] { return Plan{session.request(request) + "\n", consent}; }))
         return std::nullopt;
     request.force = true;
@@ -47,7 +48,7 @@ void wait_for_force(const Session& session, const ClusterStatus& before,
         fmt::print("{} runs on {}.\n", group->shown(), name_of(now, *group->owner));
         return true;
     };
-    if (!session.await(session.patience(), is_over)) fail(ExitCode::kNotYet, missing);
+    if (!session.await_database(is_over)) fail(ExitCode::kNotYet, missing);
 }
 
 // A wish that has expired leaves the servers as they were.
@@ -77,7 +78,7 @@ void wait_for_restart(const Session& session, const ClusterStatus& before, const
                                           name_of(now, copy.node), copy.report->server.no_restart);
         return !refused.empty() || std::ranges::all_of(now.data, is_restarted);
     };
-    if (!session.await(session.patience(), is_over))
+    if (!session.await_database(is_over))
         fail(ExitCode::kNotYet,
              "the restart is not complete: see 'hactl status'. A primary that has not been "
              "restarted yet waits for its replica, for five minutes at most");

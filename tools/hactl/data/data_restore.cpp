@@ -113,8 +113,7 @@ void await_restored(const Session& session, const config::DataSpec& spec) {
             fail(ExitCode::kNotYet, not_yet + why_down(now, *group).remedy);
         return false;
     };
-    if (!session.await(session.patience(), serves))
-        fail(ExitCode::kNotYet, not_yet + "see 'hactl status'");
+    if (!session.await_database(serves)) fail(ExitCode::kNotYet, not_yet + "see 'hactl status'");
 }
 
 }  // namespace

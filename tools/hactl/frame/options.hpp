@@ -21,6 +21,7 @@ struct Options {
     bool is_sure = false;
     bool force = false;
     unsigned timeout = 60;  // in seconds
+    bool is_timeout_given = false;
     std::string group;      // as people call it
     std::string node;
     std::string path;

@@ -26,6 +26,17 @@ TEST(Driver, AStatusWithoutRoleDataOrLineageIsRefused) {
         EXPECT_FALSE(parse_driver_status(text)) << text;
 }
 
+TEST(Driver, OnlyAWellFormedLineIsProgress) {
+    EXPECT_EQ(parse_advance("advancing=recovery 30 120"), (DataWork{"recovery", 30, 120}));
+    EXPECT_EQ(parse_advance("advancing=checkpoint 7"), (DataWork{"checkpoint", 7, 0}));
+    for (const char* line : {"advancing=", "advancing=copy", "advancing=copy 1 2 3", "advancing= 1",
+                             "advancing the replica has failed", "progress=5"})
+        EXPECT_FALSE(parse_advance(line)) << line;
+    EXPECT_EQ((DataWork{"copy", 30, 120}).percent(), 25U);
+    EXPECT_EQ((DataWork{"copy", UINT64_MAX, 1}).percent(), 100U);
+    EXPECT_FALSE((DataWork{"copy", 30, 0}).percent());
+}
+
 TEST(Driver, ArgumentsAreThoseOfTheContract) {
     EXPECT_THAT(arguments_of({Verb::kPromote, "", "t", "n"}), ElementsAre("t", "n"));
     EXPECT_THAT(arguments_of({Verb::kFollow, "h", "t", "n"}), ElementsAre("h", "n"));

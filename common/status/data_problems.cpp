@@ -234,10 +234,13 @@ class DataSearch {
             return;
         }
         if (report.problem.empty()) return;
-        out_.add("data-trouble",
-                 fmt::format("the replication of {} has a problem on {}: {}", shown_, node,
-                             report.problem),
-                 fmt::format("repair the cause on {}; ha-suite will retry automatically", node))
+        out_.add(
+                "data-trouble",
+                fmt::format("the replication of {} has a problem on {}: {}", shown_, node,
+                            report.problem),
+                report.remedy.empty()
+                    ? fmt::format("repair the cause on {}; ha-suite will retry automatically", node)
+                    : fmt::format("on {}, {}", node, report.remedy))
             .allow(kStepTime, fmt::format("retrying the last replication operation for {} on {}",
                                           shown_, node));
     }
@@ -338,22 +341,27 @@ std::string copy_text(const ClusterStatus& status, const DataSummary& data,
         return is_in_sync ? "unreachable, but was in sync when last seen" : "unreachable";
     const DataReport& report = *copy.report;
     if (report.mirror) return mirror_text(status, data, copy, report, *report.mirror);
+    const std::string work = report.work.phase.empty() ? "" : " (" + describe(report.work) + ")";
+    if (report.state == CopyState::kRebuilding && !work.empty()) return "being rebuilt" + work;
     if (report.state == CopyState::kRebuilding)
         return report.progress ? fmt::format("being rebuilt, {} %", *report.progress)
                                : "being rebuilt";
     if (report.state == CopyState::kForeign && !report.needs_admin)
         return "its database is empty, and will be replaced by a copy of the primary";
-    if (report.state != CopyState::kGood) return fmt::format("its copy {}", describe(report.state));
+    if (report.state != CopyState::kGood)
+        return fmt::format("its copy {}{}", describe(report.state), work);
+    if (report.role == DataRole::kStopped && !work.empty()) return "starting" + work;
     if (is_in_sync && report.role != DataRole::kPrimary && may_be_overtaken(status, data, copy))
         return fmt::format("{}, may be missing data written on the unreachable node",
                            to_string(report.role));
     const bool catches_up = report.role == DataRole::kReplica && !report.token.empty();
     const bool is_unready = report.role == DataRole::kReplica && !report.server.unready.empty();
-    return fmt::format("{}, {}{}{}", to_string(report.role),
+    const char* const outside = data.record.set.size() == 2 ? "asynchronous" : "catching up";
+    return fmt::format("{}, {}{}{}{}", to_string(report.role),
                        is_in_sync   ? "in sync"
-                       : catches_up ? "catching up"
+                       : catches_up ? outside
                                     : "not in sync",
-                       lag_text(data, copy), is_unready ? ", but not ready" : "");
+                       lag_text(data, copy), is_unready ? ", but not ready" : "", work);
 }
 
 std::vector<std::string> not_covered(const DataSummary& data) {

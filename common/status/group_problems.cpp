@@ -159,6 +159,14 @@ class GroupSearch {
                            node == group_.preferred ? "--back" : name(node));
     }
 
+    [[nodiscard]] bool database_works() const {
+        return std::ranges::any_of(status_.data, [this](const DataSummary& data) {
+            const auto own = std::ranges::find(data.copies, group_.owner, &CopySummary::node);
+            return data.group == group_.name && own != data.copies.end() && own->report &&
+                   !own->report->work.phase.empty();
+        });
+    }
+
     void look_at_change() {
         const std::string step =
             fmt::format("{} is {} {}", shown_, to_string(group_.state), where());
@@ -174,10 +182,13 @@ class GroupSearch {
                                        to_string(group_.state), where(), to_string(kLongCall));
         for (const auto& [node, line] : group_.nodes_with(ConditionKind::kSlow))
             text += ": " + line;
-        out_.add("group-slow", text,
-                 fmt::format("run 'journalctl -u ha-suite' on {} to see which script is still "
-                             "running. The script will be killed after agent_timeout",
-                             owner_name()))
+        out_.add(
+                "group-slow", text,
+                database_works()
+                    ? "wait; ha-suite lets the database work for as long as it advances"
+                    : fmt::format("run 'journalctl -u ha-suite' on {} to see which script is still "
+                                  "running. The script will be killed after agent_timeout",
+                                  owner_name()))
             .explain(group_.reason)
             .allow(kLongCall, step);
     }

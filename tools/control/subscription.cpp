@@ -37,8 +37,9 @@ Outcome<Client> Subscription::subscribe() const {
     }
 }
 
-Outcome<Waited> wait_for(const std::string& run_dir, const Wish& wish, Duration timeout) {
-    const MonoTime deadline = runtime::now() + timeout;
+Outcome<Waited> wait_for(const std::string& run_dir, const Wish& wish, Duration timeout,
+                         const HasAdvanced& has_advanced) {
+    MonoTime deadline = runtime::now() + timeout;
     Waited waited;
     bool done = false;
     Subscription subscription(run_dir, true, false);
@@ -49,6 +50,8 @@ Outcome<Waited> wait_for(const std::string& run_dir, const Wish& wish, Duration 
                 if (const auto* status = std::get_if<ipc::Status>(&*message)) {
                     waited = {wish.missing(status->status), wish.failed(status->status)};
                     done = waited.missing.empty() || !waited.failed.empty();
+                    if (has_advanced && has_advanced(status->status))
+                        deadline = runtime::now() + timeout;
                 }
             }
             return !done && runtime::now() < deadline;

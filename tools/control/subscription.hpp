@@ -35,7 +35,9 @@ struct Waited {
     std::vector<std::string> missing;  // empty: it has come true
     std::string failed;                // why it will not; empty: time ran out
 };
+// It sees each status. The timeout begins again whenever it returns true.
+using HasAdvanced = std::function<bool(const ClusterStatus&)>;
 [[nodiscard]] Outcome<Waited> wait_for(const std::string& run_dir, const Wish& wish,
-                                       Duration timeout);
+                                       Duration timeout, const HasAdvanced& has_advanced = {});
 
 }  // namespace hb::control

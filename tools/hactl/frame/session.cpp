@@ -8,9 +8,11 @@
 #include <cstdio>
 #include <iostream>
 #include <thread>
+#include <utility>
 
 #include "common/config/values.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/status/data_problems.hpp"
 #include "common/status/incident.hpp"
 #include "tools/control/subscription.hpp"
 #include "tools/hactl/frame/terminal.hpp"
@@ -25,6 +27,32 @@ bool admin_agrees(Consent consent) {
     std::string answer;
     std::getline(std::cin, answer);
     return is_consent(answer, consent);
+}
+
+// A database may need longer than any default limit, so that limit counts the time without
+// progress. The admin sees now and then how far the work is.
+control::HasAdvanced watch_databases(const Options& options) {
+    static constexpr Duration kBetweenLines = 10s;
+    return [&options, seen = std::vector<DataWork>(),
+            next_line = runtime::now() + 2s](const ClusterStatus& now) mutable {
+        std::vector<DataWork> all;
+        std::string lines;
+        for (const DataSummary& data : now.data)
+            for (const CopySummary& copy : data.copies) {
+                // No command waits for a new copy.
+                if (!copy.report || copy.report->work.phase.empty() ||
+                    copy.report->state == CopyState::kRebuilding)
+                    continue;
+                all.push_back(copy.report->work);
+                lines += fmt::format("{} on {}: {}\n", shown_name(now, data),
+                                     now.nodes.at(rank(copy.node)).name, describe(all.back()));
+            }
+        if (!all.empty() && !options.json && runtime::now() >= next_line) {
+            std::fputs(lines.c_str(), stderr);
+            next_line = runtime::now() + kBetweenLines;
+        }
+        return std::exchange(seen, all) != all && !options.is_timeout_given;
+    };
 }
 
 }  // namespace
@@ -107,10 +135,23 @@ std::optional<ClusterStatus> Session::await(Duration most, const Goal& goal) con
     return now;
 }
 
+bool Session::await_database(const Goal& goal) const {
+    const control::HasAdvanced has_advanced = watch_databases(*this);
+    bool is_reached = false;
+    const auto has_news = [&](const ClusterStatus& now) {
+        is_reached = goal(now);
+        return is_reached || has_advanced(now);
+    };
+    while (!is_reached && await(patience(), has_news)) {
+    }
+    return is_reached;
+}
+
 void Session::await_wish(const ipc::AdminRequest& wanted, const ClusterStatus& before,
                          Duration most) const {
     std::fflush(stdout);
-    const control::Waited waited = must(control::wait_for(run_dir, {wanted, before}, most));
+    const control::Waited waited =
+        must(control::wait_for(run_dir, {wanted, before}, most, watch_databases(*this)));
     if (waited.missing.empty()) return;
     if (!waited.failed.empty()) fail(ExitCode::kNotYet, waited.failed);
     fail(ExitCode::kNotYet,

@@ -53,6 +53,8 @@ struct Session : Options {
     [[nodiscard]] Duration patience() const { return std::chrono::seconds(timeout); }
     // Returns the first status that reaches the goal. The suite may be silent meanwhile.
     std::optional<ClusterStatus> await(Duration most, const Goal& goal) const;
+    // It waits for the patience, which begins again whenever the work of a database advances.
+    [[nodiscard]] bool await_database(const Goal& goal) const;
     // Waits until a request has come true that the suite has accepted just after `before`.
     void await_wish(const ipc::AdminRequest& wanted, const ClusterStatus& before,
                     Duration most) const;

@@ -261,6 +261,7 @@ std::expected<const Command*, ExitCode> parse_command_line(const std::vector<Com
     const auto row = rows.find(&parsed(app));
     if (row == rows.end())
         return wrong_usage("hactl: specify one of the commands below\n\n" + list_of_commands(app));
+    options.is_timeout_given = options.timeout != 0;
     if (options.timeout == 0) options.timeout = row->second->needs.timeout;
     return row->second;
 }

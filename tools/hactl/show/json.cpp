@@ -230,6 +230,12 @@ Json copy_json(const ClusterStatus& status, const DataSummary& data, const CopyS
         {"yielded", data.record.yielded.contains(copy.node)},
         {"lag_bytes", lag ? Json(*lag) : Json(nullptr)},
         {"rebuild_percent", report.progress ? Json(*report.progress) : Json(nullptr)},
+        {"work", report.work.phase.empty()
+                     ? Json(nullptr)
+                     : Json{{"phase", report.work.phase},
+                            {"done_bytes", report.work.done},
+                            {"total_bytes",
+                             report.work.total == 0 ? Json(nullptr) : Json(report.work.total)}}},
         {"needs_admin", report.needs_admin},
         {"replay_lag_bytes",
          report.role == DataRole::kReplica ? Json(report.server.unapplied) : Json(nullptr)},

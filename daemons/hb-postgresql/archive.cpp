@@ -1,9 +1,13 @@
 #include "daemons/hb-postgresql/archive.hpp"
 
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "common/base/text.hpp"
+#include "common/runtime/program.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/server.hpp"
 #include "daemons/hb-postgresql/wal_files.hpp"
@@ -12,6 +16,7 @@ namespace hb::postgresql {
 namespace {
 
 constexpr const char* kArchiveStatus = "archive_status";
+constexpr std::size_t kMostOutput = 65536;
 constexpr auto kArchiveRetry = 10s;
 constexpr auto kFormerPrimaryTakes = 20s;
 
@@ -62,33 +67,74 @@ Words waiting_for_archiver(const Instance& instance, bool is_replica) {
     return names;
 }
 
-std::string with_file(std::string_view command, const Path& file, const std::string& name) {
+// PostgreSQL gives its commands a path that is relative to the data directory, in which they run.
+Path as_seen_from_data(const Instance& instance, const Path& file) {
+    auto inner = file.lexically_relative(instance.data);
+    return *inner.begin() == ".." ? std::filesystem::relative(file, instance.data) : inner;
+}
+
+std::string with_placeholders(std::string_view command, const std::map<char, std::string>& values) {
     std::string text;
     for (std::size_t at = 0; at < command.size(); ++at) {
-        const auto escape = command.substr(at, 2);
-        if (escape == "%p")
-            text += file.string();
-        else if (escape == "%f")
-            text += name;
-        else
-            text += command[at];
-        if (escape == "%p" || escape == "%f" || escape == "%%") ++at;
+        const char next = command[at] == '%' && at + 1 < command.size() ? command[at + 1] : '\0';
+        const auto value = values.find(next);
+        text += value == values.end() ? command.substr(at, 1) : value->second;
+        if (value != values.end() || next == '%') ++at;
     }
     return text;
 }
 
-void run_archive_shell(const Instance& instance, const std::string& command) {
-    run_tool({"/bin/sh", "-c", command}, Server(instance).environment(), {}, instance.data);
+std::string word_of_command(const std::string& text) {
+    std::string word;
+    for (const char c : shell_word(text))
+        word.append(c == '%' ? 2 : 1, c);
+    return word;
 }
 
-bool can_fetch(const Instance& instance, const std::string& name, const Path& to) {
-    ::unlink(to.c_str());
-    try {
-        run_archive_shell(instance, with_file(restore_command_of(instance), to, name));
-    } catch (const Failure&) {
-        return false;
+struct ShellEnd {
+    int code = 0;
+    std::string complaint;
+};
+
+// The server sets these locales for its children, and lets the group read if the data allows that.
+ShellEnd run_as_server_would(const Instance& instance, const std::string& command) {
+    auto variables = Server(instance).environment();
+    for (const std::string name : {"LC_MONETARY=", "LC_NUMERIC=", "LC_TIME="}) {
+        std::erase_if(variables, [&](const std::string& one) { return one.starts_with(name); });
+        variables.push_back(name + "C");
     }
-    return is_present(to);
+    const bool is_shared = (std::filesystem::status(instance.data).permissions() &
+                            std::filesystem::perms::group_read) != std::filesystem::perms::none;
+    std::string output;
+    const int code = runtime::follow_program({.words = {"/bin/sh", "-c", command},
+                                              .bond = runtime::Invocation::Bond::kDiesWithCaller,
+                                              .environment = variables,
+                                              .directory = instance.data,
+                                              .prepare =
+                                                  [is_shared] {
+                                                      ::umask(is_shared ? 027 : 077);
+                                                      return true;
+                                                  }},
+                                             [&](std::string_view line) {
+                                                 if (output.size() < kMostOutput)
+                                                     output.append(line) += '\n';
+                                                 return true;
+                                             });
+    return {code, last_complaint(output)};
+}
+
+// As for the server, an exit code above 125 says that the command is broken, and not that the
+// archive lacks the file. No restartpoint is named, so the command must clean nothing up.
+bool can_fetch(const Instance& instance, const std::string& name, const Path& to) {
+    constexpr int kHighestOwnCode = 125;
+    ::unlink(to.c_str());
+    const auto end = run_as_server_would(
+        instance,
+        with_placeholders(
+            restore_command_of(instance),
+            {{'f', name}, {'p', as_seen_from_data(instance, to)}, {'r', std::string(24, '0')}}));
+    if (end.code > kHighestOwnCode) fail("restore_command does not work: {}", end.complaint);
+    return end.code == 0 && is_present(to);
 }
 
 // An archiver works in order, so the last full segment before a promotion stands for all of them.
@@ -111,8 +157,9 @@ std::string last_segment_before(const Instance& instance, const std::string& his
 // refuse to store it again.
 bool is_in_archive(const Instance& instance, const Path& file) {
     const auto fetched = file.parent_path() / "pgsql_tmp.fetched";
-    bool is_equal = can_fetch(instance, file.filename(), fetched);
+    bool is_equal = false;
     try {
+        is_equal = can_fetch(instance, file.filename(), fetched);
         if (is_equal) run_tool({"/usr/bin/cmp", fetched, file}, {});
     } catch (const Failure&) {
         is_equal = false;
@@ -128,7 +175,10 @@ std::string archive_one(const Instance& instance, const std::string& command, co
         // pgBackRest's asynchronous mode looks for this flag beside the file.
         make_directory(file.parent_path() / kArchiveStatus);
         write_text(status_file(file.parent_path(), name, "ready"), "", Lasting::kUntilReboot);
-        run_archive_shell(instance, with_file(command, file, name));
+        const auto end = run_as_server_would(
+            instance,
+            with_placeholders(command, {{'f', name}, {'p', as_seen_from_data(instance, file)}}));
+        if (end.code != 0) fail("archive_command failed: {}", end.complaint);
     } catch (const Failure& refusal) {
         if (!is_present(file)) return "";  // a rejoin has moved it meanwhile
         if (!is_in_archive(instance, file)) return refusal.what();
@@ -149,9 +199,9 @@ std::string archive_command_of(const Settings& admin) {
     if (library.empty()) return value_of(admin, "archive_command");
     if (library != "basic_archive") return "";
     return fmt::format(
-        "cd {} && if test -e %f; then cmp %p %f; else cp %p archtemp.%f && sync archtemp.%f && mv "
-        "archtemp.%f %f && sync .; fi",
-        shell_word(value_of(admin, "basic_archive.archive_directory")));
+        "if test -e {0}/%f; then cmp %p {0}/%f; else cp %p {0}/archtemp.%f && sync {0}/archtemp.%f "
+        "&& mv {0}/archtemp.%f {0}/%f && sync {0}; fi",
+        word_of_command(value_of(admin, "basic_archive.archive_directory")));
 }
 
 void set_unarchived_aside(const Instance& instance) {
@@ -268,8 +318,13 @@ std::string gap_in_archive(const Instance& instance) {
         const auto note = unproven_place(instance) / name;
         if (age_of(note) < kFormerPrimaryTakes) continue;
         const auto segment = last_segment_before(instance, name);
-        if (!segment.empty() && !restore_command_of(instance).empty() &&
-            !can_fetch(instance, segment, fetched))
+        bool is_missing = !segment.empty() && !restore_command_of(instance).empty();
+        try {
+            is_missing = is_missing && !can_fetch(instance, segment, fetched);
+        } catch (const Failure& trouble) {
+            return trouble.what();
+        }
+        if (is_missing)
             return fmt::format(
                 "the archive lacks {}, so no backup can be recovered to the present. Start the "
                 "former primary, or take a base backup here, or delete {}",
@@ -280,11 +335,15 @@ std::string gap_in_archive(const Instance& instance) {
     return "";
 }
 
+bool awaits_archive(const Instance& instance) {
+    return !names_in(unproven_place(instance)).empty() ||
+           std::ranges::any_of(names_in(instance.data / "pg_wal" / kArchiveStatus),
+                               [](const std::string& name) { return name.ends_with(".ready"); });
+}
+
 std::string command_to_hide_history(const Instance& instance) {
-    std::string file;
-    for (const char c : shell_word(instance.own / "next-history"))
-        file.append(c == '%' ? 2 : 1, c);
-    return fmt::format("test ! -s {0} || rm -f pg_wal/{1}/$(cat {0}).ready", file, kArchiveStatus);
+    return fmt::format("test ! -s {0} || rm -f pg_wal/{1}/$(cat {0}).ready",
+                       word_of_command(instance.own / "next-history"), kArchiveStatus);
 }
 
 void hide_history(const Instance& instance, std::uint32_t timeline) {

@@ -31,6 +31,8 @@ void archive_unarchived(const Instance& instance);
 [[nodiscard]] std::string archiving_trouble(const Instance& instance);
 // Asks the archive for the WAL from before this node's promotions. Empty if it has all of it.
 [[nodiscard]] std::string gap_in_archive(const Instance& instance);
+// The archiver has work to do, or the archive has yet to be asked for a gap.
+[[nodiscard]] bool awaits_archive(const Instance& instance);
 
 // The driver adds its mark to the history file of a new timeline, so no archiver may see the file
 // before that. With archive_mode = on, the server runs this command just before its archiver

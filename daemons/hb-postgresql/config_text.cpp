@@ -147,9 +147,8 @@ Settings own_settings(const Settings& admin, const Part& part, const std::string
             name != "recovery_target_action" && name != "recovery_target_inclusive")
             own[name] = "";
     }
-    for (const auto& [name, value] : Settings{{"wal_keep_size", "1GB"},
-                                              {"wal_sender_timeout", "10s"},
-                                              {"wal_receiver_timeout", "10s"}})
+    for (const auto& [name, value] :
+         Settings{{"wal_sender_timeout", "10s"}, {"wal_receiver_timeout", "10s"}})
         if (!admin.contains(name)) own[name] = value;
     for (const auto* name : {"max_wal_senders", "max_replication_slots"})
         if (whole_number<int>(value_of(admin, name)).value_or(10) < 5) own[name] = "10";

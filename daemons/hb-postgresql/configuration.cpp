@@ -6,6 +6,7 @@
 #include "common/model/own_lines.hpp"
 #include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
+#include "daemons/hb-postgresql/room.hpp"
 #include "daemons/hb-postgresql/server.hpp"
 #include "daemons/hb-postgresql/slots.hpp"
 
@@ -76,6 +77,7 @@ bool write_settings(const Instance& instance, const Settings& admin, const Part&
     auto own = own_settings(admin, part, instance.options.port, instance.own);
     if (!admin.contains("max_slot_wal_keep_size"))
         own["max_slot_wal_keep_size"] = slot_limit(instance);
+    if (!admin.contains("wal_keep_size")) own["wal_keep_size"] = wal_to_keep(instance);
     if (shares_unarchived(instance) && is_on(value_of(admin, "wal_recycle", "on")))
         own["wal_recycle"] = "off";
     if (is_on(value_of(admin, "archive_mode")))
@@ -85,7 +87,7 @@ bool write_settings(const Instance& instance, const Settings& admin, const Part&
         if (own.contains(name) || !admin.contains(name) ||
             (value == "on" && !is_on(admin.at(name))))
             own[name] = value;
-    bool changed = write_text(instance.settings_file(), settings_text(own));
+    bool changed = write_with_reserve(instance.settings_file(), settings_text(own));
     changed |= write_text(main_file, with_include(main_text, instance.settings_file().string()));
     const auto auto_file = instance.data / "postgresql.auto.conf";
     if (const auto text = read_text(auto_file))

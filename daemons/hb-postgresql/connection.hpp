@@ -41,6 +41,7 @@ class Connection {
 
     void set_limit(Milliseconds limit) { limit_ = limit; }
     [[nodiscard]] int major_version() const { return PQserverVersion(handle_.get()) / 10000; }
+    [[nodiscard]] std::string_view database() const { return PQdb(handle_.get()); }
     [[nodiscard]] int backend() const { return PQbackendPID(handle_.get()); }
     // The last warning of the server about the newest statements, if there was any.
     [[nodiscard]] const std::string& warning() const { return *warning_; }

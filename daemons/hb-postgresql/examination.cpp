@@ -7,12 +7,15 @@
 #include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
+#include "daemons/hb-postgresql/roles.hpp"
 #include "daemons/hb-postgresql/slots.hpp"
+#include "daemons/hb-postgresql/wal_files.hpp"
 
 namespace hb::postgresql {
 namespace {
 
 constexpr std::int64_t kExaminationSeconds = 15;
+constexpr std::int64_t kSecondsWhileIdle = 120;
 constexpr std::int64_t kSecondsAfterFinding = 3;
 constexpr std::size_t kMostAlteredTraits = 24;
 
@@ -126,6 +129,20 @@ std::string archiver_trouble(const Instance& instance, Connection& session) {
         Server(instance).current_log().string());
 }
 
+// The server counts a page when it reads it, so the other copy may well be intact.
+std::string checksum_trouble(Connection& session, bool is_primary) {
+    const auto rows = session.ask(
+        "SELECT coalesce('the database ' || datname, 'the shared catalogs'), checksum_failures "
+        "FROM "
+        "pg_stat_database WHERE checksum_failures > 0 ORDER BY 2 DESC");
+    if (rows.empty()) return "";
+    return fmt::format(
+        "PostgreSQL has found damaged pages in {} (checksum failures: {}). Check the disk, {}and "
+        "run 'hactl data rebuild' on this node. If you have repaired them, run 'SELECT "
+        "pg_stat_reset()' in that database",
+        rows[0][0], rows[0][1], is_primary ? "move the database, " : "");
+}
+
 std::string rules_in(const Path& file) {
     const auto text = part_own_lines(text_for_server(file)).others;
     std::string rules;
@@ -147,25 +164,32 @@ Examination last_examination(const Instance& instance) {
     const auto note = Server(instance).note().value_or(ServerNote{});
     if (value_of(record, "server") != Server(instance).identity() + note.token) record.clear();
     const bool knows_config = value_of(record, "files") == configuration_digest(instance);
-    return {.is_due = !knows_config || value_of(record, "part") != server_and_part(instance) ||
-                      seconds_since_boot() >= number_in(record, "next"),
-            .config = knows_config
-                          ? ConfigVerdict{value_of(record, "mistake"), value_of(record, "pending")}
-                          : check_configuration(instance),
-            .unready = value_of(record, "unready"),
-            .problem = value_of(record, "problem"),
-            .weakness = value_of(record, "weakness"),
-            .replayed = value_of(record, "replayed"),
-            .stands_since = number_in(record, "stands_since")};
+    const auto now = seconds_since_boot();
+    const bool is_time =
+        now >= number_in(record, "next") &&
+        (now >= number_in(record, "next_if_idle") ||
+         value_of(record, "wal_end") != std::to_string(read_local_wal(instance).end));
+    return {
+        .is_due = !knows_config || value_of(record, "part") != server_and_part(instance) || is_time,
+        .config = knows_config
+                      ? ConfigVerdict{value_of(record, "mistake"), value_of(record, "pending")}
+                      : check_configuration(instance),
+        .unready = value_of(record, "unready"),
+        .problem = value_of(record, "problem"),
+        .weakness = value_of(record, "weakness"),
+        .roles_need_repair = value_of(record, "roles") == "wrong",
+        .replayed = value_of(record, "replayed"),
+        .stands_since = number_in(record, "stands_since")};
 }
 
-void examine(const Instance& instance, const ServerNote& note) {
+void examine(const Instance& instance, const ServerNote& note, const std::string& password) {
     const Server server(instance);
     const auto began = seconds_since_boot();
     const auto before = read_record(examination_file(instance));
     Settings record{{"server", server.identity() + note.token},
                     {"part", server_and_part(instance)},
-                    {"files", configuration_digest(instance)}};
+                    {"files", configuration_digest(instance)},
+                    {"wal_end", std::to_string(read_local_wal(instance).end)}};
     auto session = server.connect(5s);
     session.ask("SET log_min_messages = fatal");
     const auto config = check_configuration(instance);
@@ -189,6 +213,11 @@ void examine(const Instance& instance, const ServerNote& note) {
     if (!note.token.empty() || value_of(admin_settings(instance), "archive_mode") == "always")
         problems.push_back(archiver_trouble(instance, session));
     problems.push_back(gap_in_archive(instance));
+    problems.push_back(checksum_trouble(session, !note.token.empty()));
+    // `wait` makes the repair, because it never runs beside a change of the password.
+    if (!note.token.empty() &&
+        roles_need_repair(session, instance, stream_role_of(note.token), password))
+        record["roles"] = "wrong";
     std::erase(problems, "");
     record["mistake"] = config.mistake;
     record["pending"] = config.pending;
@@ -196,14 +225,17 @@ void examine(const Instance& instance, const ServerNote& note) {
     record["problem"] = fmt::to_string(fmt::join(problems, "; "));
     record["weakness"] = slots.weakness;
     // A repair is noticed soon, and many databases do not keep a processor busy.
-    const bool is_well = problems.empty() && record["unready"].empty() && config.mistake.empty();
+    const bool is_well = problems.empty() && record["unready"].empty() && config.mistake.empty() &&
+                         !record.contains("roles");
     const auto now = seconds_since_boot();
     record["next"] =
         std::to_string(now + std::max(is_well ? kExaminationSeconds : kSecondsAfterFinding,
                                       20 * (now - began - 1)));
+    if (is_well && !awaits_archive(instance))
+        record["next_if_idle"] = std::to_string(now + kSecondsWhileIdle);
     for (auto& [name, value] : record)
         value = plain_text(value, 1000);
-    write_text(examination_file(instance), settings_text(record), Lasting::kUntilReboot);
+    write_with_reserve(examination_file(instance), settings_text(record), Lasting::kUntilReboot);
 }
 
 std::string trait_lines(const Instance& instance) {

@@ -14,13 +14,14 @@ struct Examination {
     std::string unready;
     std::string problem;
     std::string weakness;
+    bool roles_need_repair = false;
     std::string replayed;           // where the replay has stood still with WAL to do ...
     std::int64_t stands_since = 0;  // ... since this second of the boot
 };
 
 // The server must be open, and started by the driver.
 [[nodiscard]] Examination last_examination(const Instance& instance);
-void examine(const Instance& instance, const ServerNote& note);
+void examine(const Instance& instance, const ServerNote& note, const std::string& password);
 
 // Lines `trait=` of the status.
 [[nodiscard]] std::string trait_lines(const Instance& instance);

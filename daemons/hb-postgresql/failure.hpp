@@ -30,6 +30,11 @@ class ConnectionLost : public Failure {
     using Failure::Failure;
 };
 
+class DiskFull : public Failure {
+  public:
+    using Failure::Failure;
+};
+
 template <typename... Arguments>
 [[noreturn]] void fail(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
     throw Failure(fmt::format(format, std::forward<Arguments>(arguments)...));
@@ -37,7 +42,9 @@ template <typename... Arguments>
 
 [[noreturn]] inline void fail_with_errno(std::string_view verb, const std::string& object) {
     const int refused = errno;
-    fail("cannot {} {}: {}", verb, object, std::strerror(refused));
+    const auto reason = fmt::format("cannot {} {}: {}", verb, object, std::strerror(refused));
+    if (refused == ENOSPC || refused == EDQUOT) throw DiskFull(reason);
+    throw Failure(reason);
 }
 
 }  // namespace hb::postgresql

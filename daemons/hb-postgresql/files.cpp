@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdio>
+#include <tuple>
 
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
@@ -55,6 +57,29 @@ bool write_text(const Path& file, std::string_view text, Lasting lasting) {
     }
     if (lasting == Lasting::kOnDisk) sync_directory(target.parent_path());
     return true;
+}
+
+// No block is freed or asked for, so no other writer can take it away. The old file becomes the
+// next reserve.
+bool write_with_reserve(const Path& file, std::string_view text, Lasting lasting) {
+    const auto reserve = file.parent_path() / ("pgsql_tmp.reserve." + file.filename().string());
+    try {
+        const bool changed = write_text(file, text, lasting);
+        if (size_of(reserve) > 0) return changed;
+        const runtime::UniqueFd fd(
+            ::open(reserve.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+        const std::string block(4096, '\n');
+        std::ignore = ::write(fd.get(), block.data(), block.size());  // or else at the next call
+        return changed;
+    } catch (const DiskFull&) {
+        const runtime::UniqueFd fd(::open(reserve.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
+        if (!fd || ::write(fd.get(), text.data(), text.size()) != std::ssize(text) ||
+            ::ftruncate(fd.get(), std::ssize(text)) != 0 || ::fsync(fd.get()) != 0 ||
+            ::renameat2(AT_FDCWD, reserve.c_str(), AT_FDCWD, file.c_str(), RENAME_EXCHANGE) != 0)
+            throw;
+        if (lasting == Lasting::kOnDisk) sync_directory(file.parent_path());
+        return true;
+    }
 }
 
 void duplicate(const Path& file, const Path& twin, Twin how) {
@@ -115,6 +140,12 @@ std::vector<std::string> names_in(const Path& directory) {
 std::uint64_t free_bytes(const Path& path) {
     std::error_code unknown;  // the result is then the largest number
     return std::filesystem::space(path, unknown).available;
+}
+
+std::uint64_t size_of(const Path& file) {
+    std::error_code missing;
+    const auto size = std::filesystem::file_size(file, missing);
+    return missing ? 0 : size;
 }
 
 std::uint64_t bytes_below(const Path& directory) {

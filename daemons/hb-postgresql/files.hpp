@@ -24,6 +24,10 @@ enum class Lasting { kOnDisk, kUntilReboot };
 
 // Returns false, and needs no room, if the file has this text already. Keeps its mode.
 bool write_text(const Path& file, std::string_view text, Lasting lasting = Lasting::kOnDisk);
+// The same for a text of up to 4 KiB that a full disk must not keep from changing. A file beside it
+// holds a block for that.
+bool write_with_reserve(const Path& file, std::string_view text,
+                        Lasting lasting = Lasting::kOnDisk);
 void copy_into(const Path& directory, const Path& file);
 enum class Twin { kMayLink, kCopy };
 // Makes `twin` equal to the file or symbolic link, in one step.
@@ -36,6 +40,7 @@ void sync_directory(const Path& directory);
 // The names are sorted. A missing directory has none.
 [[nodiscard]] std::vector<std::string> names_in(const Path& directory);
 [[nodiscard]] std::uint64_t free_bytes(const Path& path);
+[[nodiscard]] std::uint64_t size_of(const Path& file);  // 0 if it is missing
 [[nodiscard]] std::uint64_t bytes_below(const Path& directory);
 // A missing file is very old.
 [[nodiscard]] std::chrono::seconds age_of(const Path& file);

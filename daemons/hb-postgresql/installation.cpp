@@ -62,11 +62,14 @@ std::string why_unsupported(const std::string& who, int version) {
     return "";
 }
 
-bool packages_change() {
-    constexpr std::array kLocks{"/var/lib/dpkg/lock-frontend", "/var/lib/dpkg/lock",
-                                "/var/lib/rpm/.rpm.lock"};
-    return std::ranges::any_of(kLocks, [](const char* path) {
-        const runtime::UniqueFd file(::open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+PackageLocks::PackageLocks() {
+    for (const char* path :
+         {"/var/lib/dpkg/lock-frontend", "/var/lib/dpkg/lock", "/var/lib/rpm/.rpm.lock"})
+        files_.emplace_back(::open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+}
+
+bool PackageLocks::is_any_held() const {
+    return std::ranges::any_of(files_, [](const runtime::UniqueFd& file) {
         struct flock wanted{};
         wanted.l_type = F_RDLCK;
         return file && ::fcntl(file.get(), F_GETLK, &wanted) == 0 && wanted.l_type != F_UNLCK;

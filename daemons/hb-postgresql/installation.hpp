@@ -21,8 +21,15 @@ inline constexpr int kNewestVersion = 18;  // the last whose files server_files.
 // Returns the empty text for a supported version. `who` is an instance or a host.
 [[nodiscard]] std::string why_unsupported(const std::string& who, int version);
 
-// Is dpkg or rpm at work? Only root can tell.
-[[nodiscard]] bool packages_change();
+// Tells whether dpkg or rpm is at work. Only root can open their locks, so this is made first.
+class PackageLocks {
+  public:
+    PackageLocks();
+    [[nodiscard]] bool is_any_held() const;
+
+  private:
+    std::vector<runtime::UniqueFd> files_;
+};
 // Has dpkg been interrupted before it has configured the package of this program?
 [[nodiscard]] bool is_half_installed(const Path& program);
 

@@ -27,6 +27,8 @@ struct Options {
     PeerAddresses peers;
     bool knows_all_peers = false;  // a session from any other address belongs to no node
     bool primary_has_tls = false;
+    bool tells_progress = false;
+    std::optional<Lsn> acknowledged;  // a recovery has to come this far before a promotion
 };
 
 enum class Data { kNone, kBroken, kGood };

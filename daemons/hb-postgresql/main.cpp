@@ -13,6 +13,8 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/installation.hpp"
 #include "daemons/hb-postgresql/kept_data.hpp"
+#include "daemons/hb-postgresql/monitor.hpp"
+#include "daemons/hb-postgresql/preparation.hpp"
 #include "daemons/hb-postgresql/primary.hpp"
 #include "daemons/hb-postgresql/rejoin.hpp"
 #include "daemons/hb-postgresql/release.hpp"
@@ -30,7 +32,8 @@ constexpr const char* kUsage =
     "usage: hb-postgresql ACTION INSTANCE [ARGUMENT]... The actions are status, check, promote "
     "TOKEN "
     "NAME, wait NAME, probe, demote clean|now, follow [HOST NAME], stop, rejoin HOST [full], "
-    "discard, stamp OLD NEW [POSITION], restart, tend, test and reload. INSTANCE is a cluster name "
+    "discard, stamp OLD NEW [POSITION], prepare, restart, tend, test and reload. INSTANCE is a "
+    "cluster name "
     "(such as 15/main) or a data "
     "directory. HOST is the "
     "primary's address. NAME identifies the replica, and TOKEN identifies the promotion. Both have "
@@ -50,7 +53,7 @@ struct PlainAction {
     void (*run)(const Instance&);
 };
 constexpr auto kPlainActions = std::to_array<PlainAction>({{"restart", restart_primary},
-                                                           {"tend", tend},
+                                                           {"prepare", prepare_stop},
                                                            {"test", test_configuration},
                                                            {"reload", reload_configuration},
                                                            {"use-restored", use_restored},
@@ -78,7 +81,7 @@ bool is_well_formed(const Call& call) {
                whole_number<std::uint64_t>(words[0]) && whole_number<std::uint64_t>(words[1]);
     if (words.empty())
         return action == "status" || action == "probe" || action == "follow" || action == "stop" ||
-               action == "discard" || action == "check";
+               action == "discard" || action == "check" || action == "tend" || action == "monitor";
     if (words.size() == 1)
         return (action == "wait" && is_name(words[0])) ||
                (action == "rejoin" && is_host(words[0])) ||
@@ -112,6 +115,10 @@ void take_environment(Call& call) {
         if (name == "HA_DATA_COPIES")
             call.options.copies = whole_number<unsigned>(value).value_or(0);
         if (name == "HA_DATA_DELETE_FIRST") call.options.deletes_first = value == "yes";
+        if (name == "HA_DATA_PROGRESS") call.options.tells_progress = value == "yes";
+        if (name == "HA_DATA_ACKNOWLEDGED")
+            if (const auto position = parse_data_position(value))
+                call.options.acknowledged = position->offset;
         if (!name.starts_with(kPrefix)) continue;
         name.remove_prefix(kPrefix.size());
         if (name == "bindir")
@@ -200,6 +207,7 @@ void change(const Call& call, const Instance& instance) {
 // A lost connection says nothing, so the log of a replica that has ended is asked for the reason.
 void change_or_explain(const Call& call, const Instance& instance) {
     if (const auto* const plain = plain_action(call.action)) return plain->run(instance);
+    if (call.action == "tend") return tend(instance, read_password());
     if (call.action == "restore") {
         if (const auto why = instance.missing_volume(); !why.empty()) fail("{}", why);
         return recover_backup(instance, call.arguments[0], call.arguments[1]);
@@ -218,20 +226,28 @@ void carry_out(Call call) {
     if (!is_well_formed(call)) fail("{}", kUsage);
     take_environment(call);
     // A mistake in an option must neither hide a running server nor keep it from being stopped.
-    const bool looks = call.action == "status" || call.action == "check";
+    const bool looks =
+        call.action == "status" || call.action == "check" || call.action == "monitor";
     const bool ends = call.action == "stop" || call.action == "demote";
     const auto mistake = option_problem(call);
     if (!mistake.empty() && !looks && !ends) fail("{}", mistake);
     if (!mistake.empty()) call.options.port.clear();
-    call.options.packages_change = packages_change();
+    const PackageLocks locks;
     const bool needs_no_files = looks || call.action == "test" || call.action == "reload";
-    const auto instance = enter_instance(call.instance, call.options,
-                                         needs_no_files ? Access::kLook : Access::kChange);
-    const auto problem = instance.missing.empty() ? mistake : instance.missing;
+    const auto enter = [&] {
+        call.options.packages_change = locks.is_any_held();
+        auto found = enter_instance(call.instance, call.options,
+                                    needs_no_files ? Access::kLook : Access::kChange);
+        auto problem = found.missing.empty() ? mistake : found.missing;
+        return Entered{std::move(found), std::move(problem)};
+    };
+    if (call.action == "monitor") return monitor(enter);
+    const auto [instance, problem] = enter();
+    StatusSession session;
     if (call.action == "check")
         fmt::print("{}", problem.empty() ? proof_warning(instance) : problem + "\n");
     else if (looks)
-        fmt::print("{}", status_text(instance, problem));
+        fmt::print("{}", status_of(instance, problem, session).text);
     else if (!instance.missing.empty() && !ends)
         fail("{}", instance.missing);
     else if (instance.is_entered)

@@ -8,8 +8,10 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
 #include "daemons/hb-postgresql/own_writes.hpp"
+#include "daemons/hb-postgresql/progress.hpp"
 #include "daemons/hb-postgresql/readers.hpp"
 #include "daemons/hb-postgresql/roles.hpp"
+#include "daemons/hb-postgresql/shortfall.hpp"
 #include "daemons/hb-postgresql/slots.hpp"
 #include "daemons/hb-postgresql/upkeep.hpp"
 
@@ -124,7 +126,7 @@ void write_promotion_marker(const Instance& instance, const std::string& token) 
 bool end_recovery(const Server& server, const Instance& instance) {
     const auto request = instance.data / "promote";
     BlockingReaders readers(server);
-    wait_until(kUnlimited, [&] {
+    Progress(instance).await([&] {
         const auto running = server.find();
         if (!running || (running->phase == Phase::kOpen && server.is_primary())) return true;
         write_text(request, "", Lasting::kUntilReboot);
@@ -157,9 +159,11 @@ void begin_timeline(const Server& server, const Instance& instance, const std::s
     if (instance.control().value().minimal_wal) server.recover_alone();
     write_promotion_marker(instance, token);
     hide_history(instance, instance.history().back().number + 1);
+    if (is_ready) require_replay_reaches(instance);
     auto held = is_ready ? hold_archiver(server, instance) : std::vector<int>();
     if (!is_ready || !end_recovery(server, instance)) {
         server.restart(Purpose::kPromotion);
+        require_replay_reaches(instance);
         held = hold_archiver(server, instance);
         if (!end_recovery(server, instance)) server.require_running();
     }
@@ -170,6 +174,8 @@ void begin_timeline(const Server& server, const Instance& instance, const std::s
     if (instance.history().back().token != token)
         fail("a program other than ha-suite has already promoted the server in {}",
              instance.data.string());
+    require_timeline_reaches(instance);
+    forget_shortfall(instance);
 }
 
 }  // namespace
@@ -257,27 +263,30 @@ void probe(const Instance& instance) {
 
 void restart_primary(const Instance& instance) {
     const Server server(instance);
-    auto note = server.note();
-    if (!note || note->token.empty())
+    // After a crash the server has all the WAL that it has ever sent, so its timeline can go on.
+    const auto crashed = server.note_of_crash();
+    auto note = crashed ? crashed : server.note();
+    if (!note || note->token.empty() || note->token != instance.history().back().token)
         fail("ha-suite has not promoted the server in {}", instance.data.string());
     if (const auto why = why_no_restart(instance, check_configuration(instance).mistake);
         !why.empty())
         fail("{}", why);
     try {
-        server.connect(5s).ask("CHECKPOINT");  // so that the clients wait for a short one only
+        // The suite has called `prepare`, unless it is of an earlier release.
+        if (!crashed) server.connect(5s).ask("CHECKPOINT");
     } catch (const Failure& trouble) {
         fmt::print("{}\n", trouble.what());
     }
     // The marker explains the missing standby.signal, if this action is killed.
     write_promotion_marker(instance, note->token);
     server.stop(Stop::kClean);
-    if (instance.control().value().state != ClusterState::kShutDown)
+    if (!crashed && instance.control().value().state != ClusterState::kShutDown)
         fail("PostgreSQL has not shut down cleanly: {}", server.complaint());
     refresh_configuration(instance);
     remove_file(instance.data / "standby.signal");
     note->limits.clear();
     note->log_start = server.start({});
-    wait_until(kUnlimited, [&] { return server.require_running().phase == Phase::kOpen; });
+    Progress(instance).await([&] { return server.require_running().phase == Phase::kOpen; });
     write_text(instance.data / "standby.signal", "");
     remove_file(instance.promotion_marker());
     server.keep(*note);
@@ -295,6 +304,7 @@ void stop_instance(const Instance& instance, Stop how) {
     if (was_own_primary) write_text(instance.data / "standby.signal", "");
     make_standby(instance);
     try {
+        Server(instance).forget_crash();
         settle_killed_promotion(instance);
         set_unarchived_aside(instance);
         remove_own_slots(instance);

@@ -1,24 +1,50 @@
 #include "daemons/hb-postgresql/programs.hpp"
 
 #include <fcntl.h>
+#include <sys/wait.h>
 
 #include "common/base/text.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-postgresql/deadline.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
 
 namespace hb::postgresql {
+namespace {
+
+runtime::UniqueFd open_log(const Path& log) {
+    runtime::UniqueFd output(::open(log.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0640));
+    if (!output) fail_with_errno("write", log);
+    return output;
+}
+
+}  // namespace
 
 pid_t launch(const Words& command, const Words& environment, const Path& directory,
              const Path& log) {
-    const runtime::UniqueFd output(
-        ::open(log.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0640));
-    if (!output) fail_with_errno("write", log);
+    const auto output = open_log(log);
     if (::access(command[0].c_str(), X_OK) != 0) fail_with_errno("run", command[0]);
     const pid_t child = runtime::start_program(
         {command, runtime::Invocation::Bond::kLivesOn, environment, directory, output.get()});
     if (child < 0) fail_with_errno("run", command[0]);
     return child;
+}
+
+void run_server_alone(const Words& command, const Words& environment, const Path& log,
+                      const std::function<void()>& meanwhile) {
+    const auto prompts = open_log("/dev/null");
+    const auto errors = open_log(log);
+    const auto log_start = size_of(log);
+    const pid_t child = runtime::start_program({command, runtime::Invocation::Bond::kDiesWithCaller,
+                                                environment, "/", prompts.get(), errors.get()});
+    if (child < 0) fail_with_errno("run", command[0]);
+    int status = -1;
+    wait_until(kUnlimited, [&] {
+        meanwhile();
+        return ::waitpid(child, &status, WNOHANG) != 0;
+    });
+    if (status != 0)
+        fail("postgres failed: {}", last_complaint(read_text(log, log_start).value_or("")));
 }
 
 void run_tool(const Words& command, const Words& environment,

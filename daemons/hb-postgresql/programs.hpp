@@ -18,6 +18,11 @@ using Words = std::vector<std::string>;
 [[nodiscard]] pid_t launch(const Words& command, const Words& environment, const Path& directory,
                            const Path& log);
 
+// Runs a server in single-user mode to its end, and calls `meanwhile` again and again. It fails
+// like a tool.
+void run_server_alone(const Words& command, const Words& environment, const Path& log,
+                      const std::function<void()>& meanwhile);
+
 // Runs a tool to its end and hands over each line that it prints. A tool that fails is thrown as a
 // Failure with its own complaint.
 void run_tool(const Words& command, const Words& environment,

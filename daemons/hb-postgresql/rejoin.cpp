@@ -8,7 +8,10 @@
 #include "daemons/hb-postgresql/node_files.hpp"
 #include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/primary.hpp"
+#include "daemons/hb-postgresql/progress.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
+#include "daemons/hb-postgresql/room.hpp"
+#include "daemons/hb-postgresql/shortfall.hpp"
 #include "daemons/hb-postgresql/stamp.hpp"
 #include "daemons/hb-postgresql/upstream.hpp"
 #include "daemons/hb-postgresql/wal_files.hpp"
@@ -29,10 +32,15 @@ void report_progress(const Instance& instance, int percent) {
 }
 
 // Both tools print lines such as "1234/5678 kB (21%)".
-void run_with_progress(const Instance& instance, const Words& command) {
+void run_with_progress(const Instance& instance, const char* phase, const Words& command) {
     run_tool(command, {"LC_ALL=C"}, [&](std::string_view line) {
         const auto at = line.find(" kB (");
         if (at == line.npos) return;
+        auto amounts = line.substr(0, at);
+        amounts.remove_prefix(std::min(amounts.find_first_not_of(' '), amounts.size()));
+        const auto done = whole_number<std::uint64_t>(take_until(amounts, '/'));
+        if (const auto total = whole_number<std::uint64_t>(amounts); done && total)
+            report_advance(instance, phase, *done << 10U, *total << 10U);
         line.remove_prefix(at + 5);
         if (const auto percent = whole_number<int>(take_until(line, '%')))
             report_progress(instance, std::min(*percent, 99));
@@ -92,6 +100,7 @@ void prove_and_finish(const Instance& instance, const Upstream& primary, Connect
     }
     server.stop(Stop::kClean);
     remove_file(instance.outside_marker());
+    forget_shortfall(instance);
     remove_file(instance.rejoin_marker());
     forget_node_files(instance);
 }
@@ -114,8 +123,9 @@ void rewind_copy(const Instance& instance, const Upstream& primary, Connection& 
     server.recover_alone();
     unlink_node_files(instance);
     run_with_progress(
-        instance, {instance.program("pg_rewind"), "--target-pgdata", instance.data,
-                   "--source-server", primary.for_tools(), "--no-ensure-shutdown", "--progress"});
+        instance, "rewind",
+        {instance.program("pg_rewind"), "--target-pgdata", instance.data, "--source-server",
+         primary.for_tools(), "--no-ensure-shutdown", "--progress"});
     // This directory was empty, so whatever it has now is the data that the primary keeps.
     std::filesystem::remove_all(instance.data / kInnerSpare);
     if (!is_present(instance.data / "backup_label"))
@@ -234,6 +244,16 @@ void require_test_write(const Upstream& primary) {
     }
 }
 
+// On a full volume, even the notes about the deletion need the room that the tables free.
+void delete_tables(const Instance& instance, const Upstream& primary, Connection& sql) {
+    require_copy_fits(instance, primary, sql, instance.data);
+    require_test_write(primary);
+    const bool is_related = instance.control().value().lineage == primary.lineage();
+    Server(instance).stop(Stop::kNow);
+    std::filesystem::remove_all(instance.data / "base");
+    save_node_files(instance, is_related);
+}
+
 void copy_again(const Instance& instance, const Upstream& primary, Connection& sql,
                 Keeping keeping) {
     make_directory(instance.data);
@@ -257,7 +277,7 @@ void copy_again(const Instance& instance, const Upstream& primary, Connection& s
         rescue_unarchived(instance);
         delete_data(instance);
     }
-    run_with_progress(instance, command);
+    run_with_progress(instance, "copy", command);
     Server(instance).stop(Stop::kClean);
     rescue_unarchived(instance);
     swap_in(instance, copy, primary.lineage(), keeping);
@@ -286,6 +306,9 @@ void rejoin(Instance instance, const std::string& host, bool full) {
     if (const auto note = server.note(); note && note->token == primary.history().back().token)
         fail("the source address {} belongs to the local server. Give the address of another node",
              host);
+    if (instance.options.deletes_first && instance.data_state() == Data::kGood &&
+        room_on(instance.data) == Room::kNone)
+        delete_tables(instance, primary, sql);
     settle_killed_promotion(instance);
     clear_killed_swap(instance);
     // The admin has given the newer writes up, but may still want some of them.
@@ -297,6 +320,7 @@ void rejoin(Instance instance, const std::string& host, bool full) {
     if (!full && server.is_primary()) stop_instance(instance, Stop::kClean);
     const auto fork = full ? std::nullopt : require_expendable_writes(instance, primary);
     const auto account = fork ? keep_wal_after(instance, *fork) : std::string();
+    full = full || (fork && has_fallen_short(instance));
     bool is_repaired = false;
     if (instance.data_state() == Data::kGood) {
         const bool is_related = instance.control().value().lineage == primary.lineage();

@@ -6,16 +6,17 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/primary.hpp"
+#include "daemons/hb-postgresql/progress.hpp"
 #include "daemons/hb-postgresql/readers.hpp"
+#include "daemons/hb-postgresql/room.hpp"
 #include "daemons/hb-postgresql/server_proof.hpp"
+#include "daemons/hb-postgresql/shortfall.hpp"
 #include "daemons/hb-postgresql/slots.hpp"
 #include "daemons/hb-postgresql/upstream.hpp"
 #include "daemons/hb-postgresql/wal_files.hpp"
 
 namespace hb::postgresql {
 namespace {
-
-constexpr std::uint64_t kRoomForWal = std::uint64_t{32} << 20U;
 
 // The startup process pauses like this when it has found no more WAL.
 constexpr const char* kPausedStartup =
@@ -52,32 +53,6 @@ std::optional<Connection> detach(const Instance& instance) {
     return detach(instance);
 }
 
-// Returns nothing if the standby has received WAL that it does not replay.
-std::optional<Lsn> replay_everything(const Server& server, Connection& session) {
-    BlockingReaders readers(server);
-    std::string replayed;
-    std::optional<Deadline> standstill;
-    bool is_complete = false;
-    wait_until(kUnlimited, [&] {
-        const auto now = session.row(
-            fmt::format("SELECT {}, pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn() > "
-                        "pg_last_wal_replay_lsn(), pg_is_wal_replay_paused()",
-                        kPausedStartup),
-            4);
-        if (now[3] == "t") session.ask("SELECT pg_wal_replay_resume()");
-        if (std::exchange(replayed, now[1]) != now[1]) standstill.emplace(300ms);
-        if (now[0].empty()) {
-            readers.end();
-            return false;
-        }
-        is_complete = now[2] != "t";
-        if (!is_complete) wake_startup(now[0]);
-        return is_complete || standstill->has_passed();
-    });
-    // The position is read again, because the columns of one row are not of one instant.
-    return is_complete ? parse_lsn(session.value("SELECT pg_last_wal_replay_lsn()")) : std::nullopt;
-}
-
 bool streams_already(const Instance& instance, const std::string& host, const std::string& name) {
     const Server server(instance);
     if (!server.is_own_replica() || server.require_running().phase != Phase::kOpen ||
@@ -96,6 +71,20 @@ bool streams_already(const Instance& instance, const std::string& host, const st
                              kIsReceiving, name),
                  3);
     return now[0] == "t" && now[1] == upstream && now[2] == "t";
+}
+
+// A replica removes its old WAL only at a restartpoint, for which it has to run.
+void require_room_for_wal(const Instance& instance) {
+    const auto wal = instance.data / "pg_wal";
+    if (room_on(wal) != Room::kNone) return;
+    try {
+        if (auto session = detach(instance)) checkpoint(instance, *session);
+    } catch (const Failure& trouble) {
+        fmt::print("{}\n", trouble.what());
+    }
+    if (room_on(wal) == Room::kNone)
+        fail("the disk holding {} is full: {} MB are free, and a replica needs {} MB for new WAL",
+             wal.string(), free_bytes(wal) >> 20U, kLeastRoom >> 20U);
 }
 
 void attach(const Instance& instance, const Upstream& primary, const std::string& name) {
@@ -117,6 +106,32 @@ void attach(const Instance& instance, const Upstream& primary, const std::string
 
 }  // namespace
 
+std::optional<Lsn> replay_everything(const Instance& instance, Connection& session) {
+    const Server server(instance);
+    BlockingReaders readers(server);
+    std::string replayed;
+    std::optional<Deadline> standstill;
+    bool is_complete = false;
+    Progress(instance).await([&] {
+        const auto now = session.row(
+            fmt::format("SELECT {}, pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn() > "
+                        "pg_last_wal_replay_lsn(), pg_is_wal_replay_paused()",
+                        kPausedStartup),
+            4);
+        if (now[3] == "t") session.ask("SELECT pg_wal_replay_resume()");
+        if (std::exchange(replayed, now[1]) != now[1]) standstill.emplace(300ms);
+        if (now[0].empty()) {
+            readers.end();
+            return false;
+        }
+        is_complete = now[2] != "t";
+        if (!is_complete) wake_startup(now[0]);
+        return is_complete || standstill->has_passed();
+    });
+    // The position is read again, because the columns of one row are not of one instant.
+    return is_complete ? parse_lsn(session.value("SELECT pg_last_wal_replay_lsn()")) : std::nullopt;
+}
+
 History history_up_to(const Instance& instance, Lsn end) {
     auto known = instance.history();
     const auto reached = read_local_wal(instance).history.size();
@@ -128,7 +143,7 @@ std::optional<Lsn> end_of_local_wal(const Instance& instance) {
     for (;;) {
         auto session = detach(instance);
         if (!session) return std::nullopt;
-        if (const auto end = replay_everything(Server(instance), *session)) return end;
+        if (const auto end = replay_everything(instance, *session)) return end;
         // The rest is probably half a record. A new server reads all WAL before its first pause,
         // and so leaves no doubt.
         Server(instance).restart(Purpose::kReplica);
@@ -149,9 +164,7 @@ void follow(const Instance& instance, const std::string& host, const std::string
             Exit::kNeedsRejoin);
     }
     if (streams_already(instance, host, name)) return;
-    if (const auto room = free_bytes(instance.data / "pg_wal"); room < kRoomForWal)
-        fail("the disk holding {} is full: {} MB are free, and a replica needs {} MB for new WAL",
-             instance.data.string(), room >> 20U, kRoomForWal >> 20U);
+    require_room_for_wal(instance);
     const auto end = end_of_local_wal(instance);
     Upstream primary(instance, host, kFollowConnectLimit);
     if (const auto lineage = instance.control().value().lineage; lineage != primary.lineage())
@@ -162,13 +175,16 @@ void follow(const Instance& instance, const std::string& host, const std::string
     if (is_before_restore(instance.history(), primary.history()))
         throw Failure(fmt::format("an admin has restored the database on {}", host),
                       Exit::kNeedsRejoin);
-    require_expendable_writes(instance, primary);
+    if (require_expendable_writes(instance, primary) && has_fallen_short(instance))
+        throw Failure("the local WAL is damaged, and the primary has only a part of it",
+                      Exit::kNeedsRejoin);
     if (!end)
         throw Failure("the local database lacks the WAL that it needs to start",
                       Exit::kNeedsRejoin);
     primary.require_can_serve(history_up_to(instance, *end), *end);
     remove_file(instance.outside_marker());
     attach(instance, primary, name);
+    forget_shortfall(instance);
 }
 
 }  // namespace hb::postgresql

@@ -24,6 +24,10 @@ void follow(const Instance& instance, const std::string& host, const std::string
 // cannot follow that timeline, which is therefore left out.
 [[nodiscard]] History history_up_to(const Instance& instance, Lsn end);
 
+// Waits until a standby without a primary has replayed all its WAL, and returns where that ends.
+// Returns nothing if it has received WAL that it does not replay.
+[[nodiscard]] std::optional<Lsn> replay_everything(const Instance& instance, Connection& session);
+
 // Makes the copy a replica of no node, lets it replay all its WAL, and returns where that ends.
 // Returns nothing if the server cannot open without more WAL.
 [[nodiscard]] std::optional<Lsn> end_of_local_wal(const Instance& instance);

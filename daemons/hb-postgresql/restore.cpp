@@ -61,8 +61,7 @@ void await_archive(const Instance& instance) {
 
 Words restore_environment(const Instance& restored) {
     auto variables = Server(restored).environment();
-    for (const auto* name : {"PGDATA", "PGBACKREST_PG1_PATH"})
-        variables.push_back(fmt::format("{}={}", name, restored.data.string()));
+    variables.push_back("PGBACKREST_PG1_PATH=" + restored.data.string());
     if (const passwd* const user = ::getpwuid(::geteuid()))
         variables.push_back(fmt::format("HOME={}", user->pw_dir));
     return variables;

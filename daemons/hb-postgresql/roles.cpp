@@ -3,15 +3,16 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 
 #include "daemons/hb-postgresql/credentials.hpp"
 
 namespace hb::postgresql {
 namespace {
 
-constexpr const char* kRewindFunctions =
-    "pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text), "
-    "pg_read_binary_file(text, bigint, bigint, boolean)";
+constexpr std::array kRewindFunctions{"pg_ls_dir(text, boolean, boolean)",
+                                      "pg_stat_file(text, boolean)", "pg_read_binary_file(text)",
+                                      "pg_read_binary_file(text, bigint, bigint, boolean)"};
 
 // The replica cannot confirm the role with which it has yet to log in. A prepared transaction keeps
 // its locks through a failover.
@@ -26,6 +27,7 @@ struct Role {
     bool is_right = false;
     bool can_log_in = false;
     bool has_privileges = false;  // or owns something, in any database
+    bool is_member = false;       // of the role for peers, by which pg_hba.conf knows it
 };
 
 std::string own_role_pattern() {
@@ -39,11 +41,13 @@ Path trouble_file(const Instance& instance) {
 std::vector<Role> own_roles(Connection& session, const std::string& verifier) {
     std::vector<Role> roles;
     for (const auto& row : session.ask(fmt::format(
-             "SELECT rolname, rolpassword = '{}' AND rolcanlogin AND rolreplication, rolcanlogin, "
-             "EXISTS (SELECT FROM pg_shdepend WHERE refclassid = a.tableoid AND refobjid = a.oid) "
-             "FROM pg_authid a WHERE rolname ~ {}",
-             verifier, own_role_pattern())))
-        roles.push_back({row[0], row[1] == "t", row[2] == "t", row[3] == "t"});
+             "SELECT rolname, rolpassword = '{}' AND rolcanlogin AND rolreplication AND "
+             "rolconnlimit = -1 AND coalesce(rolvaliduntil, 'infinity') = 'infinity', rolcanlogin, "
+             "EXISTS (SELECT FROM pg_shdepend WHERE refclassid = a.tableoid AND refobjid = a.oid), "
+             "EXISTS (SELECT FROM pg_auth_members WHERE member = a.oid AND roleid = "
+             "to_regrole('{}')) FROM pg_authid a WHERE rolname ~ {}",
+             verifier, kPeerRole, own_role_pattern())))
+        roles.push_back({row[0], row[1] == "t", row[2] == "t", row[3] == "t", row[4] == "t"});
     return roles;
 }
 
@@ -68,42 +72,76 @@ Result<void> grant_for_rewind(Connection& session) {
     return session.attempt(
         fmt::format("{0} GRANT pg_checkpoint TO {1}; GRANT CONNECT ON DATABASE postgres TO {1}; "
                     "GRANT EXECUTE ON FUNCTION {2} TO {1}",
-                    kForPeers, kPeerRole, kRewindFunctions));
+                    kForPeers, kPeerRole, fmt::join(kRewindFunctions, ", ")));
+}
+
+// The grants on functions go with the database postgres. While that is missing, none can be made.
+bool lacks_grants(Connection& session) {
+    return session.database() == "postgres" &&
+           session.value(fmt::format(
+               "SELECT bool_and(has_function_privilege(r, f, 'EXECUTE') AND pg_has_role(r, "
+               "'pg_checkpoint', 'USAGE') AND has_database_privilege(r, 'postgres', 'CONNECT')) "
+               "FROM "
+               "CAST(to_regrole('{}') AS oid) r, unnest(ARRAY['{}']) f",
+               kPeerRole, fmt::join(kRewindFunctions, "', '"))) != "t";
+}
+
+std::string verifier_of(const Instance& instance, const std::string& password) {
+    return scram_verifier(password, std::to_string(instance.control().value().lineage));
+}
+
+// Returns the statements that give the peers their two roles.
+std::string changes_to(const std::vector<Role>& roles, const std::string& stream_role,
+                       const std::string& verifier) {
+    std::string changes;
+    for (const auto& name : {std::string(kPeerRole), stream_role}) {
+        const auto role = std::ranges::find(roles, name, &Role::name);
+        const bool exists = role != roles.end();
+        if (!exists || !role->is_right)
+            changes += fmt::format(
+                "{} ROLE {} LOGIN REPLICATION CONNECTION LIMIT -1 VALID UNTIL 'infinity' PASSWORD "
+                "'{}';",
+                exists ? "ALTER" : "CREATE", name, verifier);
+        if (name == stream_role && (!exists || !role->is_member))
+            changes += fmt::format("GRANT {} TO {};", kPeerRole, name);
+    }
+    return changes;
 }
 
 }  // namespace
 
 void set_up_roles(Connection& session, const Instance& instance, const std::string& stream_role,
                   const std::string& password) {
-    const auto verifier =
-        scram_verifier(password, std::to_string(instance.control().value().lineage));
+    const auto verifier = verifier_of(instance, password);
     const auto roles = own_roles(session, verifier);
+    const auto is_in_use = [&](const Role& role) {
+        return role.name == kPeerRole || role.name == stream_role;
+    };
     // A call may be killed between the new password and the end of the old sessions.
     const auto sessions_marker = instance.own / "ending-sessions";
-    const std::string peer_role(kPeerRole);
-    std::string changes;
-    for (const auto& name : {peer_role, stream_role}) {
-        const auto role = std::ranges::find(roles, name, &Role::name);
-        const bool exists = role != roles.end();
-        if (exists && role->is_right) continue;
-        if (exists) write_text(sessions_marker, "", Lasting::kUntilReboot);
-        changes += fmt::format("{} ROLE {} LOGIN REPLICATION PASSWORD '{}'{};",
-                               exists ? "ALTER" : "CREATE", name, verifier,
-                               exists || name == peer_role ? "" : " IN ROLE " + peer_role);
-    }
+    if (std::ranges::any_of(roles,
+                            [&](const Role& role) { return is_in_use(role) && !role.is_right; }))
+        write_text(sessions_marker, "", Lasting::kUntilReboot);
+    const auto changes = changes_to(roles, stream_role, verifier);
     Result<void> done;
     if (!changes.empty()) done = session.attempt(kForPeers + changes);
     // This also frees a lock with which an old session has kept its password from being changed.
     if (is_present(sessions_marker)) end_sessions(session);
     remove_file(sessions_marker);
-    if (done && (!changes.empty() || is_present(trouble_file(instance))))
-        done = grant_for_rewind(session);
+    if (done && lacks_grants(session)) done = grant_for_rewind(session);
     if (done)
         remove_file(trouble_file(instance));
     else
         write_text(trouble_file(instance), done.error().text, Lasting::kUntilReboot);
     for (const auto& role : roles)
-        if (role.name != peer_role && role.name != stream_role) retire(session, role);
+        if (!is_in_use(role)) retire(session, role);
+}
+
+bool roles_need_repair(Connection& session, const Instance& instance,
+                       const std::string& stream_role, const std::string& password) {
+    const auto verifier = verifier_of(instance, password);
+    return !changes_to(own_roles(session, verifier), stream_role, verifier).empty() ||
+           lacks_grants(session);
 }
 
 void end_sessions_of_strangers(Connection& session, const Instance& instance) {

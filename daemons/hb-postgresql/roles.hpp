@@ -14,6 +14,10 @@ namespace hb::postgresql {
 void set_up_roles(Connection& session, const Instance& instance, const std::string& stream_role,
                   const std::string& password);
 
+// Would set_up_roles() change the two roles or their grants?
+[[nodiscard]] bool roles_need_repair(Connection& session, const Instance& instance,
+                                     const std::string& stream_role, const std::string& password);
+
 // Ends the sessions of these roles that come from no node. pg_hba.conf must be in force already.
 void end_sessions_of_strangers(Connection& session, const Instance& instance);
 

@@ -4,11 +4,13 @@
 #include <sys/wait.h>
 
 #include <csignal>
+#include <ranges>
 
 #include "common/base/text.hpp"
 #include "common/runtime/process_stat.hpp"
 #include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/progress.hpp"
 #include "daemons/hb-postgresql/strays.hpp"
 
 namespace hb::postgresql {
@@ -23,10 +25,14 @@ constexpr const char* kSessionOptions =
     "-c log_transaction_sample_rate=0 -c log_duration=off -c log_min_error_statement=panic "
     "-c log_disconnections=off -c client_min_messages=warning -c jit=off";
 
-std::uint64_t size_of(const Path& file) {
-    std::error_code missing;
-    const auto size = std::filesystem::file_size(file, missing);
-    return missing ? 0 : size;
+std::string boot_id() {
+    return read_text("/proc/sys/kernel/random/boot_id").value_or("").substr(0, 36);
+}
+
+ServerNote note_in(const Settings& record) {
+    return {value_of(record, "token"), value_of(record, "commits_wait") == "true",
+            value_of(record, "limits"),
+            whole_number<std::uint64_t>(value_of(record, "log_start")).value_or(0)};
 }
 
 bool is_server_process(int pid) {
@@ -42,8 +48,7 @@ bool is_server_process(int pid) {
 std::string process_identity(int pid) {
     const auto process = runtime::read_process_stat(pid);
     if (!process || !process->is_alive()) return "";
-    const auto boot = read_text("/proc/sys/kernel/random/boot_id").value_or("");
-    return fmt::format("{}/{}/{}", pid, process->started, boot.substr(0, 36));
+    return fmt::format("{}/{}/{}", pid, process->started, boot_id());
 }
 
 // Every process of a server works in the data directory. The kernel hides the directory of one that
@@ -74,17 +79,21 @@ std::vector<int> Server::processes() const {
     return found;
 }
 
+Child kind_of_process(int pid) {
+    const auto title = read_text(fmt::format("/proc/{}/cmdline", pid)).value_or("");
+    if (!title.starts_with("postgres: ")) return Child::kOther;
+    // A session has its client in the title, as in "10.0.0.7(40312)".
+    if (const auto port = title.find('(');
+        title.contains("[local]") || (port != title.npos && std::isdigit(title[port + 1]) != 0))
+        return Child::kSession;
+    if (title.contains(": archiver")) return Child::kArchiver;
+    if (title.contains(": startup")) return Child::kStartup;
+    return title.contains(": checkpointer") ? Child::kCheckpointer : Child::kOther;
+}
+
 std::vector<int> Server::children(Child kind) const {
     auto found = processes();
-    std::erase_if(found, [kind](int pid) {
-        const auto title = read_text(fmt::format("/proc/{}/cmdline", pid)).value_or("");
-        // A session has its client in the title, as in "10.0.0.7(40312)".
-        const auto port = title.find('(');
-        const bool is_session =
-            title.contains("[local]") || (port != title.npos && std::isdigit(title[port + 1]) != 0);
-        if (!title.starts_with("postgres: ")) return true;
-        return kind == Child::kSession ? !is_session : is_session || !title.contains(": archiver");
-    });
+    std::erase_if(found, [kind](int pid) { return kind_of_process(pid) != kind; });
     return found;
 }
 
@@ -165,19 +174,40 @@ std::optional<ServerNote> Server::note() const {
     const auto record = read_record(instance_.own / "server");
     if (!running || value_of(record, "process", "none") != process_identity(running->pid))
         return std::nullopt;
-    return ServerNote{value_of(record, "token"), value_of(record, "commits_wait") == "true",
-                      value_of(record, "limits"),
-                      whole_number<std::uint64_t>(value_of(record, "log_start")).value_or(0)};
+    return note_in(record);
+}
+
+// Only the log tells a crash from an admin's `pg_ctl stop -m immediate`. The server's last words
+// but one name the setting, in every language.
+std::optional<ServerNote> Server::note_of_crash() const {
+    constexpr std::size_t kLastLines = 3;  // the last one is empty
+    const auto record = read_record(instance_.own / "server");
+    if (find() || !value_of(record, "process").ends_with("/" + boot_id()) ||
+        !is_on(value_of(admin_settings(instance_), "restart_after_crash", "on")))
+        return std::nullopt;
+    const auto log = end_of_log();
+    const auto lines = split(log, '\n');
+    if (std::ranges::none_of(lines | std::views::reverse | std::views::take(kLastLines),
+                             [](auto line) { return line.contains("restart_after_crash"); }))
+        return std::nullopt;
+    return note_in(record);
+}
+
+void Server::forget_crash() const {
+    if (!note_of_crash()) return;
+    auto record = read_record(instance_.own / "server");
+    record["process"] = "";
+    write_with_reserve(instance_.own / "server", settings_text(record), Lasting::kUntilReboot);
 }
 
 void Server::keep(const ServerNote& note) const {
-    write_text(instance_.own / "server",
-               settings_text({{"process", process_identity(require_running().pid)},
-                              {"token", note.token},
-                              {"commits_wait", fmt::to_string(note.commits_wait)},
-                              {"limits", note.limits},
-                              {"log_start", std::to_string(note.log_start)}}),
-               Lasting::kUntilReboot);
+    write_with_reserve(instance_.own / "server",
+                       settings_text({{"process", process_identity(require_running().pid)},
+                                      {"token", note.token},
+                                      {"commits_wait", fmt::to_string(note.commits_wait)},
+                                      {"limits", note.limits},
+                                      {"log_start", std::to_string(note.log_start)}}),
+                       Lasting::kUntilReboot);
 }
 
 Words Server::command() const {
@@ -188,6 +218,7 @@ Words Server::command() const {
 Words Server::environment() const {
     Settings variables{{"PATH", "/usr/local/bin:/usr/bin:/bin"},
                        {"LANG", "C.UTF-8"},
+                       {"PGDATA", instance_.data},  // as by pg_ctl, for the admin's commands
                        {"PG_OOM_ADJUST_FILE", "/proc/self/oom_score_adj"}};
     if (!instance_.cluster.empty()) {
         const auto text = read_text(instance_.config / "environment").value_or("");
@@ -268,7 +299,7 @@ std::uint64_t Server::start(const Words& options) const {
     words.insert(words.end(), options.begin(), options.end());
     const auto log_start = size_of(instance_.log);
     const pid_t child = launch(words, environment(), instance_.data, instance_.log);
-    wait_until(kUnlimited, [&] {
+    Progress(instance_).await([&] {
         if (::waitpid(child, nullptr, WNOHANG) != 0)
             fail("PostgreSQL failed to start ({}). See {}",
                  last_complaint(read_text(instance_.log, log_start).value_or("")),
@@ -279,7 +310,7 @@ std::uint64_t Server::start(const Words& options) const {
     return log_start;
 }
 
-std::string Server::complaint() const {
+std::string Server::end_of_log() const {
     constexpr std::uint64_t kTail = 16384;
     const auto log = current_log();
     auto start = std::max(size_of(log), kTail) - kTail;
@@ -288,8 +319,11 @@ std::string Server::complaint() const {
     if (const auto begin = whole_number<std::uint64_t>(noted).value_or(0);
         log == instance_.log && begin <= size_of(log))
         start = std::max(start, begin);
-    return fmt::format("{} (see {})", last_complaint(read_text(log, start).value_or("")),
-                       log.string());
+    return ::access(log.c_str(), R_OK) == 0 ? read_text(log, start).value_or("") : "";
+}
+
+std::string Server::complaint() const {
+    return fmt::format("{} (see {})", last_complaint(end_of_log()), current_log().string());
 }
 
 PidFile Server::require_running() const {
@@ -299,7 +333,11 @@ PidFile Server::require_running() const {
 }
 
 bool Server::await_open() const {
-    const auto is_open = [&] { return require_running().phase == Phase::kOpen; };
+    Progress progress(instance_);
+    const auto is_open = [&] {
+        progress.look();
+        return require_running().phase == Phase::kOpen;
+    };
     // The server writes this line, in every language, at least every 5 s while it has no WAL to
     // replay. A single one only says that it has begun to stream.
     for (int idle_periods = 0; idle_periods < 2;) {
@@ -333,7 +371,7 @@ void Server::shut_down(const std::function<bool()>& has_ended) const {
     signal(SIGCONT);
     // The last checkpoint may take long. After it the server only waits for its replicas and its
     // archive, which may be cut off.
-    wait_until(kUnlimited, [&] {
+    Progress(instance_).await([&] {
         const auto control = instance_.control();
         return has_ended() || !control || control->state == ClusterState::kShutDown ||
                control->state == ClusterState::kShutDownInRecovery;
@@ -382,7 +420,8 @@ void Server::recover_alone() const {
     words.insert(words.end(), {"--wal_keep_size=1TB", "template1"});
     remove_file(instance_.data / "standby.signal");  // single-user mode refuses it
     try {
-        run_tool(words, environment());
+        Progress progress(instance_);
+        run_server_alone(words, environment(), instance_.log, [&] { progress.look(); });
     } catch (const Failure&) {
         write_text(instance_.data / "standby.signal", "");
         throw;
@@ -395,14 +434,31 @@ Connection Server::connect(Milliseconds limit, const std::string& name,
     const auto running = require_running();
     if (running.socket_directory.empty()) fail("the local server has no Unix socket");
     const bool is_abstract = running.socket_directory.starts_with('@');
-    return {Settings{{"host", is_abstract ? running.socket_directory
+    const auto connect_to = [&](const std::string& wanted) {
+        return Connection(
+            Settings{{"host", is_abstract ? running.socket_directory
                                           : (instance_.data / running.socket_directory).string()},
                      {"port", running.port},
                      {"user", instance_.user},
-                     {"dbname", database},
+                     {"dbname", wanted},
                      {"application_name", name},
                      {"options", kSessionOptions}},
-            "the local server", limit};
+            "the local server", limit);
+    };
+    try {
+        return connect_to(database);
+    } catch (const Failure& refusal) {
+        // libpq gives no error code for a connection, and the server may speak any language.
+        if (database != "postgres" || !std::string_view(refusal.what()).contains(database)) throw;
+        try {
+            auto other = connect_to("template1");
+            if (other.ask("SELECT FROM pg_database WHERE datname = 'postgres'").empty())
+                return other;
+        } catch (const Failure&) {
+            throw refusal;
+        }
+        throw;
+    }
 }
 
 }  // namespace hb::postgresql

@@ -33,7 +33,9 @@ enum class Purpose {
 
 enum class Stop { kClean, kNow };
 
-enum class Child { kArchiver, kSession };
+enum class Child { kOther, kArchiver, kSession, kStartup, kCheckpointer };
+// The processes of a server are told apart by their titles, which needs no connection.
+[[nodiscard]] Child kind_of_process(int pid);
 
 class Server {
   public:
@@ -52,7 +54,7 @@ class Server {
     [[nodiscard]] std::string identity() const;
     // A package has replaced them, so the libraries that the server loads may not fit any more.
     [[nodiscard]] bool has_old_programs() const;
-    // They are told apart by their titles, which needs no connection.
+    [[nodiscard]] std::vector<int> processes() const;
     [[nodiscard]] std::vector<int> children(Child kind) const;
 
     // The data has run as a primary that the driver did not start.
@@ -62,6 +64,10 @@ class Server {
 
     [[nodiscard]] std::optional<ServerNote> note() const;
     void keep(const ServerNote& note) const;
+    // The note about a server that has ended because one of its processes died. Without the
+    // driver's settings it would have restarted. Returns nothing if anybody has stopped it.
+    [[nodiscard]] std::optional<ServerNote> note_of_crash() const;
+    void forget_crash() const;
 
     // Stops what runs, and returns when the new server takes signals.
     void restart(Purpose purpose, const Part& part = {}) const;
@@ -74,6 +80,7 @@ class Server {
     // Recovers the stopped database without clients, and leaves it cleanly shut down.
     void recover_alone() const;
 
+    // While the database postgres is missing, template1 takes its place.
     [[nodiscard]] Connection connect(Milliseconds limit, const std::string& name = "ha-suite",
                                      const std::string& database = "postgres") const;
     // Throws, with the reason from the log, if the server has ended.
@@ -85,9 +92,9 @@ class Server {
 
   private:
     [[nodiscard]] bool runs_here(int pid, bool if_hidden) const;
-    [[nodiscard]] std::vector<int> processes() const;
     [[nodiscard]] Words command() const;
     [[nodiscard]] Words raised_limits() const;
+    [[nodiscard]] std::string end_of_log() const;
     void remove_stale_locks() const;
     void shut_down(const std::function<bool()>& has_ended) const;
 

@@ -9,7 +9,9 @@
 #include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
 #include "daemons/hb-postgresql/roles.hpp"
+#include "daemons/hb-postgresql/room.hpp"
 #include "daemons/hb-postgresql/server_proof.hpp"
+#include "daemons/hb-postgresql/shortfall.hpp"
 #include "daemons/hb-postgresql/stamp.hpp"
 #include "daemons/hb-postgresql/strays.hpp"
 #include "daemons/hb-postgresql/upkeep.hpp"
@@ -17,8 +19,6 @@
 
 namespace hb::postgresql {
 namespace {
-
-constexpr std::uint64_t kNearlyFull = std::uint64_t{32} << 20U;
 
 // The names of these events differ in case and detail between the major versions.
 constexpr const char* kIsCommitting =
@@ -34,6 +34,7 @@ struct ServerView {
     std::string idle_slot;     // on a replica
     bool has_tls = false;
     bool is_committing = false;
+    bool lacks_database = false;
     Rows replicas;
     std::optional<Lsn> confirmed;  // on a primary: no commit before this waits any longer
     std::optional<Replay> replay;
@@ -87,7 +88,8 @@ bool has_unlogged_rows(const Instance& instance) {
     return false;
 }
 
-Result<ServerView> ask_server(const Server& server, const std::string& token, bool may_be_empty) {
+Result<ServerView> ask_server(const Server& server, StatusSession& lasting,
+                              const std::string& token, bool may_be_empty) {
     const auto objects = fmt::format(
         "EXISTS (SELECT FROM pg_authid WHERE oid >= {0} AND rolname !~ '^{1}(_[0-9a-f]{{16}})?$') "
         "OR "
@@ -95,7 +97,7 @@ Result<ServerView> ask_server(const Server& server, const std::string& token, bo
         "WHERE oid >= {0}) OR EXISTS (SELECT FROM pg_largeobject_metadata)",
         kFirstUserOid, kPeerRole);
     try {
-        auto session = server.connect(1s);
+        auto& session = lasting.of(server);
         const auto row = session.row(
             fmt::format(
                 "SELECT current_setting('synchronous_standby_names'), {}, {}, (SELECT min(s) "
@@ -112,6 +114,7 @@ Result<ServerView> ask_server(const Server& server, const std::string& token, bo
             10);
         ServerView view{row[0], row[1] == "t", row[2] == "t", row[3], row[4], row[5] == "on"};
         view.is_committing = row[9] == "t";
+        view.lacks_database = session.database() != "postgres";
         if (!row[8].empty())
             view.replay = {row[6], whole_number<std::uint64_t>(row[7]).value_or(0), row[8] == "t"};
         // After a lost connection the primary may still have the old sender beside the new one.
@@ -122,8 +125,11 @@ Result<ServerView> ask_server(const Server& server, const std::string& token, bo
                 "flush_lsn IS NOT NULL GROUP BY 1 ORDER BY 1",
                 stream_role_of(token)));
         if (!token.empty()) view.confirmed = confirmed_position(session, view);
+        // A session in template1 would hold up every CREATE DATABASE.
+        if (view.lacks_database) lasting.close();
         return view;
     } catch (const Failure& trouble) {
+        lasting.close();
         return failure(trouble.what());  // the server is hung, full or just stopping
     }
 }
@@ -142,10 +148,10 @@ std::string awaited_name(const Instance& instance, const std::optional<ServerNot
 
 Words problems_of(const Instance& instance, const std::optional<ServerView>& view) {
     Words problems;
-    for (const auto& place : {instance.data, instance.data / "pg_wal"})
-        if (const auto room = free_bytes(place); room < kNearlyFull && problems.empty())
-            problems.push_back(fmt::format("the disk holding {} is full: {} MB are free",
-                                           place.string(), room >> 20U));
+    if (view && view->lacks_database)
+        problems.emplace_back(
+            "the database postgres is missing, so no replica can be rewound or copied. Run 'CREATE "
+            "DATABASE postgres' on the primary");
     for (const auto& [name, value] : admin_settings(instance))
         if (weakens_commits(name, value))
             problems.push_back(
@@ -200,7 +206,7 @@ std::string role_lines(const Instance& instance, const Server& server,
                                                                : "role=replica\n";
     }
     auto text = fmt::format("role=primary\nwaits={}\n", awaited_name(instance, note, view));
-    if (note && !note->token.empty()) text += fmt::format("token={}\n", note->token);
+    if (note && !note->token.empty()) text += fmt::format("token={}\nprepare=yes\n", note->token);
     if (!view) return text + "replicas=unknown\n";
     if (note && !note->token.empty() && !view->standby_names.empty() &&
         value_of(read_record(instance.settings_file()), "synchronous_standby_names", "?").empty())
@@ -233,13 +239,23 @@ std::string volume_lines(const Instance& instance) {
     return text;
 }
 
+// They are about a server that has ended.
+std::string crash_lines(const Instance& instance, const DataHistory& history) {
+    std::string text = Server(instance).note_of_crash() ? "crashed=yes\n" : "";
+    if (const auto control = instance.control();
+        control && control->state == ClusterState::kInProduction)
+        text += fmt::format("unapplied={}\n", history.end - std::min(history.end, control->redo));
+    return text;
+}
+
 // The lines by which the suite tells this copy from an earlier one.
 Result<std::string> copy_lines(const Instance& instance, const std::optional<ServerView>& view,
                                bool is_own_server) {
     try {
-        const auto history = history_of_copy(instance);
+        const auto history = as_far_as_recovered(instance, history_of_copy(instance));
         auto text = fmt::format("stamp={}\n{}", read_stamp(instance).copy, history_lines(history));
         if (view && view->confirmed) text += acknowledged_line(history, *view->confirmed);
+        if (!Server(instance).find()) text += crash_lines(instance, history);
         if (!is_own_server && Server(instance).ran_outside() && has_unlogged_rows(instance))
             text +=
                 "caution=all unlogged tables will be emptied, as they are in every later move\n";
@@ -251,12 +267,12 @@ Result<std::string> copy_lines(const Instance& instance, const std::optional<Ser
 
 }  // namespace
 
-std::string status_text(const Instance& instance, const std::string& problem) {
+Status status_of(const Instance& instance, const std::string& problem, StatusSession& session) {
     if (!instance.is_entered) {
         // The user cannot enter a data directory that is itself a bare mount point.
         const bool is_bare = !instance.data.empty() && !instance.missing_volume().empty();
-        return fmt::format("role=stopped\ndata=none\n{}{}problem={}\n", volume_lines(instance),
-                           is_bare ? "hold=yes\n" : "", plain_text(problem, 1000));
+        return {fmt::format("role=stopped\ndata=none\n{}{}problem={}\n", volume_lines(instance),
+                            is_bare ? "hold=yes\n" : "", plain_text(problem, 1000))};
     }
     const Server server(instance);
     const auto running = server.find();
@@ -272,12 +288,13 @@ std::string status_text(const Instance& instance, const std::string& problem) {
     std::optional<ServerView> view;
     std::string silence;
     if (is_good && running && running->phase == Phase::kOpen) {
-        if (auto answer = ask_server(server, note ? note->token : "", may_be_empty))
+        if (auto answer = ask_server(server, session, note ? note->token : "", may_be_empty))
             view = std::move(*answer);
         else
             silence = "PostgreSQL is running, but its status query failed. Reason: " +
                       answer.error().text;
     }
+    if (!view) session.close();  // a smart shutdown would wait for it
     auto text = role_lines(instance, server, note, view);
     if (is_good)
         text += fmt::format("data=good\nlineage={}\n", control->lineage);
@@ -298,11 +315,15 @@ std::string status_text(const Instance& instance, const std::string& problem) {
         problems.push_back(fmt::format(
             "a rewind or rebuild was interrupted. If you have restored the data since, remove {}",
             instance.rejoin_marker().string()));
-    if (auto trouble = role_trouble(instance); !trouble.empty() && note && !note->token.empty()) {
-        text += "unfinished=yes\n";
-        problems.push_back(std::move(trouble));
+    if (auto room = room_trouble(instance, note && !note->token.empty());
+        !room.problem.empty() && held.empty()) {
+        problems.insert(problems.begin(), std::move(room.problem));
+        text += fmt::format("remedy={}\n", plain_text(room.remedy, 1000));
     }
+    const auto refusal = note && !note->token.empty() ? role_trouble(instance) : "";
+    if (!refusal.empty()) problems.push_back(refusal);
     text += volume_lines(instance);
+    Upkeep upkeep;
     if (!held.empty()) {
         text += "hold=yes\n";
         problems = {held};
@@ -310,15 +331,19 @@ std::string status_text(const Instance& instance, const std::string& problem) {
         const auto lines = copy_lines(instance, view, note.has_value());
         text += lines.value_or("");
         if (!lines) problems.push_back(lines.error().text);
-        text +=
-            upkeep_lines(instance, view.has_value(), view ? view->replay : std::nullopt, problems);
+        upkeep = upkeep_of(instance, view.has_value(), view ? view->replay : std::nullopt);
+        text += upkeep.lines;
+        problems.insert(problems.end(), upkeep.problems.begin(), upkeep.problems.end());
     }
+    if (!refusal.empty() || upkeep.roles_need_repair) text += "unfinished=yes\n";
     if (!silence.empty()) problems.insert(problems.begin(), silence);
     if (!problem.empty()) problems.insert(problems.begin(), problem);
     if (!problems.empty())
         text += fmt::format("problem={}\n",
                             plain_text(fmt::to_string(fmt::join(problems, "; ")), 1000));
-    return text;
+    const bool is_calm = view && !view->is_committing && problems.empty() && !upkeep.has_chores &&
+                         !upkeep.roles_need_repair && upkeep.is_ready && progress.empty();
+    return {text, is_calm, upkeep.has_chores};
 }
 
 }  // namespace hb::postgresql

@@ -5,10 +5,18 @@
 #include <string>
 
 #include "daemons/hb-postgresql/instance.hpp"
+#include "daemons/hb-postgresql/status_session.hpp"
 
 namespace hb::postgresql {
 
+struct Status {
+    std::string text;
+    bool is_calm = false;  // the server answers, and nothing is wrong, due or under way
+    bool has_chores = false;
+};
+
 // `problem` is one that the caller has found, or empty.
-[[nodiscard]] std::string status_text(const Instance& instance, const std::string& problem);
+[[nodiscard]] Status status_of(const Instance& instance, const std::string& problem,
+                               StatusSession& session);
 
 }  // namespace hb::postgresql

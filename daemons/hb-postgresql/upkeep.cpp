@@ -62,9 +62,10 @@ std::string why_no_restart(const Instance& instance, const std::string& mistake)
     return mistake;
 }
 
-std::string upkeep_lines(const Instance& instance, bool answers,
-                         const std::optional<Replay>& replay, Words& problems) {
+Upkeep upkeep_of(const Instance& instance, bool answers, const std::optional<Replay>& replay) {
     const Server server(instance);
+    Words problems;
+    bool roles_need_repair = false;
     bool has_chores = is_archiving_due(instance);
     if (auto trouble = archiving_trouble(instance); !trouble.empty())
         problems.push_back(std::move(trouble));
@@ -80,6 +81,7 @@ std::string upkeep_lines(const Instance& instance, bool answers,
         if (unready.empty() && replay) unready = replay_trouble(*replay, found);
         if (!found.problem.empty()) problems.push_back(found.problem);
         weakness = found.weakness;
+        roles_need_repair = found.roles_need_repair;
         text = status_line("server", server.identity()) + restart_lines(instance, found.config) +
                trait_lines(instance);
     }
@@ -88,11 +90,12 @@ std::string upkeep_lines(const Instance& instance, bool answers,
                                instance.options.node);
     text += status_line("weakness", weakness);
     if (replay) text += fmt::format("unapplied={}\n", replay->unapplied);
-    return text + (unready.empty() ? "ready=yes\n" : status_line("unready", unready)) +
-           (has_chores ? "chores=yes\n" : "");
+    text += unready.empty() ? "ready=yes\n" : status_line("unready", unready);
+    return {text + (has_chores ? "chores=yes\n" : ""), problems, has_chores, roles_need_repair,
+            unready.empty()};
 }
 
-void tend(const Instance& instance) {
+void tend(const Instance& instance, const std::string& password) {
     const Lock only_one(instance.own / "tending");
     const Server server(instance);
     const auto is_own_and_open = [&] {
@@ -103,9 +106,9 @@ void tend(const Instance& instance) {
     const auto refresh = [&] {
         if (is_own_and_open() && refresh_configuration(instance)) server.signal(SIGHUP);
     };
-    if (lacks_access_lines(instance)) refresh();
+    refresh();  // also because the room for the WAL changes
     try {
-        if (is_own_and_open()) examine(instance, server.note().value_or(ServerNote{}));
+        if (is_own_and_open()) examine(instance, server.note().value_or(ServerNote{}), password);
     } catch (const Failure& trouble) {
         // A promotion or a stop may come at any time, and the status reports a silent server.
         fmt::print("{}\n", trouble.what());

@@ -15,12 +15,19 @@ struct Replay {
     bool is_paused = false;
 };
 
-// `answers`: the server is open and takes connections. It adds to `problems`.
-[[nodiscard]] std::string upkeep_lines(const Instance& instance, bool answers,
-                                       const std::optional<Replay>& replay, Words& problems);
+struct Upkeep {
+    std::string lines;
+    Words problems;
+    bool has_chores = false;
+    bool roles_need_repair = false;
+    bool is_ready = false;
+};
+// `answers`: the server is open and takes connections.
+[[nodiscard]] Upkeep upkeep_of(const Instance& instance, bool answers,
+                               const std::optional<Replay>& replay);
 // Empty if a restart is safe now.
 [[nodiscard]] std::string why_no_restart(const Instance& instance, const std::string& mistake);
 
-void tend(const Instance& instance);
+void tend(const Instance& instance, const std::string& password);
 
 }  // namespace hb::postgresql

@@ -749,6 +749,7 @@ def grants_and_locks_fail_no_promotion():
     move(a, b, 't2')
     locked = b.sql(streaming)
     assert granted not in locked
+    b.sql('revoke pg_checkpoint from ha_suite')
     b.sql('begin', f'grant select on t to {locked}', 'grant temp on database postgres to ha_suite',
           "prepare transaction 'p'")
     move(b, a, 't3')

@@ -89,6 +89,7 @@ void complete_postgresql_line(const DataSpec& spec, const std::string& program, 
 
 constexpr DriverRow kPostgresqlRow{.name = "postgresql",
                                    .needs_strong_key = true,
+                                   .has_monitor = true,
                                    .product = "PostgreSQL",
                                    .service = "postgresql",
                                    .check_instance = check_postgresql_instance,

@@ -1,0 +1,26 @@
+// The room on the volumes of the data and of the WAL: how much of it the suite's WAL may take, and
+// what an admin can do when it runs out.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "daemons/hb-postgresql/instance.hpp"
+
+namespace hb::postgresql {
+
+inline constexpr std::uint64_t kLeastRoom = std::uint64_t{32} << 20U;
+
+enum class Room : std::uint8_t { kEnough, kLow, kNone };
+[[nodiscard]] Room room_on(const Path& place);
+
+// The value for wal_keep_size.
+[[nodiscard]] std::string wal_to_keep(const Instance& instance);
+
+struct RoomTrouble {
+    std::string problem;  // empty: there is enough room
+    std::string remedy;
+};
+[[nodiscard]] RoomTrouble room_trouble(const Instance& instance, bool serves);
+
+}  // namespace hb::postgresql

@@ -1,0 +1,272 @@
+#!/usr/bin/env python3
+"""hb-postgresql with a database that is full, damaged, crashed or idle.
+
+    night_test.py PROGRAM [CASE]...
+"""
+import os
+import signal
+import socket
+import subprocess
+import sys
+
+sys.dont_write_bytecode = True
+from hosts import until  # noqa: E402
+from pairs import ROWS, a, add, b, case, give_database, has, main, pair, same  # noqa: E402
+
+SESSIONS = "select string_agg(pid::text, ' ') from pg_stat_activity where application_name = 'ha-suite'"
+
+
+class Monitor:
+    """The lasting process, as hb-resource starts and asks it."""
+
+    def __init__(self, host):
+        self.host, self.process, self.channel, self.starts = host, None, None, 0
+
+    def start(self):
+        self.channel, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        command = [*self.host.enter, self.host.driver, 'monitor', self.host.instance]
+        self.process = subprocess.Popen(['sh', '-c', 'exec "$@" 3<&0 </dev/null', 'sh', *command], stdin=theirs,
+                                        env={'HA_DATA_NODE': self.host.name, 'PATH': os.environ['PATH']})
+        theirs.close()
+        self.starts += 1
+
+    def status(self):
+        """On a loaded machine the process may have ended for lack of questions."""
+        while True:
+            if self.process is None:
+                self.start()
+            try:
+                self.channel.send(b'status')
+                if text := self.channel.recv(65536).decode():
+                    return dict(line.split('=', 1) for line in text.splitlines())
+            except ConnectionError:
+                pass
+            same(self.process.wait(), 0)
+            self.process = None
+
+    def shows(self, key, part):
+        until(lambda: part in self.status().get(key, ''))
+
+
+def tended(host):
+    host.do('tend')
+    return host.status()
+
+
+def mount_volume(host, place, size):
+    host.sh(f'mkdir -p {place}; mount -t tmpfs -o size={size},mode=700 tmpfs {place}; chown postgres: {place}')
+
+
+def fill(host, place):
+    host.sh(f'cat /dev/zero >>{place}/other 2>/dev/null || true')
+
+
+def kill_backend(host):
+    client = host.client('select pg_sleep(600)')
+    sleeper = "select pid from pg_stat_activity where wait_event = 'PgSleep'"
+    os.kill(int(until(lambda: host.sql(sleeper))), signal.SIGKILL)
+    client.communicate()
+
+
+def offset_of(host, function):
+    return int(host.sql(f"select {function}() - '0/0'"))
+
+
+@case
+def a_full_volume_keeps_nobody_from_deleting_data():
+    give_database(a)
+    a.sh('mv /srv/db /srv/main')
+    for host in a, b:
+        mount_volume(host, '/srv/db', '150M')
+        host.instance = host.data = '/srv/db/main'
+    a.sh('mv /srv/main /srv/db; mv /srv/db/main/pg_wal /srv/wal; ln -s /srv/wal /srv/db/main/pg_wal')
+    a.do('promote', 't1', 'none')
+    a.sql('create table t (n int)', 'create table big as select repeat(n::text, 200) from generate_series(1, 50000) n')
+    add(a, b, 'b_t1')
+    a.sql('checkpoint')
+    b.do('stop')
+    for host in a, b:
+        fill(host, '/srv/db')
+        has(host.status()['problem'], 'is full')
+    has(b.status()['remedy'], 'hactl data rebuild --delete-first')
+    commit = a.waiting_commit('drop table big')
+    # The reserve is not used up.
+    for name in 'nobody', 'b_t1', 'none':
+        fill(a, '/srv/db')
+        a.do('wait', name)
+    same((commit.communicate()[0], commit.returncode), ('', 0))
+    a.shows(waits='none', remedy=None)
+    b.told['DELETE_FIRST'] = 'yes'
+    add(a, b, 'b_t1', ['full'])
+    a.sql('insert into t values (1)')
+    b.shows(receiving='yes', problem=None)
+
+
+@case
+def the_kept_wal_fits_its_volume_and_a_full_one_can_be_moved():
+    give_database(a, 'max_wal_size = 8MB\n')
+    mount_volume(a, '/run/wal', '400M')
+    a.sh('mv /srv/db/pg_wal /run/wal; ln -s /run/wal/pg_wal /srv/db')
+    a.do('promote', 't1', 'none')
+    a.sql('create table t (n int)', 'insert into t values (1)')
+    same((a.sql('show wal_keep_size'), a.status().get('problem')), ('32MB', None))
+    a.sh('fallocate -l $(($(df -B1 --output=avail /run/wal | tail -1) - 36000000)) /run/wal/other')
+    has(tended(a)['problem'], 'pg_wal is filling up')
+    until(lambda: a.sql('show wal_keep_size') == '4MB')
+    fill(a, '/run/wal')
+    a.client("select pg_logical_emit_message(true, 'x', repeat('x', 20000000))").communicate()
+    has(a.shows(role='stopped')['remedy'], '/srv/db/pg_wal')
+    a.sh('mv /run/wal/pg_wal /srv/wal; ln -sfn /srv/wal /srv/db/pg_wal; umount /run/wal')
+    a.do('promote', 't2', 'none')
+    same((a.sql(ROWS), a.status().get('problem')), ('1', None))
+
+
+@case
+def a_recovery_that_falls_short_is_not_promoted():
+    pair()
+    a.sql('checkpoint', 'insert into t values (2)')
+    file, offset = a.sql('select * from pg_walfile_name_offset(pg_current_wal_flush_lsn())').split('|')
+    damaged = offset_of(a, 'pg_current_wal_flush_lsn')
+    a.sql('insert into t select generate_series(100, 1000)', 'insert into t values (3)')
+    position = until(lambda: a.status().get('acknowledged'))
+    for host in a, b:
+        host.power_off()
+        host.told['ACKNOWLEDGED'] = position
+    with open(a.file(f'pg_wal/{file}'), 'r+b') as wal:
+        # The header of the next page has to stay, for only then do the pages hide the damage.
+        wal.seek(int(offset) + (8 if int(offset) % 8192 < 8100 else 200))
+        wal.write(b'X' * 16)
+    timelines = a.status()['timeline']
+    assert int(a.status()['end']) >= int(position.split('/')[2])
+    a.refuses('promote', 't2', 'none')
+    assert damaged <= int(a.status()['end']) < damaged + 300
+    same(a.status()['timeline'], timelines)
+    b.do('promote', 't3', 'none')
+    add(b, a, 'a_t3')
+    until(lambda: a.sql(ROWS) == '1 2 3')
+    a.told['ACKNOWLEDGED'] = until(lambda: b.status().get('acknowledged'))
+    b.do('demote', 'clean')
+    a.do('promote', 't4', 'none')
+
+
+@case
+def only_a_crashed_server_comes_back_with_its_promotion():
+    pair()
+    timeline = a.status()['timeline']
+    for n in 2, 3:
+        kill_backend(a)
+        assert 'unapplied' in a.shows(role='stopped', crashed='yes')
+        a.do('restart')
+        a.sql(f'insert into t values ({n})')
+        a.shows(role='primary', token='t1', waits='b_t1', crashed=None, timeline=timeline)
+    until(lambda: b.sql(ROWS) == '1 2 3')
+    kill_backend(b)
+    b.shows(role='stopped', crashed='yes')
+    b.do('stop')
+    a.sh('pg_ctl stop -m immediate -D /srv/db', as_postgres=True)
+    for host in a, b:
+        same(host.status().get('crashed'), None)
+        host.refuses('restart')
+
+
+@case
+def a_preparation_leaves_little_for_the_stop():
+    pair()
+    a.sql('insert into t select generate_series(100, 50000)')
+    written = offset_of(a, 'pg_current_wal_flush_lsn')
+    a.shows(prepare='yes')
+    a.do('prepare')
+    assert int(a.sql("select redo_lsn - '0/0' from pg_control_checkpoint()")) >= written
+    until(lambda: offset_of(b, 'pg_last_wal_replay_lsn') >= written)
+    b.refuses('prepare')
+
+
+@case
+def roles_and_grants_are_repaired():
+    pair()
+    same(tended(a).get('unfinished'), None)
+    stream_role = a.sql("select rolname from pg_roles where rolname ~ '^ha_suite_'")
+    b.do('stop')
+    a.do('wait', 'none')
+    for harm in (['\\c template1', 'drop database postgres', 'create database postgres template template0'],
+                 [f'revoke ha_suite from {stream_role}'],
+                 ["alter role ha_suite valid until '2001-01-01' connection limit 0 password 'other'"],
+                 ['drop owned by ha_suite', 'drop role ha_suite']):
+        a.sql(*harm)
+        same(tended(a).get('unfinished'), 'yes')
+        a.do('wait', 'none')
+        same(tended(a).get('unfinished'), None)
+    add(a, b, 'b_t1', ['full'])
+
+
+@case
+def a_checksum_failure_is_reported():
+    give_database(a)
+    a.sh('pg_checksums --no-sync --enable -D /srv/db || pg_checksums --check -D /srv/db', as_postgres=True)
+    a.do('promote', 't1', 'none')
+    file = a.sql('create table t as select 1 n', "select pg_relation_filepath('t')")
+    a.do('stop')
+    with open(a.file(file), 'r+b') as table:
+        table.seek(4000)
+        table.write(b'X')
+    a.do('promote', 't2', 'none')
+    has(a.client('table t').communicate()[0], 'invalid page')
+    until(lambda: 'checksum' in tended(a).get('problem', ''))
+    a.sql('select pg_stat_reset()')
+    same(tended(a).get('problem'), None)
+
+
+@case
+def the_archive_commands_are_called_as_the_server_calls_them():
+    a.sh('install -d -o postgres /srv/archive')
+    give_database(a, "archive_mode = on\narchive_command = 'test -e /srv/go && cp $PGDATA/%p /srv/archive/%f%%'\n")
+    a.do('promote', 't1', 'none')
+    segment = a.sql('create table t (n int)', 'select pg_walfile_name(pg_switch_wal())')
+    a.do('demote', 'clean')
+    a.sh('touch /srv/go')
+    same(tended(a).get('problem'), None)
+    assert a.path(f'/srv/archive/{segment}%').exists()
+
+
+@case
+def one_session_answers_and_is_in_the_way_of_nothing():
+    pair()
+    a.do('tend')
+    monitor = Monitor(a)
+
+    def sessions_of_one_life():
+        life, seen = None, set()
+        for _ in range(10):
+            monitor.status()
+            life = life or monitor.starts
+            seen.add(a.sql(SESSIONS))
+        monitor.status()
+        return monitor.starts == life and seen
+    (session,) = until(sessions_of_one_life)
+    assert session.isdigit(), session
+    same(monitor.status(), a.status())
+    a.do('wait', 'none')
+    same(monitor.status()['waits'], 'none')
+    a.sql('insert into t values (2)')
+    assert int(monitor.status()['end']) >= offset_of(a, 'pg_current_wal_flush_lsn') - 200
+
+    def passes(*statements):
+        client = a.client('\\c template1', *statements)
+        until(lambda: monitor.status() and client.poll() is not None)
+        same((client.communicate()[0], client.returncode), ('', 0))
+    passes('create database copy template postgres', 'drop database postgres')
+    monitor.shows('problem', 'CREATE DATABASE postgres')
+    a.do('wait', 'b_t1')
+    a.sh('createdb --maintenance-db=template1 postgres', as_postgres=True)
+    until(lambda: 'problem' not in monitor.status())
+    os.kill(int(a.pid_file()[0]), signal.SIGSTOP)
+    monitor.shows('replicas', 'unknown')
+    os.kill(int(a.pid_file()[0]), signal.SIGCONT)
+    until(lambda: 'replicas' not in monitor.status())
+    a.sh('pg_ctl stop --no-wait -m smart -D /srv/db', as_postgres=True)
+    monitor.shows('role', 'stopped')
+    monitor.channel.close()
+    same(monitor.process.wait(), 0)
+
+
+sys.exit(main())

@@ -338,6 +338,9 @@ void FileOrders::offer_group() {
         done_.group = groups_->name_of(*offer);
         done_.version = offer->version;
         done_.outcome.ok = true;
+        if (groups_->has_reloaded(*offer))
+            done_.outcome.changes = {
+                {.what = "reload", .wording = "this node has reloaded the service"}};
         remember_number(std::max(stored_.seen, order_.number));
     });
 }
@@ -371,6 +374,7 @@ void FileOrders::answer(ReloadOutcome outcome) {
     wipe(plan_.to_store);
     wipe(plan_.to_run);
     if (!outcome.ok) done_.sealed.clear();
+    if (group_) outcome.changes = done_.outcome.changes;
     done_.outcome = std::move(outcome);
     done_.memory = files_.memory();
     host_.send(Program::kMembership, done_);

@@ -188,4 +188,10 @@ GroupName GroupFiles::name_of(const config::GroupOffer& offer) const {
     return keeper != nullptr ? keeper->group() : GroupName();
 }
 
+bool GroupFiles::has_reloaded(const config::GroupOffer& offer) const {
+    const TreeKeeper* const keeper = find(offer.key);
+    return offer.urge >= Urge::kAsked && !offer.is_dry_run && keeper != nullptr &&
+           keeper->reloads_here();
+}
+
 }  // namespace hb::master

@@ -38,6 +38,7 @@ class GroupFiles final : public GroupOrders {
     void check(const config::GroupOffer& offer, FilesNumber number, Then then) override;
     void commit(FilesNumber number, Then then) override;
     [[nodiscard]] GroupName name_of(const config::GroupOffer& offer) const override;
+    [[nodiscard]] bool has_reloaded(const config::GroupOffer& offer) const override;
 
   private:
     [[nodiscard]] TreeKeeper* find(std::uint64_t key) const;

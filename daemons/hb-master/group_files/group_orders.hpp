@@ -24,6 +24,8 @@ class GroupOrders {
     virtual void commit(FilesNumber number, Then then) = 0;
     // Returns the empty text if this node has no files of that group.
     [[nodiscard]] virtual GroupName name_of(const config::GroupOffer& offer) const = 0;
+    // Whether this node has reloaded its service for its own offer, before any peer has answered.
+    [[nodiscard]] virtual bool has_reloaded(const config::GroupOffer& offer) const = 0;
 };
 
 }  // namespace hb::master

@@ -53,6 +53,7 @@ class TreeKeeper {
     void offer(Urge urge, bool is_dry_run, std::function<void(Result<TreeVersion>)> then);
     void commit(Then then);
     void withdraw();
+    [[nodiscard]] bool reloads_here() const;
     // A receiver's part. It keeps the files, or takes them back, as the sender's report says.
     void check(const config::GroupOffer& offer, FilesNumber number, Then then);
     // Whether `auto=on` wants an offer. It returns true once for each attempt.

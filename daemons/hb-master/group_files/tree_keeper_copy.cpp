@@ -108,12 +108,15 @@ void TreeKeeper::withdraw() {
     wake();
 }
 
-void TreeKeeper::reload(bool is_needed, Then then) {
-    const auto is_due = [this](const config::FilesLine& line) {
+bool TreeKeeper::reloads_here() const {
+    return std::ranges::any_of(lines_, [this](const config::FilesLine& line) {
         return !line.reload.empty() && (line.reloads_everywhere || use().is_running);
-    };
+    });
+}
+
+void TreeKeeper::reload(bool is_needed, Then then) {
     if (!is_needed) return then({});
-    if (std::ranges::none_of(lines_, is_due)) {
+    if (!reloads_here()) {
         // A start that is under way may have read other files, unless a hold has come before it.
         if (!use().is_starting)
             loaded_ = state_.digest;

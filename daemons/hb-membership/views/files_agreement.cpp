@@ -70,6 +70,11 @@ ReloadOutcome refusal(std::string text) {
     return {.text = std::move(text)};
 }
 
+const char* what_stays(bool is_of_group) {
+    return is_of_group ? "Every node keeps the files that it had"
+                       : "Nothing has changed on any node";
+}
+
 Event event(const char* id, Level level, std::string text) {
     return {id, level, std::move(text), {}};
 }
@@ -119,6 +124,8 @@ void FilesAgreement::ask(const FilesRequest& request, std::vector<FilesAction>& 
 }
 
 void FilesAgreement::answer(ReloadOutcome outcome, std::vector<FilesAction>& out) {
+    // S6: the sender may have reloaded its service, and a refusal does not take that back.
+    if (offer_ && offer_->is_of_group()) outcome.changes = offer_->made.outcome.changes;
     if (!request_->is_wished)
         out.emplace_back(FilesAnswer{request_->id, std::move(outcome), std::nullopt});
     else if (!outcome.ok)
@@ -130,7 +137,7 @@ void FilesAgreement::answer(ReloadOutcome outcome, std::vector<FilesAction>& out
 }
 
 void FilesAgreement::refuse(std::string why, std::vector<FilesAction>& out) {
-    answer(refusal(std::move(why) + ". Nothing has changed on any node"), out);
+    answer(refusal(std::move(why) + ". " + what_stays(offer_ && offer_->is_of_group())), out);
 }
 
 // ---- hb-master
@@ -453,10 +460,8 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
             refused.findings.push_back({.severity = Severity::kError, .at = name, .text = problem});
     }
     if (!refusing.empty()) {
-        refused.text =
-            fmt::format("{} did not accept these files. {}", fmt::join(refusing, " and "),
-                        offer_->is_of_group() ? "Every node keeps the files that it had"
-                                              : "Nothing has changed on any node");
+        refused.text = fmt::format("{} did not accept these files. {}",
+                                   fmt::join(refusing, " and "), what_stays(offer_->is_of_group()));
         return answer(std::move(refused), out);
     }
     if (!silent.empty()) {

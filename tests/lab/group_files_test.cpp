@@ -116,8 +116,12 @@ TEST_F(FilesOfGroup, a_failing_test_or_reload_gives_the_receivers_their_old_file
         EXPECT_EQ(node(1).read_file("/run/loaded"), "one\n");
     }
     // A renewed certificate does not wait for a standby.
-    EXPECT_NE(cluster().hactl(1, {"apply", "--files", "web"}).exit_code, 0);
+    const Argv apply{"apply", "--files", "web", "--json"};
+    EXPECT_EQ(nlohmann::json::parse(cluster().hactl(1, apply).out).at("changed"), true);
     EXPECT_EQ(node(1).read_file("/run/loaded"), "node3\n");
+    EXPECT_THAT(hactl(1, {"apply", "--files", "web"}, 6), HasSubstr("half done"));
+    sh(1, "echo broken >/etc/web/site");
+    EXPECT_THAT(hactl(1, {"apply", "--files", "web"}, 3), Not(HasSubstr("half done")));
 
     sh(1, "echo two >/etc/web/site; touch /run/no-reload");
     EXPECT_NE(cluster().hactl(1, {"apply"}).exit_code, 0);

@@ -96,7 +96,7 @@ ExitCode run_apply(const Session& session) {
         outcome = proposal.outcome();
     }
     if (session.names.empty()) outcome = apply_group_files(session, std::move(outcome));
-    if (!outcome.ok && session.group.empty() && !session.dry_run &&
+    if (!outcome.ok && !session.dry_run &&
         (!outcome.changes.empty() || group_files_have_changed(session, before)))
         return report_half_applied(session, std::move(outcome));
     return report_applied(session, before, outcome);

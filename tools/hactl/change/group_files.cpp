@@ -247,6 +247,7 @@ ReloadOutcome apply_group_files(const Session& session, ReloadOutcome outcome) {
     for (const GroupName& group : groups) {
         auto sent = send_files(session, status, group, session.dry_run);
         if (sent.ok) add_what_stays(session, group, sent);
+        if (!sent.ok) std::ranges::move(sent.changes, std::back_inserter(outcome.changes));
         std::ranges::move(sent.findings, std::back_inserter(outcome.findings));
         (sent.ok ? done : refused)
             .push_back(fmt::format("the files of {}: {}", shown_name(status, group), sent.text));
@@ -276,8 +277,10 @@ bool group_files_have_changed(const Session& session, const ClusterStatus& befor
             if (was == nullptr || is == nullptr || session.dry_run) continue;
             // With no other node up, only the applied version changes.
             const bool is_alone = std::ranges::count_if(now.nodes, &NodeSummary::in_view) == 1;
-            if (is == &own ? is_alone && was->agreed != is->agreed : was->digest != is->digest)
-                return true;
+            if (is == &own && !is_alone) continue;
+            // Files that are on trial may be taken back, so their digest says nothing.
+            const bool by_version = is == &own || was->is_on_trial || is->is_on_trial;
+            if (by_version ? was->agreed != is->agreed : was->digest != is->digest) return true;
         }
     }
     return false;

@@ -158,6 +158,25 @@ TEST_F(Refusals, of_a_removal_come_before_the_moves_and_a_later_one_is_half_done
     wait_well(3);
 }
 
+TEST_F(Refusals, of_a_new_key_come_before_the_removal) {
+    run_members(3);
+    std::string keys = node(1).read_file("/etc/ha.d/authkeys");
+    for (int number = 0; number < 16; ++number)
+        if (number != 1) keys += fmt::format("{0} sha1 another-key-with-number-{0}\n", number);
+    const std::string before = node(1).read_file("/etc/ha.d/authkeys");
+    node(1).write_file("/etc/ha.d/authkeys", keys, 0600);
+    hactl(1, {"apply"});
+    for (const char* option : {"--dry-run", "--yes"})
+        expect_no_effect(fmt::format("node remove node3 --rotate-key {}", option), 3);
+    node(1).write_file("/etc/ha.d/authkeys", before, 0600);
+    hactl(1, {"apply"});
+    // A node that is away would keep a rotation from beginning, but not if it is the one that goes.
+    node(3).power_off();
+    wait_problem(1, "node-dead");
+    hactl(1, {"node", "remove", "node3", "--rotate-key", "--yes"});
+    EXPECT_NE(said_by(2, "/etc/ha.d/authkeys"), before);
+}
+
 TEST_F(Refusals, do_not_keep_a_killed_replacement_from_being_finished) {
     run_members(3, "ucast eth1 10.77.1.1\nucast eth1 10.77.1.2\nucast eth1 10.77.1.3\n");
     node(3).power_off();

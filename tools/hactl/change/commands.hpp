@@ -24,6 +24,8 @@ void print_apply_failure(const Session& session, const Stop& stop);
 [[nodiscard]] std::string new_key();  // random, in hexadecimal digits
 // The text of an authkeys with one new key.
 [[nodiscard]] std::string new_authkeys(const std::string& method, unsigned id);
+// Refuses what a rotation would refuse once that node has gone. It changes nothing.
+void try_key_rotation(const Session& session, const std::string& leaver);
 // The errand of a node command that has yet to replace the key.
 inline constexpr const char* kKeyErrand = "key rotate";
 

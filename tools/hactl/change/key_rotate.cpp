@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <optional>
 #include <sstream>
+#include <tuple>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -59,11 +60,12 @@ std::uint8_t free_index(const config::AuthKeys& keys) {
 }
 
 // Why the nodes cannot change their key now; empty if they can.
-std::string why_nodes_are_not_ready(const ClusterStatus& status) {
+std::string why_nodes_are_not_ready(const ClusterStatus& status, const std::string& leaver) {
     std::vector<std::string_view> away;
     std::vector<std::string_view> old;
     for (std::size_t r = 0; r < status.nodes.size(); ++r) {
         const NodeSummary& node = status.nodes[r];
+        if (node.name == leaver) continue;
         if (node_id(r) != status.self && !node.in_view) away.push_back(node.name);
         if (!follows_changes(node.release)) old.push_back(node.name);
     }
@@ -90,7 +92,8 @@ void remove_proposals(const std::string& run_dir) {
 
 class Rotation {
   public:
-    explicit Rotation(const Session& session) : session_(session) {}
+    explicit Rotation(const Session& session, std::string leaver = {})
+        : session_(session), leaver_(std::move(leaver)) {}
     Rotation(const Rotation&) = delete;
     Rotation& operator=(const Rotation&) = delete;
     ~Rotation() { config::wipe(keys_); }
@@ -104,7 +107,7 @@ class Rotation {
             if (d.severity == config::Severity::kError) fail(ExitCode::kBadConfig, to_string(d));
         refuse_if(config::why_no_files_travel(keys_));
         expect_upgraded_daemons(status);
-        refuse_if(why_nodes_are_not_ready(status));
+        refuse_if(why_nodes_are_not_ready(status, leaver_));
         std::string text = must(text_of_file(session_.config_dir + "/authkeys"));
         comments_ = comments_in(text, keys_);
         const std::optional<std::uint8_t> marked = fresh_key_in(text, keys_);
@@ -118,7 +121,19 @@ class Rotation {
     }
 
     void carry_out() {
+        const runtime::UniqueFd at_work = lock_errands(session_);
+        const Uninterrupted without_terminal{{SIGHUP}};
         remove_proposals(session_.run_dir);
+        const auto stop = stop_of([this] { take_steps(); });
+        if (stop && !has_begun_) throw Stop(*stop);
+        if (stop)
+            fail_half_done(*stop,
+                           "the nodes still communicate, and accept the old key. Run the command "
+                           "again when all nodes are up");
+    }
+
+  private:
+    void take_steps() {
         if (keys_.sign_with != fresh_) {
             send(/*is_marked=*/true);
             fmt::print("all nodes have received the new key (number {})\n", fresh_);
@@ -133,35 +148,46 @@ class Rotation {
         fmt::print("the old key has been removed from all nodes\n");
     }
 
-  private:
-    void send(bool is_marked, bool is_trial = false) const {
+    void send(bool is_marked, bool is_trial = false) {
         const std::string mark = is_marked ? fmt::format("{}{}\n", kRotationMark, fresh_) : "";
         config::FileSet offer;
         offer.put({.name = config::kAuthkeysFile,
                    .text = mark + comments_ + config::print_authkeys(keys_)});
-        const auto outcome = offer_files(session_, offer, {config::kAuthkeysFile}, is_trial);
+        auto outcome = offer_files(session_, offer, {config::kAuthkeysFile}, is_trial);
         wipe(offer);
         if (!outcome)
             fail(ExitCode::kRefused,
                  outcome.error().text + ". Run the command again to continue the key rotation");
+        // The node that leaves will have no say.
+        const auto is_of_leaver = [this](const ReloadFinding& one) { return one.at == leaver_; };
+        if (!leaver_.empty() && std::erase_if(outcome->findings, is_of_leaver) > 0 &&
+            outcome->findings.empty())
+            return;
         expect_accepted(*outcome);
+        has_begun_ = has_begun_ || !is_trial;
         std::string missing;
         for (const ReloadFinding& finding : outcome->findings)
             missing += fmt::format("\n  {}: {}", finding.at, finding.text);
-        if (!missing.empty())
-            fail(ExitCode::kRefused,
-                 "the key rotation is unfinished on some nodes. The nodes can still communicate. "
-                 "Run the command again when all nodes are up" +
-                     missing);
+        if (!missing.empty()) fail(ExitCode::kRefused, "some nodes lack the new keys" + missing);
     }
 
     const Session& session_;
+    const std::string leaver_;  // only in a trial
+    bool has_begun_ = false;
     config::AuthKeys keys_;
     std::uint8_t fresh_ = 0;
     std::string comments_;
 };
 
 }  // namespace
+
+void try_key_rotation(const Session& session, const std::string& leaver) {
+    const auto stop = stop_of([&] { std::ignore = Rotation(session, leaver).plan(); });
+    if (stop)
+        fail(stop->code, fmt::format("{}\nThis concerns --rotate-key, without which the command "
+                                     "keeps the key.",
+                                     stop->what()));
+}
 
 ExitCode run_key_rotate(const Session& session) {
     Rotation rotation(session);

@@ -20,16 +20,8 @@ std::vector<config::ErrandNote> read_errands(const Options& options) {
         runtime::read_state_file(path).value_or(std::nullopt).value_or(""));
 }
 
-// By the lock file's length, hb-master knows that it has to read the notes again.
-runtime::UniqueFd lock_errands(const Options& options) {
-    runtime::UniqueFd lock(::open((options.run_dir + config::kErrandLock).c_str(),
-                                  O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
-    ::flock(lock.get(), LOCK_SH);
-    std::ignore = ::write(lock.get(), "\n", 1);
-    return lock;
-}
-
-// Commands share the lock above, so they need another one from reading the notes to writing them.
+// Commands share the lock of lock_errands(), so they need another one from reading the notes to
+// writing them.
 runtime::UniqueFd take_turn_with_notes(const Options& options) {
     runtime::UniqueFd lock(::open((options.run_dir + "/unfinished-edit.lock").c_str(),
                                   O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
@@ -47,6 +39,15 @@ void write_errands(const Options& options, const std::vector<config::ErrandNote>
 }
 
 }  // namespace
+
+// By the lock file's length, hb-master knows that it has to read the notes again.
+runtime::UniqueFd lock_errands(const Options& options) {
+    runtime::UniqueFd lock(::open((options.run_dir + config::kErrandLock).c_str(),
+                                  O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
+    ::flock(lock.get(), LOCK_SH);
+    std::ignore = ::write(lock.get(), "\n", 1);
+    return lock;
+}
 
 Errand::Errand(const Options& options, const config::ErrandNote& note)
     : options_(options), task_(note.task), lock_(lock_errands(options)) {

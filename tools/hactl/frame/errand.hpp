@@ -33,6 +33,8 @@ class Errand {
     bool must_finish_ = false;
 };
 
+// While this is held, the status takes no work for interrupted. An Errand holds it by itself.
+[[nodiscard]] runtime::UniqueFd lock_errands(const Options& options);
 [[nodiscard]] std::optional<config::ErrandNote> unfinished(const Options& options,
                                                            const std::string& command);
 void forget_errand(const Options& options, const std::string& task);

@@ -266,6 +266,7 @@ class NodeCommand {
                 !std::ranges::equal(status_.nodes, settings_.nodes, {}, &NodeSummary::name))
                 refuse(apply_first());
             must(Invitation::try_port(session_.port));
+            try_new_key();
             return Plan{risk + "\n", Consent::kNeeded, "a new host could join as " + name_};
         };
         if (!session_.decide(plan_namesake)) return false;
@@ -316,6 +317,7 @@ class NodeCommand {
     void resume_replacement(const std::string& old_addresses) {
         const auto plan_rest = [this] {
             if (!drafts().empty()) refuse(apply_first());
+            if (session_.rotates_key) try_key_rotation(session_, {});
             return Plan{.would = "the old addresses of " + name_ + " would be taken out of ha.cf"};
         };
         if (!session_.decide(plan_rest)) return;
@@ -409,6 +411,10 @@ class NodeCommand {
 
     // The nodes have changed in any case, so a silent witness is no failure.
     void see_to_witness() const { await_witness(session_, 10s + 4 * settings_.deadtime); }
+
+    void try_new_key() const {
+        if (session_.rotates_key) try_key_rotation(session_, name_);
+    }
 
     // The nodes finish their change without hactl, but they do not replace the key.
     void note_key_errand() {
@@ -514,6 +520,7 @@ class NodeCommand {
                 "remove only one node at a time. Undo that edit, then run this command again");
         Proposal(session_, {proposal_of(files, notice)}).try_out();
         if (!notice.joining.empty()) must(Invitation::try_port(session_.port));
+        try_new_key();
         NodeEffects effects = effects_of(running, fresh);
         if (!risk.empty()) effects.sentences.push_back(risk);
         const std::vector<ReloadChange> edits = drafts();

@@ -15,9 +15,24 @@ namespace hb::master {
 
 namespace {
 
-// Only the node on which `hactl key rotate` runs could know that it still does. Its steps follow
-// each other within a second, so all nodes go by the time since the last one.
+// Only the node on which `hactl key rotate` runs knows whether it still does. Its steps follow each
+// other within a second, so the other nodes go by the time since the last one.
 constexpr unsigned kRotationRestsAtMost = 4;
+constexpr Duration kBetweenLooksForHactl = 100ms;
+
+runtime::UniqueFd open_errand_lock(const Suite& suite) {
+    const std::string path = suite.prepared.options.run_dir + config::kErrandLock;
+    return runtime::UniqueFd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+}
+
+bool is_held_by_hactl(const runtime::UniqueFd& lock) {
+    return lock && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0;
+}
+
+bool is_in_rotation(const Suite& suite) {
+    const config::SharedFile* const keys = suite.prepared.loaded.texts.find(config::kAuthkeysFile);
+    return keys != nullptr && keys->text.contains(config::kRotationMark);
+}
 
 }  // namespace
 
@@ -30,6 +45,7 @@ TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, Fill fill,
       silence_(!suite.prepared.loaded.settings.watchdog.empty()),
       files_(suite, orders, [this] { update(); }),
       timer_(suite.loop, [this]() noexcept { look(); }),
+      rotation_timer_(suite.loop, [this]() noexcept { look_for_rotator(); }),
       update_soon_(suite.loop, [this]() noexcept { update(); }) {
     timer_.arm(runtime::now() + SilenceCore::kBetweenLooks);
 }
@@ -80,6 +96,7 @@ void TroubleWatch::reloaded() {
             signal_client_(place, SIGTERM);
     files_.reloaded();
     if (rotation_rests_ > kRotationRestsAtMost) look_at_rotation();
+    look_for_rotator();
     update();
 }
 
@@ -121,20 +138,27 @@ void TroubleWatch::replace(Watched who) {
 
 // Once it counts as interrupted, it does so until the rotation is through.
 void TroubleWatch::look_at_rotation() {
-    const config::SharedFile* const keys = suite_.prepared.loaded.texts.find(config::kAuthkeysFile);
     const std::uint64_t count = suite_.prepared.files.seen.count;
     const bool has_moved = std::exchange(files_count_, count) != count || orders_.is_writing();
-    if (keys == nullptr || !keys->text.contains(config::kRotationMark))
+    if (!is_in_rotation(suite_))
         rotation_rests_ = 0;
     else if (rotation_rests_ <= kRotationRestsAtMost)
         rotation_rests_ = has_moved ? 1 : rotation_rests_ + 1;
 }
 
+void TroubleWatch::look_for_rotator() {
+    const FilesNumber last = suite_.prepared.files.in_force;
+    if (!is_in_rotation(suite_) || !last || last.by != suite_.prepared.loaded.self) return;
+    if (is_held_by_hactl(open_errand_lock(suite_)))
+        return rotation_timer_.arm(runtime::now() + kBetweenLooksForHactl);
+    rotation_rests_ = kRotationRestsAtMost + 1;
+    update();
+}
+
 // The state directory may be on a disk that hangs, so it is read only if there can be news.
 void TroubleWatch::look_at_errands() {
-    const std::string path = suite_.prepared.options.run_dir + config::kErrandLock;
-    const runtime::UniqueFd lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-    if (lock && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) return errands_.clear();
+    const runtime::UniqueFd lock = open_errand_lock(suite_);
+    if (is_held_by_hactl(lock)) return errands_.clear();
     const off_t begun = lock ? ::lseek(lock.get(), 0, SEEK_END) : 0;
     if (std::exchange(errands_begun_, begun) != begun)
         errands_ = config::parse_errands(suite_.state.read(StateFile::kUnfinished).value_or(""));

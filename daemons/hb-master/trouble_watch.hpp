@@ -45,6 +45,7 @@ class TroubleWatch {
     void ask(Watched who);
     void replace(Watched who);
     void look_at_rotation();
+    void look_for_rotator();
     void look_at_errands();
     [[nodiscard]] std::string name_of(Watched who) const;
     [[nodiscard]] HostReadiness readiness() const;
@@ -65,6 +66,7 @@ class TroubleWatch {
     std::optional<off_t> errands_begun_;       // the length of the lock file when they were read
     ipc::HostTroubles told_;
     runtime::Timer timer_;
+    runtime::Timer rotation_timer_;
     runtime::Defer update_soon_;  // when SupervisorCore, too, knows of a start or an end
 };
 

@@ -177,6 +177,29 @@ TEST_F(Refusals, of_a_new_key_come_before_the_removal) {
     EXPECT_NE(said_by(2, "/etc/ha.d/authkeys"), before);
 }
 
+TEST_F(Refusals, leave_a_killed_rotation_to_the_status) {
+    run_members(2);
+    hactl(1, {"key", "rotate"});
+    unsaid({"was interrupted"});
+    // The stopped terminal holds hactl when it reports its first step.
+    node(1).run({"python3", "-c", R"(import os, subprocess, termios, time
+keys = open('/etc/ha.d/authkeys').read()
+_, terminal = os.openpty()
+termios.tcflow(terminal, termios.TCOOFF)
+hactl = subprocess.Popen(['/media/bin/hactl', 'key', 'rotate'], stdout=terminal)
+while open('/etc/ha.d/authkeys').read() == keys:
+    time.sleep(0.01)
+hactl.kill()
+)"});
+    // Each trial looks like a step, so the time since the last one cannot give the answer.
+    cluster().wait("the status names it", [&] {
+        cluster().hactl(1, {"apply", "--dry-run"});
+        return has_problem(1, "rotation-interrupted");
+    });
+    hactl(1, {"key", "rotate"});
+    wait_well(2);
+}
+
 TEST_F(Refusals, do_not_keep_a_killed_replacement_from_being_finished) {
     run_members(3, "ucast eth1 10.77.1.1\nucast eth1 10.77.1.2\nucast eth1 10.77.1.3\n");
     node(3).power_off();

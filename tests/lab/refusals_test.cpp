@@ -123,6 +123,32 @@ TEST_F(Refusals, do_not_come_from_the_key_that_a_killed_witness_add_has_left) {
     EXPECT_THAT(answer(), HasSubstr("exit 0"));
 }
 
+TEST_F(Refusals, or_a_kill_after_a_key_was_printed_do_not_change_that_key) {
+    run_members(2);
+    const auto key_in = [](const std::string& said) {
+        const std::size_t line = said.find("hb-witness add ");
+        return said.substr(line, said.find_first_of("\r\n", line) - line);
+    };
+    const std::string add = fmt::format("witness add {}", WitnessHost::address());
+    const std::string before = files();
+    const std::string on_terminal = fmt::format(R"(import os, pty, signal
+pid, terminal = pty.fork()
+if pid == 0:
+    os.execv('/media/bin/hactl', 'hactl {}'.split())
+said = b''
+while b'Type yes' not in said:
+    said += os.read(terminal, 4096)
+os.kill(pid, signal.SIGKILL)
+print(said.decode())
+)",
+                                                add);
+    const std::string first = key_in(node(1).run({"python3", "-c", on_terminal}).out);
+    EXPECT_EQ(files(), before);
+    EXPECT_EQ(key_in(hactl(1, {"witness", "add", WitnessHost::address()})), first);
+    EXPECT_NE(key_in(hactl(1, {"witness", "add", "--new-key", WitnessHost::address()})), first);
+    EXPECT_FALSE(node(1).has_file("/run/ha-suite/printed-witness.key"));
+}
+
 TEST_F(Refusals, of_the_files_of_a_group_come_first_and_a_later_failure_is_half_done) {
     run_members(2);
     for (const unsigned n : {1U, 2U})

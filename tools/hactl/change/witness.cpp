@@ -8,6 +8,7 @@
 #include <iterator>
 #include <optional>
 #include <sstream>
+#include <tuple>
 #include <utility>
 
 #include "common/config/secrets.hpp"
@@ -96,6 +97,30 @@ bool witness_comes_to(const Session& session, const Session::Goal& holds, Durati
     });
 }
 
+// The admin may have given a printed key to the witness, so a command that is given again must
+// print the same one. Until a configuration has the key, it waits in the run directory.
+std::string printed_key_file(const Session& session) {
+    return session.run_dir + "/printed-witness.key";
+}
+
+std::string printed_key_heading(const Session& session, const std::string& host) {
+    return fmt::format("{} {} ", session.config_dir, host);
+}
+
+std::string printed_or_new_key(const Session& session, const std::string& host,
+                               const std::string& present) {
+    const std::string heading = printed_key_heading(session, host);
+    const std::string text = text_of_file(printed_key_file(session)).value_or("");
+    const std::string key = text.starts_with(heading) ? text.substr(heading.size()) : "";
+    return config::is_witness_key(key) && key != present ? key : wire::new_witness_key();
+}
+
+// Without a run directory, no question and no apply follows that could be interrupted.
+void note_printed_key(const Session& session, const NewWitness& wanted) {
+    std::ignore = runtime::replace_durably(printed_key_file(session),
+                                           printed_key_heading(session, wanted.host) + wanted.key);
+}
+
 // A new text of ha.cf, and the key that goes with it. The key is empty if the witness goes.
 class WitnessEdit {
   public:
@@ -134,6 +159,7 @@ class WitnessEdit {
         const ClusterStatus before = session_.status();
         with_key_file(/*is_trial=*/false, [this] { proposal_.carry_out(); });
         if (key_.empty()) ::unlink(key_file_.c_str());
+        ::unlink(printed_key_file(session_).c_str());
         return report_applied(session_, before, proposal_.outcome());
     }
 
@@ -149,6 +175,7 @@ class WitnessEdit {
         if (!written && has_new_key) write_key(old_key_.value_or(""));
         must(written);
         if (key_.empty()) write_key("");
+        ::unlink(printed_key_file(session_).c_str());
         if (has_new_key)
             fmt::print("The secret key for the witness has been written to {}.\n", key_file_);
         return has_new_key || edited_ != original_;
@@ -265,11 +292,13 @@ ExitCode run_witness_add(const Session& session) {
     const bool is_first_node = wanted->key.empty();
     const bool is_same_witness = old.settings.witness && old.settings.witness->host == wanted->host;
     if (is_first_node && is_same_witness && !session.new_key) wanted->key = old.keys.witness;
-    if (wanted->key.empty()) wanted->key = wire::new_witness_key();
+    const bool is_new_key = wanted->key.empty();
+    if (is_new_key) wanted->key = printed_or_new_key(session, wanted->host, old.keys.witness);
     WitnessEdit edit(session, line, wanted->key);
     if (!edit.decide(fmt::format("{} would have the line '{}', with {} key", ha_cf, line,
                                  wanted->key == old.keys.witness ? "the same" : "a new")))
         return ExitCode::kDone;
+    if (is_new_key) note_printed_key(session, *wanted);
     const std::string words =
         fmt::format("{}{}{} {} {}", wanted->host, wanted->port.empty() ? "" : ",", wanted->port,
                     fmt::join(old.settings.nodes, ","), wanted->key);

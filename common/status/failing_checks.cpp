@@ -29,16 +29,14 @@ std::string short_name_of(const config::HealthCheck& check) {
     return "'" + shown + "'";
 }
 
-// A check with on=owner rests once it has stopped its group. A later start may fail for another
-// cause, so the check is blamed only while the failure quotes it. A long quotation is cut.
+// A check with on=owner rests once it has stopped its group, and keeps its answer until the next
+// start has ended, however that ends.
 bool is_to_blame(const config::HealthCheck& line, const CheckState& check,
                  const GroupSummary& group, NodeId node) {
     if (!line.on_owner) return check.fails && group.on(node).has(ConditionKind::kIll);
-    const ConditionKind failure = group.on(node).has(ConditionKind::kStartFailed)
-                                      ? ConditionKind::kStartFailed
-                                      : ConditionKind::kFailedBefore;
-    return check.idle && !check.said.empty() &&
-           group.on(node).detail(failure).contains(check.said.substr(0, 24));
+    return check.idle && !check.said.empty() && !check.is_untried &&
+           (group.on(node).has(ConditionKind::kStartFailed) ||
+            group.on(node).has(ConditionKind::kFailedBefore));
 }
 
 void blame_check(ClusterStatus& status, const config::Settings& settings,

@@ -101,9 +101,15 @@ bool HealthCore::follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime 
     if (!settings_.checks[check].line.on_owner) return false;
     const std::vector<GroupName>& groups = settings_.checks[check].groups;
     const GroupName group = groups.empty() ? GroupName() : groups.front();
-    if (std::ranges::find(runs.unknown, group) != runs.unknown.end()) return false;
     State& state = states_[check];
     ipc::CheckMemory& kept = state.kept;
+    if (std::ranges::find(runs.unknown, group) != runs.unknown.end()) {
+        // This also follows a failed start. The failure of the run before no longer explains why
+        // the group is down.
+        const bool is_outdated = kept.idle && kept.fails;
+        if (is_outdated) kept = begun_anew(kept);
+        return is_outdated;
+    }
     const auto run = std::ranges::find(runs.running, group, &ipc::GroupRun::group);
     const bool is_idle = run == runs.running.end();
     if (is_idle ? kept.idle : !kept.idle && kept.run == run->run) return false;

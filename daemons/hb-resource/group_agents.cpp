@@ -204,7 +204,7 @@ ipc::GroupRuns GroupAgents::runs() const {
         const GroupRunner& runner = *group->second.runner;
         if (const auto run = runner.checked_run())
             runs.running.push_back({name, run->began, run->is_found});
-        else if (runner.is_undecided())
+        else if (runner.is_undecided() || runner.has_failed_start())
             runs.unknown.push_back(name);
     }
     return runs;

@@ -337,6 +337,7 @@ void GroupRunner::start_wave_ended(MonoTime now, std::vector<RunnerAction>& out)
             Level::kCrit,
             fmt::format("Giving up resources due to failure of {}", word(step_.failed.front())),
             {{"HB_GROUP", settings_.group}, {"HB_REASON", problem_}}});
+        has_failed_start_ = true;
         phase_ = Phase::kUndoing;
         return begin_stop(started, now, out);
     }
@@ -777,6 +778,7 @@ void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
                                .worn_out = std::exchange(worn_out_, false),
                                .stop_took = ended_stopped_ ? took : Duration::zero()});
     run_ = Run{now, asked};
+    if (answer == GroupAnswer::kRunning) has_failed_start_ = false;
     if (answer == GroupAnswer::kRunning) monitor_.begin(now, asked);
     if (std::exchange(wanted_.ask, false)) begin_ask(now, out);
 }

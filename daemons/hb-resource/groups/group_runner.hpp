@@ -147,6 +147,8 @@ class GroupRunner {
     [[nodiscard]] std::optional<Run> checked_run() const;
     // Whether the group runs is not known yet, or its resources are being exchanged.
     [[nodiscard]] bool is_undecided() const;
+    // The newest start or restart has failed, so no check has had a part in that failure.
+    [[nodiscard]] bool has_failed_start() const { return is_stopped() && has_failed_start_; }
     // A health check has failed in the run that began then. Any other run is not touched.
     void check_failed(MonoTime run, const std::string& why, MonoTime now,
                       std::vector<RunnerAction>& out);
@@ -304,6 +306,7 @@ class GroupRunner {
     std::map<std::size_t, unsigned> too_slow_;       // starts in a row whose time was over
     std::set<std::size_t> warned_of_;                // resources whose status is of no use
     bool worn_out_ = false;
+    bool has_failed_start_ = false;
     bool ended_stopped_ = false;
     bool in_part_ = false;  // found so: what is right of the present wave may be up, too
     bool left_alone_ = false;

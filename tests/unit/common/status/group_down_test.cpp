@@ -84,14 +84,16 @@ TEST_F(GroupDown, ACheckThatFailsEverywhereIsOneProblemThatIsSaidOnce) {
 
 TEST_F(GroupDown, ACheckOnTheOwnerIsBlamedOnlyForItsOwnFailure) {
     stop();
-    for (const std::string failure : {"the check reported 404", "no such file"}) {
-        group().conditions[kA] = {{ConditionKind::kFailedBefore, failure}};
-        group().conditions[kB] = {{ConditionKind::kStartFailed, failure}};
-        both_report("health 10.0.0.5 on=owner http http://127.0.0.1/healthz\n",
-                    {.said = "404", .idle = true});
+    const std::string failure = "no such file";
+    group().conditions[kA] = {{ConditionKind::kFailedBefore, failure}};
+    group().conditions[kB] = {{ConditionKind::kStartFailed, failure}};
+    const CheckState failed{.said = "404", .idle = true};
+    for (const CheckState& check :
+         {failed, CheckState{.idle = true}, {.said = "404", .idle = true, .is_untried = true}}) {
+        both_report("health 10.0.0.5 on=owner http http://127.0.0.1/healthz\n", check);
         EXPECT_EQ(first().id, "group-down");
-        EXPECT_EQ(first().text.contains("/healthz"), failure.contains("404"));
-        EXPECT_EQ(has_once(first().text, failure), !failure.contains("404"));
+        EXPECT_EQ(first().text.contains("/healthz"), check == failed);
+        EXPECT_EQ(has_once(first().text, failure), check != failed);
         EXPECT_THAT(first().remedy, HasSubstr("'hactl cleanup web --node node2'"));
     }
 }

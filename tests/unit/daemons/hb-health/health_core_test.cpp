@@ -300,6 +300,18 @@ TEST_F(CheckLives, OnTheOwnerItIsMadeOnlyWhileTheGroupRuns) {
     EXPECT_EQ(groups_, kUnchecked) << "the delay begins again with a restart";
 }
 
+TEST_F(CheckLives, ItsFailureExplainsAStoppedGroupOnlyUntilAStartFails) {
+    line_.on_owner = true;
+    line_.fall = 1;
+    start_daemon();
+    group_runs();
+    results(1, refused_);
+    tell(ipc::GroupRuns{});
+    EXPECT_EQ(shown_.said, "refused");
+    tell(ipc::GroupRuns{.unknown = {"web"}});
+    EXPECT_TRUE(shown_.idle && shown_.said.empty());
+}
+
 TEST_F(CheckLives, AResultFromBeforeARestartOfTheGroupDoesNotCount) {
     line_.on_owner = true;
     line_.fall = 1;

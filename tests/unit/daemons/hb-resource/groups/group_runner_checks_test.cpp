@@ -49,7 +49,13 @@ TEST_F(CheckedGroup, RestartsItsServicesAndThenIsGivenUp) {
     EXPECT_EQ(fails(first), "") << "the failure of an earlier run";
     EXPECT_EQ(fails(runner_.checked_run().value().began), "stop app, stop db, stop disk, ");
     EXPECT_TRUE(last_.worn_out);
-    EXPECT_FALSE(runner_.checked_run() || runner_.is_undecided());
+    EXPECT_FALSE(runner_.checked_run() || runner_.is_undecided() || runner_.has_failed_start());
+    runner_.start(now_, out_);
+    for (const RunnerAction& action : std::exchange(out_, {}))
+        if (const auto* call = std::get_if<RunOperation>(&action))
+            runner_.handle({call->id, OperationDone::Outcome::kFailed, "no"}, now_, out_);
+    settle();
+    EXPECT_TRUE(runner_.has_failed_start());
 }
 
 TEST_F(CheckedGroup, IsNotCheckedInMaintenance) {

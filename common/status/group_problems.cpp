@@ -283,8 +283,9 @@ class GroupSearch {
         const Conditions found = spare_conditions(status_, group_, node);
         const Condition* const first = found.first(Outlook::kUnproven);
         if (first == nullptr) return;
-        for (const ConditionKind of_node : {kAway, kLeaving, kStandby, kIsolated, kNoPing})
-            if (found.has(of_node)) return;
+        // What would bar a flawless group concerns the whole node.
+        const GroupSummary flawless{.by_node = {{node, GroupState::kStopped}}};
+        if (!spare_conditions(status_, flawless, node).empty()) return;
         const auto text = [&](ConditionKind obstacle) {
             return fmt::format("{0} cannot take over {1}, because {0} {2}", there, shown_,
                                to_string(obstacle));

@@ -25,11 +25,13 @@ std::optional<GroupRoles::Role> GroupRoles::role_in(const ClusterStatus& status,
     }
     const NodeSummary& here = status.nodes.at(rank(status.self));
     if (here.leaving) return Role{"stopped", {}};
-    // Programs act on this word, so its causes are those that the manual lists.
-    using enum ConditionKind;
-    for (const ConditionKind kind : {kNoSession, kNoCarrier, kIll, kStartFailed})
-        if (const Condition* const why = group.on(status.self).find(kind))
-            return Role{"unfit", why->detail.empty() ? "the node " + in_words(*why) : why->detail};
+    // Programs act on this word. The group would be down here, or has failed to start.
+    const Conditions& all = group.on(status.self);
+    const auto repelling =
+        std::ranges::find(all, Effect{Outlook::kWouldFail, Impact::kDown}, &Condition::effect);
+    if (const Condition* const why =
+            repelling != all.end() ? &*repelling : all.find(ConditionKind::kStartFailed))
+        return Role{"unfit", why->detail.empty() ? "the node " + in_words(*why) : why->detail};
     if (here.standby) return Role{"unfit", "the node is on standby"};
     if (here.isolated) return Role{"unfit", "the node is isolated"};
     return Role{"standby", {}};

@@ -1,8 +1,9 @@
 #include "daemons/hb-membership/history/group_service.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
+
+#include "common/model/cause_table.hpp"
 
 namespace hb::membership {
 namespace {
@@ -11,18 +12,6 @@ namespace {
 constexpr Duration kSlowWrites = 5s;
 // The verdict doubts for less than this whether a group in maintenance has gone with its node.
 constexpr Duration kLongestDoubt = 2min;
-
-// A cause that is not listed here counts as a failure, so a new one cannot hide an outage.
-bool is_harmless_cause(CauseKind cause) {
-    using enum CauseKind;
-    constexpr std::array kPlans{kMovedThere,    kGivenAway,     kTakeover, kMove,
-                                kSentBack,      kUnpinned,      kFailback, kOwnerLeaves,
-                                kOwnerStandsBy, kOwnerGivesAway};
-    constexpr std::array kNeutral{kUnknown,     kPreferred, kPreferredUnable, kRunsThere,
-                                  kNoOtherNode, kKept,      kLetGo,           kStopping,
-                                  kWaits,       kAsking,    kUndecided,       kMaintenance};
-    return std::ranges::count(kPlans, cause) + std::ranges::count(kNeutral, cause) > 0;
-}
 
 }  // namespace
 
@@ -105,8 +94,8 @@ std::optional<Pause> GroupService::look(const GroupSummary& group, const GroupVe
         return excuse(now);
     const bool ends_doubt = group.maintenance && gone_ && now - gone_->since < kLongestDoubt;
     expect(ends_doubt ? gone_->since : now);
-    if (spell_ &&
-        (now >= spell_->fails_from || (spell_->has_moved && !is_harmless_cause(group.cause.kind))))
+    const bool is_harmless = cause_row(group.cause.kind).ground == Ground::kHarmless;
+    if (spell_ && (now >= spell_->fails_from || (spell_->has_moved && !is_harmless)))
         count_as_failure();
     if (!found.is_down()) return is_asking ? std::nullopt : end_spell(now);
     Spell& spell = begin_spell(now);

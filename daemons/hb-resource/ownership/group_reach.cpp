@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/base/doubling.hpp"
+#include "common/model/cause_table.hpp"
 
 namespace hb::resource {
 
@@ -78,10 +79,7 @@ bool GroupReach::recall(const Row& row, const RowId& id, bool own, bool knows_wi
 }
 
 void GroupReach::note_move_of_peer(const Row& row, const RowId& id, bool was_apart, MonoTime now) {
-    const CauseKind cause = row.cause.kind;
-    const bool is_move = cause == CauseKind::kNoCarrier || cause == CauseKind::kHealth ||
-                         cause == CauseKind::kPingNodes || cause == CauseKind::kNoSession ||
-                         cause == CauseKind::kNoRoute;
+    const bool is_move = cause_row(row.cause.kind).ground == Ground::kReach;
     // recall() reads only one of two views that existed side by side.
     const bool was_hidden = row.reach_moves > moves_ && id.first.number == told_.first.number;
     if (!(is_move || was_hidden) || std::exchange(move_of_peer_, id) == id || !was_apart) return;

@@ -16,10 +16,10 @@ void add_ports(Ports& all, const Ports& more) {
         all.erase(std::prev(all.end()));
 }
 
-// A service with one of these troubles is known not to answer.
+// The node knows already that its service suffers, although a start would work.
 bool explains_silence(ConditionKind kind) {
-    using enum ConditionKind;
-    return kind == kRestarting || kind == kStalled || kind == kNeedsPowerOff || kind == kPortClosed;
+    const Effect effect = condition_row(kind).effect;
+    return effect.start == Outlook::kWorks && effect.service != Impact::kNone;
 }
 
 }  // namespace

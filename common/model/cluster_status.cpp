@@ -341,6 +341,9 @@ class Story {
             say(summary, CauseKind::kOwnerSilent, kept + (newest.on ? "" : "; " + summary.reason));
         }
         if (!newest.on) return;
+        for (const Word& word : silent_holders_)  // M6
+            if (const Condition* const last = word.report->conditions.find(ConditionKind::kLeaving))
+                summary.conditions[word.node->node].add(*last);
         const bool rests = kept.empty() && summary.state == GroupState::kStopped;
         const std::string left_alone =
             "the group is in maintenance, so ha-suite does not start, stop or move it until you "

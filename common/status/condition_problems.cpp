@@ -100,6 +100,8 @@ void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeI
     const ConditionWording* const wording =
         wording_of(one, node == group.owner, status.nodes.size() == 2);
     if (wording == nullptr || (one.kind == ConditionKind::kRestarting && !runs)) return;
+    // Without a holder in sight, this is the silence of the address, which `group-down` names.
+    if (one.kind == ConditionKind::kFailed && group.cause.kind == CauseKind::kOwnerSilent) return;
     const auto name = [&](NodeId id) { return status.nodes.at(rank(id)).name; };
     const std::vector<NodeId> away = unheard_nodes(status);
     const auto filled = [&](const char* text) {

@@ -119,9 +119,9 @@ class GroupSearch {
             down.allow(kStepTime, fmt::format("{} is about to start", shown_));
     }
 
-    // Maintenance excuses what an admin does to the service, but not that no node has the group. A
-    // suite that is stopped leaves it running, and looks just like a host that was shut down.
+    // Maintenance excuses what an admin does to the service, but not that no node has the group.
     void look_at_maintenance() {
+        if (!group_.is_stopped && is_proved_down(ConditionKind::kLeaving)) return;
         if (group_.state == GroupState::kRunning) look_at_carrier();
         const bool runs_by_hand = group_.addresses.empty() && group_.has(ConditionKind::kCopyRuns);
         if (group_.is_stopped || !status_.view || runs_by_hand ||
@@ -131,6 +131,7 @@ class GroupSearch {
             return n.status == NodeStatus::kDead && !n.leaving;
         });
         if (!has_crashed && has_open_change(status_)) return;
+        if (group_.cause.kind == CauseKind::kOwnerSilent && look_at_unwatched(has_crashed)) return;
         if (has_crashed && group_.by_node.contains(status_.self) &&
             group_.cause.kind != CauseKind::kAsking)
             return out_.all.push_back(why_down(status_, group_));
@@ -140,6 +141,31 @@ class GroupSearch {
         out_.all.emplace_back(why_down(status_, group_))
             .suspect_for(is_sure ? kStepTime : kRestartOfSuite,
                          fmt::format("waiting for a node to report that it runs {}", shown_));
+    }
+
+    // M6: a suite that is stopped leaves the group running, and a host that is shut down does not.
+    [[nodiscard]] bool is_proved_down(ConditionKind proof) {
+        const auto found = group_.nodes_with(proof);
+        if (found.empty()) return false;
+        out_.all.emplace_back(why_down(status_, group_)).text = fmt::format(
+            "{} is down: {}, and nothing fails over in maintenance", shown_, found.begin()->second);
+        return true;
+    }
+
+    // Returns false if there is no evidence, and a node was lost without a goodbye.
+    [[nodiscard]] bool look_at_unwatched(bool has_crashed) {
+        if (is_proved_down(ConditionKind::kFailed)) return true;
+        const std::string sign =
+            group_.on(status_.view->coordinator).detail(ConditionKind::kRemark);
+        if (has_crashed && sign.empty()) return false;
+        out_.add("not-monitored",
+                 fmt::format("it is not known whether {} is served, because its node has left the "
+                             "cluster during maintenance{}",
+                             shown_, sign.empty() ? "" : "; " + sign),
+                 fmt::format("check that the host is on, and start ha-suite on {}",
+                             listed_nodes(status_, unheard_nodes(status_))))
+            .explain(group_.reason);
+        return true;
     }
 
     [[nodiscard]] bool is_retrying() const {

@@ -17,6 +17,9 @@ Serving serving_of(const GroupSummary& group, bool has_outage, bool is_in_sight)
     const bool works = group.state == GroupState::kRunning && group.owner && !group.unreachable &&
                        group.on(*group.owner).first(Impact::kInterrupted) == nullptr;
     if (!has_outage && works) return Serving::kYes;
+    if (!has_outage && group.maintenance && !group.is_stopped &&
+        group.cause.kind == CauseKind::kOwnerSilent)
+        return Serving::kUnknown;
     if (!has_outage && (group.maintenance || group.is_stopped)) return Serving::kExcused;
     return is_in_sight && group.cause.kind != CauseKind::kAsking ? Serving::kNo : Serving::kUnknown;
 }

@@ -167,6 +167,10 @@ void MessageCore::take_problems(const Told& told) {
         else if (fresh.contains(key))
             fresh.at(key).is_planned = true;
     });
+    unknown_.clear();
+    each_in(told.json, "unknown", [&](const Json& one) {
+        if (unknown_.size() < kMostProblems) unknown_.push_back(shown(text_of(one, "group")));
+    });
     // A node that is starting cannot know yet whether there is an outage, or whether one has ended.
     for (auto& [key, alert] : fresh)
         if (!has_view_ && reader_ == Reader::kPerson) alert.is_planned = alert.is_outage;
@@ -195,7 +199,7 @@ void MessageCore::replace_alerts(std::map<std::string, Alert> fresh, const Told&
         alert.time = was.time;
         alert.since = was.since;
     }
-    const bool is_all_served = health() != Health::kOutage;
+    const bool is_all_served = health() != Health::kOutage && unknown_.empty();
     for (const auto& [key, was] : before) {
         const bool has_lasted = !was.told.empty() && told.now >= was.since + kLasting;
         if ((!was.owes_end && !has_lasted) || ends_told_.contains(key)) continue;
@@ -342,6 +346,9 @@ std::string MessageCore::state(const std::set<std::string>& said) const {
             missed.push_back(shown(group));
     std::string text = health() == Health::kOutage ? "There is currently an outage.\n"
                                                    : "There is no outage now.\n";
+    if (health() != Health::kOutage && !unknown_.empty())
+        text = fmt::format("It is not known whether clients can reach {}.\n",
+                           fmt::join(unknown_, ", "));
     if (!has_view_) text.clear();
     if (!missed.empty())
         text = fmt::format("Clients currently cannot reach {}.\n", fmt::join(missed, ", "));

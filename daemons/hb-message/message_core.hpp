@@ -110,6 +110,7 @@ class MessageCore {
     std::size_t left_out_ = 0;
     std::set<std::string> dead_;                 // nodes
     std::map<std::string, std::string> labels_;  // of all groups
+    std::vector<std::string> unknown_;           // the first groups that may or may not be served
     std::map<std::string, Alert> alerts_;
     std::set<std::string> ends_told_;  // outages whose end the group's own event tells
     std::vector<Listed> problems_;     // the first ones, with which each message ends

@@ -139,7 +139,8 @@ std::string view_line(const ClusterStatus& status, const Stamp& stamp) {
 }
 
 bool ToldProblems::see(const ClusterStatus& status) {
-    Problems problems = judge(status).problems;
+    Verdict verdict = judge(status);
+    Problems problems = std::move(verdict.problems);
     std::set<std::string> named;
     for (const Problem& problem : problems)
         if (problem.is_outage) named.insert(problem.about);
@@ -149,6 +150,11 @@ bool ToldProblems::see(const ClusterStatus& status) {
         if (group.down_for &&
             (group.is_outage || named.contains(group.name) || down_.contains(group.name)))
             down[group.name] = group.is_outage;
+    // Elsewhere, a group is unknown only in passing, or an outage says so.
+    std::vector<GroupName> unknown;
+    for (const GroupSummary& group : status.groups)
+        if (group.maintenance && verdict.of(group).serving == Serving::kUnknown)
+            unknown.push_back(group.name);
     // Texts may have figures that change all the time. Alerts need the present cause of a group
     // that is down, though, and must tell a standby from the stop that follows it.
     const auto is_same = [](const Problem& a, const Problem& b) {
@@ -156,17 +162,20 @@ bool ToldProblems::see(const ClusterStatus& status) {
         return a.id == b.id && a.about == b.about && a.harm == b.harm &&
                (!text_matters || (a.text == b.text && a.remedy == b.remedy));
     };
-    const bool is_news = down != down_ || !std::ranges::equal(problems, problems_, is_same);
+    const bool is_news =
+        down != down_ || unknown != unknown_ || !std::ranges::equal(problems, problems_, is_same);
     problems_ = std::move(problems);
     down_ = std::move(down);
+    unknown_ = std::move(unknown);
     return is_news;
 }
 
 std::string ToldProblems::line(const Stamp& stamp) const {
-    return problems_line(problems_, stamp, down_);
+    return problems_line(problems_, stamp, down_, unknown_);
 }
 
-std::string problems_line(const Problems& problems, const Stamp& stamp, const DownGroups& down) {
+std::string problems_line(const Problems& problems, const Stamp& stamp, const DownGroups& down,
+                          const std::vector<GroupName>& unknown) {
     Json json = head("problems", stamp);
     json["problems"] = Json::array();
     for (const Problem& problem : problems)
@@ -180,6 +189,9 @@ std::string problems_line(const Problems& problems, const Stamp& stamp, const Do
     json["down"] = Json::array();
     for (const auto& [group, is_outage] : down)
         json["down"].push_back({{"group", group}, {"outage", is_outage}});
+    json["unknown"] = Json::array();
+    for (const GroupName& group : unknown)
+        json["unknown"].push_back({{"group", group}});
     return text_of(json);
 }
 

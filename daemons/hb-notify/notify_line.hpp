@@ -32,6 +32,7 @@ class ToldProblems {
   private:
     Problems problems_;
     DownGroups down_;
+    std::vector<GroupName> unknown_;
 };
 
 // Nothing: not of interest to programs.
@@ -40,7 +41,8 @@ class ToldProblems {
 [[nodiscard]] std::string snapshot_line(const ClusterStatus& status, const Stamp& stamp);
 [[nodiscard]] std::string view_line(const ClusterStatus& status, const Stamp& stamp);
 [[nodiscard]] std::string problems_line(const Problems& problems, const Stamp& stamp,
-                                        const DownGroups& down = {});
+                                        const DownGroups& down = {},
+                                        const std::vector<GroupName>& unknown = {});
 [[nodiscard]] std::string lost_line(std::uint64_t lost, const Stamp& stamp);
 
 }  // namespace hb::notify

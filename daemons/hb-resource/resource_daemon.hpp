@@ -40,7 +40,9 @@ class ResourceDaemon final
     }
     [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;
-    void on_stop(skeleton::Host&) noexcept override { handle(StopRequested{}); }
+    void on_stop(skeleton::Host&) noexcept override {
+        handle(StopRequested{memory_->take_note_of_shutdown()});
+    }
     void on_master_gone(skeleton::Host&) noexcept override { handle(MasterGone{}); }
 
   private:

@@ -1,6 +1,8 @@
 // RunDirectory: the StateFiles of a real host.
 #pragma once
 
+#include <unistd.h>
+
 #include "common/runtime/state_file.hpp"
 #include "daemons/hb-resource/host/run_files.hpp"
 #include "daemons/hb-resource/state_files.hpp"
@@ -19,6 +21,9 @@ class RunDirectory final : public StateFiles {
     }
     [[nodiscard]] Result<void> write(StateFile file, const std::string& text) override {
         return write_run_file(directory_, file, text);
+    }
+    [[nodiscard]] bool take_note_of_shutdown() override {
+        return ::unlink((directory_ + "/host-stops").c_str()) == 0;
     }
     [[nodiscard]] std::optional<HostTrouble> retry() override { return retry_run_files(); }
 

@@ -18,6 +18,8 @@ class StateFiles {
     [[nodiscard]] virtual Result<std::optional<std::string>> read(StateFile file) const = 0;
     // An empty text removes the file.
     [[nodiscard]] virtual Result<void> write(StateFile file, const std::string& text) = 0;
+    // Returns true once if ha-suite.service has noted that the host is shutting down.
+    [[nodiscard]] virtual bool take_note_of_shutdown() { return false; }
     // Repeats the writes that have failed, and returns one that fails again.
     [[nodiscard]] virtual std::optional<HostTrouble> retry() { return std::nullopt; }
 };

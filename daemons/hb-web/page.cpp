@@ -153,7 +153,8 @@ Banner banner_of(const ClusterStatus& status, const Verdict& verdict, std::int64
     std::vector<std::string_view> away;
     std::int64_t since_ms = now_ms;
     for (const GroupSummary& group : status.groups) {
-        if (!verdict.of(group).lacks_service()) continue;
+        const GroupVerdict& found = verdict.of(group);
+        if (!found.lacks_service() || (group.maintenance && found.outage.empty())) continue;
         away.push_back(group.shown());
         since_ms = std::min(since_ms, said_ms - to_ms(group.down_for.value_or(Duration(0))));
     }

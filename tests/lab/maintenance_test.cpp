@@ -41,6 +41,26 @@ TEST_F(Maintenance, the_suite_of_the_owner_restarts_without_a_gap) {
     EXPECT_EQ(probe.report().lost(), 0U);
 }
 
+TEST_F(Maintenance, a_group_outlives_its_suite_but_not_its_host) {
+    run_cluster();
+    maintenance("on");
+    EXPECT_EQ(cluster().stop(1), 0);
+    wait_problem(2, "not-monitored");
+    EXPECT_TRUE(stays([&] { return lacks_problem(2, "group-down"); }, 5s));
+    node(1).power_off();
+    wait_problem(2, "group-down");
+    EXPECT_TRUE(lacks_problem(2, "not-monitored") && lacks_problem(2, "resource-failed"));
+}
+
+TEST_F(Maintenance, a_host_that_is_shutting_down_says_so) {
+    run_cluster();
+    maintenance("on");
+    node(1).write_file("/run/ha-suite/host-stops", "");
+    EXPECT_EQ(cluster().stop(1), 0);
+    wait_problem(2, "group-down");
+    EXPECT_FALSE(node(1).has_file("/run/ha-suite/host-stops"));
+}
+
 TEST_F(Maintenance, a_removed_address_is_put_back_afterwards_as_before) {
     run_cluster({.more = {"monitor off"}});
     maintenance("on");

@@ -89,6 +89,9 @@ std::optional<Pause> GroupService::look(const GroupSummary& group, const GroupVe
                                         MonoTime now) {
     look_at_place(group, now);
     const bool is_asking = group.cause.kind == CauseKind::kAsking;
+    // The group may have outlived the suite on its node, so an outage begins with its evidence.
+    if (group.maintenance && group.cause.kind == CauseKind::kOwnerSilent && !found.is_down())
+        gone_.reset();
     // What an admin does by hand to a group that is left alone is not timed.
     if ((group.maintenance || group.is_stopped) && !found.is_down() && !(is_asking && spell_))
         return excuse(now);

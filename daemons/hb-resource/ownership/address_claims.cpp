@@ -16,6 +16,11 @@ void AddressClaims::comm_is_gone() {
     questions_.forget_silence();
 }
 
+void AddressClaims::forget_silence(MonoTime now) {
+    questions_.forget_silence();
+    listens_from_ = now;
+}
+
 void AddressClaims::places_are(const GroupPlaces& m) {
     if (const auto old = known_.retired.find(m.group); old != known_.retired.end()) {
         addresses_[old->second].known = true;
@@ -92,6 +97,52 @@ void AddressClaims::announce_while_a_node_is_missing() {
     const bool on = known_.view && known_.view->members.size() < known_.s.config.nodes.size() &&
                     !contact_.is_lost();
     if (std::exchange(keeps_announcing_, on) != on) outbox_.after_publish(KeepAnnouncing{on});
+}
+
+// ---- M6. Only the coordinator asks, because the questions of two nodes would cross (G9).
+
+const PlacedAddress* AddressClaims::unwatched_address(const Group& g) const {
+    const auto is_absent = [this](const auto& keeper) {
+        return !keeper.second.released && !known_.in_view(keeper.first);
+    };
+    if (!g.maintenance.on || !g.maintenance.by_admin || g.state() != GroupState::kStopped ||
+        !known_.i_coordinate() || std::ranges::none_of(g.keeping.keepers, is_absent))
+        return nullptr;
+    for (const PlacedAddress& place : g.addresses.places)
+        if (!g.addresses.without_neighbours.contains(place.interface)) return &place;
+    return nullptr;
+}
+
+// By then, about ten questions in a row have had no answer.
+MonoTime AddressClaims::silent_from(const Group& g) const {
+    const PlacedAddress* const place = unwatched_address(g);
+    const auto asked = place == nullptr ? std::nullopt : questions_.asked_since(*place);
+    if (!asked || !comm_there_) return kForever;
+    return std::max({*asked, listens_from_, questions_.answered(*place).value_or(kNever)}) +
+           std::max<Duration>(known_.s.config.deadtime, 2s);
+}
+
+// A silent address is left alone for a while, because a node that is apart may want to take it.
+void AddressClaims::follow_unwatched(MonoTime now) {
+    constexpr Duration kRest = 60s;
+    constexpr std::size_t kMostAsked = 2;  // switches limit ARP, and this may go on for hours
+    std::size_t asked = 0;
+    for (const auto& [name, g] : known_.groups) {
+        UnwatchedGroup& unwatched = addresses_[g].unwatched;
+        const PlacedAddress* const place = unwatched_address(g);
+        if (place == nullptr || ++asked > kMostAsked) {
+            unwatched = {};
+            continue;
+        }
+        if (unwatched.asked_from == kForever) unwatched.asked_from = now;
+        const ipc::ProbeStatus probe = questions_.known_of(*place);
+        if (probe.by && probe.answered > unwatched.asked_from) unwatched.answers = true;
+        if (now < silent_from(g)) continue;
+        unwatched.asked_from = now + kRest;
+        // Silence proves something only on a network on which the address was heard before.
+        if (unwatched.answers)
+            unwatched.answers = probe.carrier ? std::optional(false) : std::nullopt;
+    }
 }
 
 // ---- what is claimed
@@ -225,6 +276,8 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
         } else if (is_worth_asking(g, likely, now)) {
             add(w.probes, g);
             w.decided_from = std::min(w.decided_from, decided_from(g, now));
+        } else if (now >= g.addresses.unwatched.asked_from) {
+            if (const PlacedAddress* const place = unwatched_address(g)) w.probes.push_back(*place);
         }
     }
     ask_through_silent_ports(w, now);
@@ -251,10 +304,13 @@ void AddressClaims::tell_comm(MonoTime now, std::optional<MonoTime> silent_until
     resend_ = false;
 }
 
-MonoTime AddressClaims::conflicts_deadline(MonoTime from) const {
+MonoTime AddressClaims::findings_deadline(MonoTime from) const {
     Soonest next(from);
-    for (const auto& [name, g] : known_.groups)
+    for (const auto& [name, g] : known_.groups) {
         if (g.addresses.conflict_seen) next.at(*g.addresses.conflict_seen + conflict_shown());
+        next.at(g.addresses.unwatched.asked_from);
+        next.at(silent_from(g));
+    }
     return next.get();
 }
 

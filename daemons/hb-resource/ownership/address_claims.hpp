@@ -35,7 +35,7 @@ class AddressClaims {
     // ---- what is heard
     void comm_is_there() { comm_there_ = resend_ = true; }
     void comm_is_gone();
-    void forget_silence() { questions_.forget_silence(); }  // hb-comm heard nothing for a while
+    void forget_silence(MonoTime now);  // hb-comm heard nothing for a while
     void places_are(const GroupPlaces& m);
     // L9: the group has gained resources, whose addresses are claimed before they start.
     void await_places(const Group& g) { addresses_[g].known = false; }
@@ -49,6 +49,7 @@ class AddressClaims {
     [[nodiscard]] bool has_unread() const { return questions_.has_unread(); }
 
     void forget_conflicts(MonoTime now);
+    void follow_unwatched(MonoTime now);
     void announce_while_a_node_is_missing();
     // What an earlier life of this process held stays claimed until the kernel was asked. Before it
     // is known what that is nothing is claimed, and nothing starts.
@@ -60,8 +61,8 @@ class AddressClaims {
     void tell_comm(MonoTime now, std::optional<MonoTime> silent_until,
                    std::vector<OwnershipAction>& out);
     [[nodiscard]] const AddressQuestions& questions() const { return questions_; }
-    [[nodiscard]] MonoTime next_deadline(MonoTime from) const;  // of what is asked for
-    [[nodiscard]] MonoTime conflicts_deadline(MonoTime from) const;
+    [[nodiscard]] MonoTime next_deadline(MonoTime from) const;      // of what is asked for
+    [[nodiscard]] MonoTime findings_deadline(MonoTime from) const;  // conflicts, and M6
 
     const GroupAddresses& add_group(GroupSlot slot) { return addresses_.add(slot); }
 
@@ -82,6 +83,8 @@ class AddressClaims {
     [[nodiscard]] bool is_worth_asking(const Group& g, Prospect& p, MonoTime now) const;
     [[nodiscard]] MonoTime decided_from(const Group& g, MonoTime now) const;
     void ask_through_silent_ports(ipc::Watch& w, MonoTime now) const;
+    [[nodiscard]] const PlacedAddress* unwatched_address(const Group& g) const;
+    [[nodiscard]] MonoTime silent_from(const Group& g) const;
     [[nodiscard]] ipc::Watch make_watch(MonoTime now) const;
     [[nodiscard]] Duration conflict_shown() const {
         return std::max<Duration>(60s, 3 * known_.s.config.deadtime);
@@ -96,6 +99,7 @@ class AddressClaims {
     PerGroup<GroupAddresses> addresses_;
     AddressQuestions questions_;
     std::optional<ipc::Watch> last_;
+    MonoTime listens_from_ = kNever;  // the end of the last gap
     bool keeps_announcing_ = false;
     bool comm_there_ = false;
     bool resend_ = false;  // hb-comm is another one, or asks anew

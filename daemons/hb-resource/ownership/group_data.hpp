@@ -52,6 +52,12 @@ struct GroupStarts {
     bool has_recovered = false;  // `failed` has ended with its cause; until a start or a cleanup
 };
 
+// M6: what the network says of a group whose holder has left the cluster in maintenance.
+struct UnwatchedGroup {
+    MonoTime asked_from = kForever;  // kForever: there is no such holder
+    std::optional<bool> answers;     // none: the address has never answered
+};
+
 // Its addresses, by the kernel's routes.
 struct GroupAddresses {
     bool known = false;
@@ -65,6 +71,7 @@ struct GroupAddresses {
     std::string conflict;
     std::optional<MonoTime> conflict_seen;
     std::optional<MonoTime> conflict_logged;
+    UnwatchedGroup unwatched;
 };
 
 // The reasons that keep the group from starting on this node.

@@ -66,6 +66,12 @@ Conditions NodeConditions::to_report(const Group& g) const {
     all.add_if(g.copies.gives_way, kCrashed);
     // A service that runs has read its files already, and is not stopped for them.
     if (g.state() == GroupState::kStopped) all.add_if_said(kNoFiles, known_.files_of(g).no_files);
+    // M6: what is known of a group that runs on without the suite. No decision rests on it.
+    if (is_host_stopping_ && known_.departure.is_said() && g.is_active())
+        all.add({kLeaving, "its host was shut down"});
+    if (const std::optional<bool> answers = g.addresses.unwatched.answers)
+        all.add(*answers ? Condition{kRemark, "its address still answers"}
+                         : Condition{kFailed, "its address no longer answers"});
     return all;
 }
 

@@ -28,6 +28,7 @@ class NodeConditions {
     void carriers_are(const NoCarrier& m);
     void health_is(const ipc::GroupsHealth& m);
     void bgp_is(const BgpState& m);
+    void host_is_stopping() { is_host_stopping_ = true; }
     // By a reload: the groups with a health check.
     void checks_change(const std::set<GroupName>& before, const std::set<GroupName>& now);
     [[nodiscard]] const std::optional<BgpState>& bgp() const { return bgp_; }
@@ -50,6 +51,7 @@ class NodeConditions {
     std::map<GroupName, std::string> ill_;
     std::set<GroupName> unchecked_ = known_.s.checked;
     std::optional<BgpState> bgp_;
+    bool is_host_stopping_ = false;
 };
 
 }  // namespace hb::resource

@@ -189,6 +189,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     follow_losses(now);
     contact.judge(known.holds_anything(), now);
     claims.forget_conflicts(now);
+    claims.follow_unwatched(now);
     regrouping.block_what_waits();
     watchdog.note_losses(now);
     connectivity.tell_of_silent_ports(now);
@@ -220,7 +221,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
 
     waiting = known.departure.is_said() || contact.is_lost() || starting.is_waiting();
     settled_at = now;
-    groups_due = std::min({connectivity.next_deadline(now), claims.conflicts_deadline(now),
+    groups_due = std::min({connectivity.next_deadline(now), claims.findings_deadline(now),
                            failed_starts.next_deadline(now), wishes.next_deadline(now),
                            starting.next_deadline(now), sickness.next_deadline(now)});
     const bool stops_wait = stopping.take_waits();

@@ -138,8 +138,10 @@ struct NewSettings {
     bool other_data_password = false;
     std::map<GroupName, GroupChange> changed;  // groups that stay; only where may_change() allows
 };
-struct StopRequested {};  // leave the cluster (T12)
-struct MasterGone {};     // the same, and this process will not be respawned
+struct StopRequested {  // leave the cluster (T12)
+    bool is_host_stopping = false;
+};
+struct MasterGone {};  // the same, and this process will not be respawned
 // hb-fence is there, and knows nothing of this process; or is gone.
 struct FenceHere {};
 struct FenceGone {};

@@ -101,7 +101,10 @@ struct OwnershipCore::Impl {
     void on(const FailbackAllowed& m, MonoTime) { table.allow_failback(m.now); }
     void on(const NewSettings& m, MonoTime now);
     void on(const StoodStill& m, MonoTime now);
-    void on(const StopRequested&, MonoTime now) { leaving.ask(now); }
+    void on(const StopRequested& m, MonoTime now) {
+        if (m.is_host_stopping) conditions.host_is_stopping();
+        leaving.ask(now);
+    }
     void on(const MasterGone&, MonoTime now) { leaving.master_is_gone(now); }
 
     void answered(Group& g, const GroupDone& m, MonoTime now);

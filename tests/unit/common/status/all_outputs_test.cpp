@@ -305,8 +305,16 @@ TEST(AllOutputs, AGroupThatLostItsHostInMaintenanceIsDown) {
     scene.peer_is_gone(false);
     EXPECT_TRUE(is_outage_after(scene, 50s));
     scene.peer_is_gone(true);
-    EXPECT_FALSE(is_outage_after(scene, 50s)) << "the suite may be restarting";
-    EXPECT_TRUE(is_outage_after(scene, 2min));
+    scene.web().cause = {CauseKind::kOwnerSilent};
+    EXPECT_FALSE(is_outage_after(scene, 1h)) << "only the suite may be stopped";
+    for (const ConditionKind proof : {ConditionKind::kLeaving, ConditionKind::kFailed}) {
+        scene.web().conditions = {{node_id(0), {{proof, "evidence"}}}};
+        EXPECT_TRUE(is_outage_after(scene, 5s));
+    }
+    scene.peer_is_gone(false);
+    scene.web().conditions = {{scene.view->coordinator, {{ConditionKind::kRemark, "it answers"}}}};
+    EXPECT_FALSE(is_outage_after(scene, 1h)) << "the peer is only cut off";
+    scene.web().conditions.clear();
     scene.web().is_stopped = true;
     EXPECT_FALSE(is_outage_after(scene, 2min));
 }

@@ -228,17 +228,41 @@ TEST(OneHistory, AGroupThatLostItsHostInMaintenanceIsRecordedAndAlerted) {
         EXPECT_FALSE(pair.has_alerted_outage());
         const std::int64_t from_ms = pair.views.wall_ms();
         pair.node(kPeer).leaving = is_orderly;
+        if (is_orderly) pair.group(kPeer).conditions.add({ConditionKind::kLeaving, "shut down"});
+        pair.views.messages.clear();
+        EXPECT_EQ(judge(pair.compose()).is_critical(), is_orderly) << "with the goodbye";
         pair.loses_peer(0s);
         pair.lasts(20s);
+        pair.group(kPeer).conditions = {};
         pair.gets_peer_back();
         expect_down_since(pair, from_ms);
         for (const message::Message& sent : pair.views.messages)
-            EXPECT_TRUE(is_orderly || sent.health == Health::kOutage) << sent.body;
+            EXPECT_EQ(sent.health, Health::kOutage) << sent.body;
         pair.is(kRunning, 1min);
         ASSERT_EQ(pair.views.status.outages->ended.size(), 1U);
         EXPECT_FALSE(pair.views.status.outages->ended[0].is_planned);
         EXPECT_EQ(pair.views.status.outages->ended[0].from_ms, from_ms);
     }
+}
+
+TEST(OneHistory, ASuiteThatIsStoppedInMaintenanceIsNoOutageUntilTheAddressFallsSilent) {
+    WatchedPair pair(kPeer);
+    for (const NodeId id : {kHere, kPeer})
+        pair.group(id).maintenance.on = true;
+    pair.lasts(1h);
+    pair.node(kPeer).leaving = true;
+    pair.loses_peer(0s);
+    pair.lasts(90s);
+    EXPECT_FALSE(pair.has_alerted_outage());
+    EXPECT_FALSE(pair.views.status.outages->ongoing);
+    EXPECT_EQ(pair.views.problems.at("unknown").size(), 1U);
+    ASSERT_FALSE(pair.views.messages.empty());
+    EXPECT_FALSE(pair.views.messages.back().body.contains("no outage"));
+    const std::int64_t from_ms = pair.views.wall_ms();
+    pair.group(kHere).conditions.add({ConditionKind::kFailed, "it is silent"});
+    pair.lasts(1min);
+    expect_down_since(pair, from_ms);
+    EXPECT_TRUE(pair.has_alerted_outage());
 }
 
 }  // namespace

@@ -274,7 +274,8 @@ void MasterDaemon::act(const StartClient& action) {
         fmt::format("Starting child client \"{}\" ({},{})", client.line.command, who.uid, who.gid));
     if (start.environment.empty())
         start.environment = client_environment(suite_.prepared.options, suite_.prepared.loaded);
-    if (client.tells_roles) give_role_memory(suite_.prepared.options.run_dir, start);
+    if (client.tells_roles || client.message_line)
+        give_role_memory(suite_.prepared.options.run_dir, start);
     troubles_.client_starts(action.client, start);
     if (client.has_memory && suite_.prepared.client_memory)
         start.fds.push_back({.fd = suite_.prepared.client_memory.get(), .as = kMemoryFd});

@@ -3,11 +3,13 @@
 #include <signal.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "common/base/fingerprint.hpp"
 #include "common/config/redaction.hpp"
 #include "common/model/message_ways.hpp"
 #include "common/runtime/child_process.hpp"
@@ -15,11 +17,13 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/private_words.hpp"
+#include "common/runtime/state_file.hpp"
 #include "daemons/hb-message/command_pipe.hpp"
 #include "daemons/hb-message/delivery.hpp"
 #include "daemons/hb-message/message_core.hpp"
 #include "daemons/hb-message/outbox.hpp"
 #include "daemons/programs.hpp"
+#include "daemons/skeleton/line_command.hpp"
 #include "daemons/skeleton/line_input.hpp"
 #include "daemons/skeleton/supervisor_link.hpp"
 
@@ -28,6 +32,13 @@ namespace {
 
 constexpr Duration kDeliverWithin = 15s;
 constexpr std::size_t kMostOutputLines = 20;
+
+// Each `notify` line has a file of its own. Empty: this process was started by hand.
+std::string memory_path(const std::vector<std::string>& words) {
+    const char* const directory = ::getenv(skeleton::kRoleMemoryVariable);
+    if (directory == nullptr) return {};
+    return fmt::format("{}/alerts-{:016x}", directory, fingerprint64(runtime::packed_words(words)));
+}
 
 class Sender {
   public:
@@ -39,7 +50,11 @@ class Sender {
               loop_,
               {.on_line = [this](std::string_view line) noexcept { core_.take(line, loop_.now()); },
                .on_read = [this](bool has_ended) noexcept { were_read(has_ended); }}),
-          timer_(loop_, [this]() noexcept { go_on(); }) {}
+          timer_(loop_, [this]() noexcept { go_on(); }) {
+        if (!memory_path_.empty())
+            kept_ = runtime::read_state_file(memory_path_).value_or("").value_or("");
+        core_.recall(kept_);
+    }
     // False: not every message has arrived.
     [[nodiscard]] bool run() {
         loop_.run();
@@ -59,8 +74,16 @@ class Sender {
         if (auto message = core_.due(loop_.now())) outbox_.put(std::move(*message));
         while (outbox_.next_try() <= loop_.now())
             deliver(outbox_.take());
+        keep_memory();
         if (outbox_.empty() && has_ended_) return loop_.stop();
         timer_.arm(std::min(core_.next_deadline(), outbox_.next_try()));
+    }
+    // The directory is in memory, so no disk can hold up an alert. A failure costs an all-clear.
+    void keep_memory() {
+        std::string memory = core_.memory(loop_.now());
+        if (!memory_path_.empty() && memory != kept_ &&
+            runtime::replace_state_file(memory_path_, memory))
+            kept_ = std::move(memory);
     }
     void deliver(const Message& message) {
         subject_ = message.subject;
@@ -107,6 +130,8 @@ class Sender {
     }
 
     std::vector<std::string> words_;
+    std::string memory_path_ = memory_path(words_);
+    std::string kept_;
     config::Redaction redacted_;
     MessageCore core_;
     Outbox outbox_;

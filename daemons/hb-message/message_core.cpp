@@ -177,6 +177,8 @@ void MessageCore::take_problems(const Told& told) {
     for (const auto& known : alerts_)
         if (!has_view_ && !known.second.told.empty()) fresh.insert(known);
     replace_alerts(std::move(fresh), told);
+    problems_time_ = told.story.time;
+    recalled_end_ = has_view_ ? std::min(recalled_end_, told.now + kRecheck) : kForever;
     if (reader_ != Reader::kMonitor) return;
     drop(kState);
     if (health() == sent_health_) return;
@@ -191,6 +193,7 @@ void MessageCore::replace_alerts(std::map<std::string, Alert> fresh, const Told&
         alert.since = told.now;
         const auto known = before.extract(key);
         alert.owes_end = known.empty() ? drop("end of " + key) : known.mapped().owes_end;
+        if (recalled_.erase(key) > 0) alert.owes_end = true;
         if (known.empty()) continue;
         const Alert& was = known.mapped();
         alert.told = was.told;
@@ -210,6 +213,22 @@ void MessageCore::replace_alerts(std::map<std::string, Alert> fresh, const Told&
         add("end of " + key, story);
     }
     ends_told_.clear();
+}
+
+std::string MessageCore::memory(MonoTime now) const {
+    if (reader_ == Reader::kMonitor) return {};  // each process tells it the state anew
+    Json all = recalled_;
+    for (const auto& [key, alert] : alerts_)
+        if (alert.owes_end || (!alert.told.empty() && now >= alert.since + kLasting))
+            all[key] = alert.told.empty() ? alert.text : alert.told;
+    return all.empty() ? "" : all.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+void MessageCore::recall(std::string_view memory) {
+    const Json all = Json::parse(memory, nullptr, false);
+    if (!all.is_object()) return;
+    for (const auto& [key, text] : all.items())
+        if (text.is_string()) recalled_[key] = plain_text(text.get<std::string>(), kLineBytes);
 }
 
 std::string MessageCore::shown(const std::string& group) const {
@@ -271,7 +290,7 @@ MonoTime MessageCore::pause_ends() const {
 }
 
 MonoTime MessageCore::next_deadline() const {
-    MonoTime first = kForever;
+    MonoTime first = recalled_.empty() ? kForever : recalled_end_;
     const auto consider = [&](const Story& story) {
         first = std::min(first, is_worse(story) ? story.from : std::max(story.from, pause_ends()));
     };
@@ -314,6 +333,9 @@ void MessageCore::note_as_told(const std::string& trouble, MonoTime now) {
 std::optional<Message> MessageCore::due(MonoTime now) {
     if (!sent_.empty() && now - sent_.back() >= kForget) sent_.clear();
     std::erase_if(repeats_, [&](const auto& each) { return now - each.second.last >= kForget; });
+    if (now >= recalled_end_)
+        for (const auto& [key, text] : std::exchange(recalled_, {}))
+            add("end of " + key, {problems_time_, "resolved: " + text, 1, now});
     if (now < next_deadline()) return std::nullopt;
     return write(now);
 }

@@ -45,6 +45,7 @@ class MessageCore {
     static constexpr Duration kStill = 5min;    // a problem, by the other nodes
     static constexpr Duration kPause = 10min;   // between summaries
     static constexpr Duration kForget = 60min;  // without news: the next ones go out at once again
+    static constexpr Duration kRecheck = 1min;  // after a start, for a problem to show again
     static constexpr std::size_t kAtOnce = 3;
 
     explicit MessageCore(Reader reader = Reader::kPerson) : reader_(reader) {}
@@ -56,6 +57,9 @@ class MessageCore {
     [[nodiscard]] std::optional<Message> last(MonoTime now);
     // A failed delivery is a problem itself, whose alert would displace the message that waits.
     void see_delivery(bool has_arrived, MonoTime now);
+    // The alerts that await their all-clear, for the next process. Empty: there are none.
+    [[nodiscard]] std::string memory(MonoTime now) const;
+    void recall(std::string_view memory);  // what cannot be understood is passed over
 
   private:
     struct Story {
@@ -112,6 +116,10 @@ class MessageCore {
     std::map<std::string, std::string> labels_;  // of all groups
     std::vector<std::string> unknown_;           // the first groups that may or may not be served
     std::map<std::string, Alert> alerts_;
+    // The texts of an earlier process's alerts that have not shown again. They end at that time.
+    std::map<std::string, std::string> recalled_;
+    MonoTime recalled_end_ = kForever;
+    std::string problems_time_;
     std::set<std::string> ends_told_;  // outages whose end the group's own event tells
     std::vector<Listed> problems_;     // the first ones, with which each message ends
     // The troubles that the newest summary, or an alert since then, has reported as present.

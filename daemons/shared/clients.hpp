@@ -51,8 +51,8 @@ struct RespawnClient {
 [[nodiscard]] std::vector<std::string> client_environment(const Options& options,
                                                           const config::Loaded& loaded);
 
-// Gives the hb-role behind that client a directory of its user in the run directory, which outlives
-// the suite but not a reboot. Without one, hb-role remembers nothing.
+// Gives the hb-role or hb-message behind that client a directory of its user in the run directory,
+// which outlives the suite but not a reboot. Without one, they remember nothing.
 void give_role_memory(const std::string& run_dir, runtime::ChildSpec& client);
 
 }  // namespace hb::master

@@ -12,7 +12,7 @@
 
 namespace hb::skeleton {
 
-// Names the directory in which hb-role remembers what it has told its scripts.
+// Names the directory in which hb-role and hb-message remember what they have told.
 inline constexpr char kRoleMemoryVariable[] = "HA_SUITE_ROLE_MEMORY";
 
 struct PrivateLines {

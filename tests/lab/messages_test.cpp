@@ -142,6 +142,30 @@ TEST_F(Messages, of_a_takeover_reach_a_webhook) {
     EXPECT_THAT(message, HasSubstr(R"("health":"at risk")"));
 }
 
+TEST_F(Messages, that_await_their_end_are_remembered_through_a_restart) {
+    prepare_cluster(told_by({"/media/libexec/hb-message webhook http://127.0.0.1:8000/"}));
+    node(1).write_file("/run/hook.py", kHook);
+    node(1).spawn({"/usr/bin/python3", "/run/hook.py"}, "hook");
+    cluster().wait("the webhook listens", [&] { return node(1).has_file("/run/listens"); });
+    start_and_wait();
+    const auto is_kept = [&] {
+        return node(1).run({"sh", "-c", "grep -q node-dead /run/ha-suite/*/alerts-*"}).exit_code ==
+               0;
+    };
+    node(2).power_off();
+    wait_problem(1, "node-dead");
+    EXPECT_TRUE(stays([&] { return has_problem(1, "node-dead"); }, 12s));  // so that it has lasted
+    EXPECT_EQ(cluster().stop(1), 0);
+    EXPECT_TRUE(is_kept());
+    node(1).write_file("/run/message", "");
+    cluster().start(1);
+    wait_problem(1, "node-dead");
+    cluster().boot(2);
+    cluster().wait("the end is told",
+                   [&] { return node(1).read_file("/run/message").contains("resolved"); });
+    EXPECT_FALSE(is_kept());
+}
+
 TEST_F(Messages, of_a_takeover_come_by_mail) {
     prepare_cluster(told_by({"/media/libexec/hb-message mail ops@example.org"}));
     if (!node(1).has_file("/usr/sbin/exim4"))

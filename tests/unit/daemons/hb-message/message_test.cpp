@@ -44,6 +44,32 @@ const std::string kReason = told(R"("event":"group-reason","group":"g","label":"
                                  R"("state":"stopped","reason":"address held")");
 const std::string kNoProblem = told(R"("event":"problems","problems":[])");
 
+TEST(MessageCore, TheAllClearOutlivesARestart) {
+    MessageCore first;
+    first.take(kBlocked, kBegin);
+    EXPECT_EQ(first.memory(kBegin + 1s), "") << "nobody has been told";
+    ASSERT_TRUE(first.due(kBegin + 10s));
+    const MonoTime start = kBegin + 1h;
+    for (const bool shows_again : {false, true}) {
+        MessageCore next;
+        next.recall("damaged");
+        next.recall(first.memory(start));
+        next.take(kNoProblem, start);
+        EXPECT_FALSE(next.due(start + 30s)) << "the problem may not have been found yet";
+        EXPECT_EQ(next.memory(start + 30s), first.memory(start));
+        if (shows_again) {
+            next.take(kBlocked, start + 30s);
+            EXPECT_EQ(next.due(start + 2min).value().health, Health::kOutage);
+            next.take(kNoProblem, start + 2min);
+        }
+        const MonoTime end = next.next_deadline();
+        ASSERT_NE(end, kForever);
+        EXPECT_EQ(next.due(end).value().health, Health::kGood);
+        EXPECT_EQ(next.memory(end), "");
+        EXPECT_EQ(next.next_deadline(), kForever);
+    }
+}
+
 TEST(MessageCore, ATakeoverIsOneMessage) {
     MessageCore core;
     core.take(kDead, kBegin);

@@ -36,6 +36,18 @@ void ask_for_group(Cluster& cluster, NodeId node, ipc::RequestKind kind,
                  target);
 }
 
+// The admin thinks again while the move is being prepared.
+void take_move_back(Cluster& cluster) {
+    const SimData& data = cluster.data().front();
+    const std::string token = data.copy(kPrimaryNode).token;
+    ask_for_group(cluster, kPrimaryNode, ipc::RequestKind::kMove, kReplicaNode);
+    pass(cluster, 2);
+    ask_for_group(cluster, kPrimaryNode, ipc::RequestKind::kMove, kPrimaryNode);
+    pass(cluster, 4);
+    if (data.copy(kPrimaryNode).token != token || data.killed_work() == 0)
+        cluster.violated("D29 slow work lies outside the outage", "the move was not taken back");
+}
+
 }  // namespace
 
 Profile data_recovery_is_long() {
@@ -56,6 +68,7 @@ Profile data_recovery_is_long() {
 Profile data_checkpoint_is_long() {
     return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
         const Duration work = make_large(cluster, 4min);  // a preparation has a limit
+        if (cluster.world().prng().chance(500)) take_move_back(cluster);
         const std::size_t way = cluster.world().prng().index(3);
         if (way == 0) ask_for_group(cluster, kReplicaNode, ipc::RequestKind::kMove, kReplicaNode);
         if (way == 1) ask_for_group(cluster, kPrimaryNode, ipc::RequestKind::kStandby);

@@ -132,6 +132,13 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
     outbox_.answer(r, true, std::move(text));
 }
 
+// D29: what this node was about to hand over for its standby stays here.
+void AdminWishes::end_standby() {
+    for (const auto& [name, g] : known_.groups)
+        if (g.status().awaits_preparation && (known_.standby || g.wishes.move_away))
+            wishes_[g] = {.wanted = true};
+}
+
 // ---- takeover and moves
 
 bool AdminWishes::is_in_view(const ipc::AdminRequest& r) {
@@ -150,7 +157,8 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
     Count n;
     std::string refusal;
     for (const auto& [name, g] : known_.groups) {
-        if (g.is_ours() || !known_.in_scope(g, r)) continue;
+        // D29: a stop that is only being prepared can be taken back.
+        if ((g.is_ours() && !g.status().awaits_preparation) || !known_.in_scope(g, r)) continue;
         if (g.maintenance.on) {
             n.maintained++;
         } else if (const std::string why = refusal_of(known_.s.self, g); !why.empty()) {
@@ -269,7 +277,8 @@ void AdminWishes::drop_takeover(const Group& g, MonoTime now) {
     Conditions own = conditions_.to_report(g);
     if (g.copies.third_copies.contains(known_.s.self)) own.remove(ConditionKind::kNoData);
     const bool is_done = (g.row() && g.row()->owner == known_.s.self) ||
-                         g.state() == GroupState::kRunning || own.forbid();
+                         (g.state() == GroupState::kRunning && !g.status().awaits_preparation) ||
+                         own.forbid();
     if (!is_done && now - *w.wanted_since < patience()) return;
     w.wanted = false;
     w.wanted_since.reset();

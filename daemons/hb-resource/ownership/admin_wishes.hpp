@@ -21,6 +21,7 @@ class AdminWishes {
         : known_(known), outbox_(outbox), contact_(contact), conditions_(conditions) {}
 
     void standby(const ipc::AdminRequest& r);
+    void end_standby();
     void takeover(const ipc::AdminRequest& r, MonoTime now);
     void move(const ipc::AdminRequest& r, MonoTime now);
     void move_back(const ipc::AdminRequest& r, MonoTime now);

@@ -127,6 +127,7 @@ void Impl::end_standby(const ipc::AdminRequest& r) {
     if (r.dry_run) return;
     outbox.before_publish(ipc::Store{StateFile::kStandby, ""});
     orders.persist_standby(false);
+    wishes.end_standby();
     known.standby = false;
 }
 

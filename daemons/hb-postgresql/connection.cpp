@@ -152,4 +152,21 @@ bool Connection::streams(const std::string& command) {
     fail_with(PQerrorMessage(handle_.get()));
 }
 
+void Connection::confirm(std::uint64_t position, Milliseconds longest_wait) {
+    if (PQresultStatus(next_answer(Deadline(limit_)).get()) != PGRES_COPY_BOTH)
+        fail_with(PQerrorMessage(handle_.get()));
+    std::string update = "r";
+    for (int field = 0; field < 3; ++field)  // written, flushed and applied
+        for (unsigned shift = 64; shift > 0; shift -= 8)
+            update += static_cast<char>(position >> (shift - 8));
+    update.append(9, '\0');  // no time, and no answer is wanted
+    if (PQputCopyData(handle_.get(), update.data(), static_cast<int>(update.size())) != 1 ||
+        PQflush(handle_.get()) != 0)
+        fail_with(PQerrorMessage(handle_.get()));
+    if (!Deadline(longest_wait).await(PQsocket(handle_.get()), POLLIN)) return;
+    if (PQconsumeInput(handle_.get()) == 0) fail_with(PQerrorMessage(handle_.get()));
+    for (char* message = nullptr; PQgetCopyData(handle_.get(), &message, 1) > 0;)
+        PQfreemem(message);
+}
+
 }  // namespace hb::postgresql

@@ -3,6 +3,7 @@
 
 #include <libpq-fe.h>
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -38,6 +39,9 @@ class Connection {
 
     // Sends START_REPLICATION. Returns false if the server no longer has that WAL.
     [[nodiscard]] bool streams(const std::string& command);
+    // After START_REPLICATION was sent: tells the server that the WAL up to there is safe, and
+    // waits for more WAL, which is thrown away.
+    void confirm(std::uint64_t position, Milliseconds longest_wait);
 
     void set_limit(Milliseconds limit) { limit_ = limit; }
     [[nodiscard]] int major_version() const { return PQserverVersion(handle_.get()) / 10000; }

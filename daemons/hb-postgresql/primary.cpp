@@ -13,6 +13,7 @@
 #include "daemons/hb-postgresql/roles.hpp"
 #include "daemons/hb-postgresql/shortfall.hpp"
 #include "daemons/hb-postgresql/slots.hpp"
+#include "daemons/hb-postgresql/stand_in.hpp"
 #include "daemons/hb-postgresql/upkeep.hpp"
 
 namespace hb::postgresql {
@@ -62,21 +63,51 @@ void await_standby_name(Connection& session, const Instance& instance, const std
         session.ask("SELECT pg_terminate_backend(pid)" + others);
 }
 
+bool waits_for_replica(const Connection& writer, Connection& session) {
+    return !session
+                .ask(
+                    fmt::format("SELECT FROM pg_stat_get_activity({}) WHERE wait_event = 'SyncRep'",
+                                writer.backend()))
+                .empty();
+}
+
 // Commits begin to wait only when the checkpointer has read the reload, and no view shows that.
 void see_commit_wait(const Server& server, Connection& session) {
     end_other_probes(session);
     auto writer = connect_patiently(server, kProbeName);
-    const auto is_waiting = fmt::format(
-        "SELECT 1 FROM pg_stat_get_activity({}) WHERE wait_event = 'SyncRep'", writer.backend());
     wait_until(kUnlimited, [&] {
         writer.send(kProbeWrite);
         // A quick replica leaves less than a millisecond to see the wait.
         while (!writer.has_answer())
-            if (!session.ask(is_waiting).empty()) return true;
+            if (waits_for_replica(writer, session)) return true;
         writer.answer();
         return false;
     });
     if (!wait_until(30ms, [&] { return writer.has_answer(); })) end_other_probes(session);
+}
+
+// The test write passes together with the commits that were waiting.
+void see_commit_pass(const Instance& instance, Connection& session, const Part& alone) {
+    std::optional<Connection> other;
+    const auto is_held_up = [&] {
+        try {
+            if (!other) other.emplace(Server(instance).connect(5s));
+            return waits_for_replica(session, *other);
+        } catch (const Failure&) {
+            other.reset();  // clients that wait may have all connections
+            return false;
+        }
+    };
+    for (bool has_stood_in = true; std::exchange(has_stood_in, false);) {
+        session.send(kProbeWrite);
+        while (!wait_until(200ms, [&] { return session.has_answer(); }))
+            if (is_held_up()) {
+                stand_in_for_replica(instance, *other, alone);
+                has_stood_in = true;
+            }
+        session.answer();
+        if (!session.warning().empty()) fail("the test write was cancelled");
+    }
 }
 
 Part primary_part(const std::string& token, const std::string& name) {
@@ -244,7 +275,7 @@ void wait_for_replica(const Instance& instance, const std::string& name,
     await_standby_name(session, instance, part.waits_for);
     end_sessions_of_strangers(session, instance);
     if (part.waits_for.empty()) {
-        commit_probe(session);  // it passes together with the commits that were waiting
+        see_commit_pass(instance, session, part);
         return;
     }
     see_commit_wait(server, session);

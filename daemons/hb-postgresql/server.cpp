@@ -429,21 +429,21 @@ void Server::recover_alone() const {
     write_text(instance_.data / "standby.signal", "");
 }
 
-Connection Server::connect(Milliseconds limit, const std::string& name,
-                           const std::string& database) const {
+Connection Server::connect(Milliseconds limit, const std::string& name, const std::string& database,
+                           const Settings& more) const {
     const auto running = require_running();
     if (running.socket_directory.empty()) fail("the local server has no Unix socket");
     const bool is_abstract = running.socket_directory.starts_with('@');
     const auto connect_to = [&](const std::string& wanted) {
-        return Connection(
-            Settings{{"host", is_abstract ? running.socket_directory
+        Settings all{{"host", is_abstract ? running.socket_directory
                                           : (instance_.data / running.socket_directory).string()},
                      {"port", running.port},
                      {"user", instance_.user},
                      {"dbname", wanted},
                      {"application_name", name},
-                     {"options", kSessionOptions}},
-            "the local server", limit);
+                     {"options", kSessionOptions}};
+        all.insert(more.begin(), more.end());
+        return Connection(all, "the local server", limit);
     };
     try {
         return connect_to(database);

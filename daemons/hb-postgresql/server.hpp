@@ -82,7 +82,8 @@ class Server {
 
     // While the database postgres is missing, template1 takes its place.
     [[nodiscard]] Connection connect(Milliseconds limit, const std::string& name = "ha-suite",
-                                     const std::string& database = "postgres") const;
+                                     const std::string& database = "postgres",
+                                     const Settings& more = {}) const;
     // Throws, with the reason from the log, if the server has ended.
     PidFile require_running() const;
     // The server's last error, and the name of its log.

@@ -13,6 +13,7 @@
 #include "daemons/hb-postgresql/server_proof.hpp"
 #include "daemons/hb-postgresql/shortfall.hpp"
 #include "daemons/hb-postgresql/stamp.hpp"
+#include "daemons/hb-postgresql/stand_in.hpp"
 #include "daemons/hb-postgresql/strays.hpp"
 #include "daemons/hb-postgresql/upkeep.hpp"
 #include "daemons/hb-postgresql/volume.hpp"
@@ -66,7 +67,7 @@ bool has_user_files(const Instance& instance) {
 }
 
 std::optional<Lsn> confirmed_position(Connection& session, const ServerView& view) {
-    if (view.standby_names.empty())
+    if (view.standby_names.empty() || view.standby_names == standby_names(kStandIn))
         return parse_lsn(session.value("SELECT pg_current_wal_flush_lsn()"));
     for (const auto& replica : view.replicas)
         if (standby_names(replica[0]) == view.standby_names) return parse_lsn(replica[1]);

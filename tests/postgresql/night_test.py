@@ -3,6 +3,7 @@
 
     night_test.py PROGRAM [CASE]...
 """
+import fcntl
 import os
 import signal
 import socket
@@ -179,6 +180,32 @@ def a_preparation_leaves_little_for_the_stop():
     assert int(a.sql("select redo_lsn - '0/0' from pg_control_checkpoint()")) >= written
     until(lambda: offset_of(b, 'pg_last_wal_replay_lsn') >= written)
     b.refuses('prepare')
+
+
+@case
+def a_busy_checkpointer_does_not_keep_the_primary_from_going_alone():
+    pair()
+    a.sql('checkpoint', 'create table held with (autovacuum_enabled = off) as select 1', 'insert into held values (2)')
+    b.do('stop')
+    commit = a.waiting_commit('insert into t values (2)')
+    # The kernel holds up a writer that opens a file with a lease, and tells the holder.
+    signal.signal(signal.SIGIO, signal.SIG_IGN)
+    with open(a.file(a.sql("select pg_relation_filepath('held')"))) as held:
+        fcntl.fcntl(held, fcntl.F_SETLEASE, fcntl.F_RDLCK)
+        checkpoint = a.client('checkpoint')
+        until(lambda: fcntl.fcntl(held, fcntl.F_GETLEASE) == fcntl.F_UNLCK)
+        going_alone = a.begin('wait', 'none')
+        same((commit.communicate()[0], commit.returncode), ('', 0))
+        a.sql('insert into t values (3)')
+        a.shows(waits='none', blocked=None)
+        same(checkpoint.poll(), None)
+    checkpoint.communicate()
+    same((going_alone.communicate()[0], going_alone.returncode), ('', 0))
+    same(a.sql('show synchronous_standby_names', 'select count(*) from pg_stat_replication').split(), ['0'])
+    a.do('wait', 'b_t1')
+    later = a.waiting_commit('insert into t values (4)')
+    b.do('follow', a.address, 'b_t1')
+    same((later.communicate()[0], later.returncode), ('', 0))
 
 
 @case

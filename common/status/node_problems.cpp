@@ -105,14 +105,24 @@ class NodeSearch {
             .allow(kStepTime, n + " is joining");
     }
 
+    // A node that is being stopped reports a standby until its groups are gone, which a database
+    // may delay for minutes (D29).
+    [[nodiscard]] bool hands_data_over() const {
+        return std::ranges::any_of(status_.data, [this](const DataSummary& data) {
+            const CopySummary* const primary = data.primary();
+            return primary != nullptr && primary->node == id_ && primary->report->is_leaving;
+        });
+    }
+
     void look_at_willingness() {
         const std::string& n = node_.name;
-        if (node_.standby || node_.leaving)
+        const bool is_leaving = node_.leaving || (node_.standby && hands_data_over());
+        if (node_.standby || is_leaving)
             out_.add(
                 "node-standby",
                 fmt::format("{} is {}, so it will not take over any group", n,
-                            node_.leaving ? "being stopped" : "on standby"),
-                node_.leaving
+                            is_leaving ? "being stopped" : "on standby"),
+                is_leaving
                     ? fmt::format(
                           "to start ha-suite again later, run 'systemctl start ha-suite' on {}", n)
                     : "run " + command_for(status_, id_, "active"));

@@ -57,6 +57,18 @@ Failover failover_to(Takeover best, const ClusterStatus& status, const GroupSumm
     return has_doubt ? Failover::kDoubtful : Failover::kAutomatic;
 }
 
+// A group that starts or stops has a finding of its own.
+void add_long_work(const ClusterStatus& status, const GroupSummary& group,
+                   std::vector<std::string>& steps) {
+    if (group.state != GroupState::kRunning) return;
+    for (const DataSummary& data : status.data)
+        for (const CopySummary& copy : data.copies)
+            if (data.group == group.name && copy.node == group.owner && copy.report &&
+                !copy.report->work.phase.empty())
+                steps.push_back(fmt::format("the database of {} is at the {}", group.shown(),
+                                            describe(copy.report->work)));
+}
+
 }  // namespace
 
 const char* to_string(Takeover answer) {
@@ -101,6 +113,7 @@ Verdict judge(const ClusterStatus& status, Problems findings) {
     for (const GroupSummary& group : status.groups) {
         GroupVerdict& one = verdict.groups.at(group.name);
         one.serving = serving_of(group, !one.outage.empty(), verdict.sees_cluster);
+        add_long_work(status, group, verdict.in_progress);
         Takeover best = Takeover::kNo;
         for (std::size_t r = 0; r < status.nodes.size(); ++r) {
             if (node_id(r) == group.owner) continue;

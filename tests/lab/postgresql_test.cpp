@@ -216,8 +216,7 @@ TEST_F(Postgresql, a_risky_failover_needs_no_admin) {
 
 TEST_F(Postgresql, a_primary_that_needs_two_copies_never_acknowledges_alone) {
     run(Arbiter::kWitness, "::copies=2");
-    EXPECT_THAT(hactl(2, {"data", "rebuild", "db", "--dry-run"}),
-                HasSubstr("writes will be blocked"));
+    EXPECT_THAT(hactl(2, {"data", "rebuild", "--dry-run"}), HasSubstr("writes will be blocked"));
     node(2).power_off();
     db().wait_complaint(1, "writes to db are blocked while the primary waits for node2");
     expect_no_writes();

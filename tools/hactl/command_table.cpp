@@ -329,7 +329,9 @@ std::vector<Command> data_commands() {
          kAnyone,
          {{"--delete-first", &Options::deletes_first,
            "delete the old copy first, because two copies do not fit on the disk"},
-          group,
+          {"group", &Options::group,
+           "the group that contains the replicated data; needed if there are several, or with "
+           "--yes"},
           yes,
           show_loss,
           node}},

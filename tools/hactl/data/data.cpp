@@ -31,6 +31,15 @@ std::optional<ipc::AdminRequest> change_data(const Session& session, const Clust
     return request;
 }
 
+// A driver does not know the name of its group, so its remedies name none.
+GroupName only_group_with_data(const ClusterStatus& status) {
+    if (status.data.empty()) refuse("no group has replicated data");
+    const GroupName& first = status.data.front().group;
+    if (std::ranges::any_of(status.data, [&](const DataSummary& d) { return d.group != first; }))
+        fail(ExitCode::kUsage, "specify one of the groups that 'hactl data' shows");
+    return first;
+}
+
 void wait_for_force(const Session& session, const ClusterStatus& before,
                     const ipc::AdminRequest& request) {
     std::string missing =
@@ -134,8 +143,12 @@ ExitCode run_data(const Session& session) {
 
 ExitCode run_data_rebuild(const Session& session) {
     using enum ipc::RequestKind;
-    if (change_data(session, session.status(),
-                    session.deletes_first ? kDataRebuildInPlace : kDataRebuild,
+    // An empty variable in a script must not choose a group.
+    if (session.group.empty() && session.is_sure) fail(ExitCode::kUsage, "--yes needs a group");
+    const ClusterStatus status = session.status();
+    Session about_one = session;
+    if (session.group.empty()) about_one.group = only_group_with_data(status);
+    if (change_data(about_one, status, session.deletes_first ? kDataRebuildInPlace : kDataRebuild,
                     Consent::kDataAtStake))
         fmt::print("The rebuild has begun; 'hactl data' shows its progress.\n");
     return ExitCode::kDone;

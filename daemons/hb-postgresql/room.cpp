@@ -10,14 +10,15 @@ namespace {
 
 constexpr std::uint64_t kAmpleRoom = std::uint64_t{10} << 30U;
 
+// After a copy, the link leads to a directory below the one that the admin has made.
 std::string way_out_for_wal(const Path& wal) {
+    std::error_code unknown;
+    const auto real = std::filesystem::weakly_canonical(wal, unknown);
     return fmt::format(
         "enlarge that volume. Or run 'hactl maintenance on', stop PostgreSQL there, move the WAL "
-        "to "
-        "a larger volume, make {} a link to it, and run 'hactl maintenance off'. Never delete "
-        "files "
-        "of the WAL",
-        wal.string());
+        "to a larger volume with 'mv -T {} NEW' and 'ln -sfn NEW {}', and run 'hactl maintenance "
+        "off'. Never delete files of the WAL",
+        (unknown ? wal : real).string(), wal.string());
 }
 
 std::string way_out_for_data(Room room, bool serves) {

@@ -5,6 +5,7 @@
 """
 import fcntl
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -116,8 +117,8 @@ def the_kept_wal_fits_its_volume_and_a_full_one_can_be_moved():
     until(lambda: a.sql('show wal_keep_size') == '4MB')
     fill(a, '/run/wal')
     a.client("select pg_logical_emit_message(true, 'x', repeat('x', 20000000))").communicate()
-    has(a.shows(role='stopped')['remedy'], '/srv/db/pg_wal')
-    a.sh('mv /run/wal/pg_wal /srv/wal; ln -sfn /srv/wal /srv/db/pg_wal; umount /run/wal')
+    commands = re.findall("'([^']*NEW[^']*)'", a.shows(role='stopped')['remedy'])
+    a.sh('; '.join([*commands, 'umount /run/wal']).replace('NEW', '/srv/wal'))
     a.do('promote', 't2', 'none')
     same((a.sql(ROWS), a.status().get('problem')), ('1', None))
 

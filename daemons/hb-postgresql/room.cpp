@@ -11,23 +11,26 @@ namespace {
 constexpr std::uint64_t kAmpleRoom = std::uint64_t{10} << 30U;
 
 // After a copy, the link leads to a directory below the one that the admin has made.
-std::string way_out_for_wal(const Path& wal) {
+std::string how_to_move(const Path& wal) {
     std::error_code unknown;
     const auto real = std::filesystem::weakly_canonical(wal, unknown);
     return fmt::format(
-        "enlarge that volume. Or run 'hactl maintenance on', stop PostgreSQL there, move the WAL "
-        "to a larger volume with 'mv -T {} NEW' and 'ln -sfn NEW {}', and run 'hactl maintenance "
-        "off'. Never delete files of the WAL",
+        "Or run 'hactl maintenance on', stop PostgreSQL there, move the WAL to another volume with "
+        "'mv -T {} NEW' and 'ln -sfn NEW {}', and run 'hactl maintenance off'. Never delete files "
+        "of the WAL",
         (unknown ? wal : real).string(), wal.string());
 }
 
-std::string way_out_for_data(Room room, bool serves) {
+// TRUNCATE is no way out, because it makes new files first.
+std::string way_out_for_data(const Path& wal, Room room, bool serves) {
     if (serves || room == Room::kLow)
-        return "enlarge that volume, or drop or truncate tables that you do not need. Never delete "
-               "files in the data directory";
-    // Its replay needs the room before it comes to the DROP TABLE.
-    return "enlarge that volume, or delete files outside the data directory. If the primary has "
-           "less data now, run 'hactl data rebuild --delete-first' for a smaller copy";
+        return "enlarge that volume, or drop tables that you do not need. Never delete files in "
+               "the data directory";
+    // A replay needs the room before it comes to the DROP TABLE.
+    return fmt::format(
+        "enlarge that volume, or delete files outside the data directory. {}If another node is the "
+        "primary and has less data now, run 'hactl data rebuild --delete-first' for a smaller copy",
+        room_on(wal) == Room::kNone ? how_to_move(wal) + ". " : "");
 }
 
 }  // namespace
@@ -62,7 +65,8 @@ RoomTrouble room_trouble(const Instance& instance, bool serves) {
     return {
         fmt::format("the disk holding {} {}: {} MB are free", place.string(),
                     room == Room::kNone ? "is full" : "is filling up", free_bytes(place) >> 20U),
-        is_of_wal ? way_out_for_wal(wal) : way_out_for_data(room, serves)};
+        is_of_wal ? "enlarge that volume. " + how_to_move(wal)
+                  : way_out_for_data(wal, room, serves)};
 }
 
 }  // namespace hb::postgresql

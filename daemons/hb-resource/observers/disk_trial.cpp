@@ -11,6 +11,8 @@ namespace hb::resource {
 namespace {
 
 constexpr unsigned kTestsPerWrite = 20;
+// Each test of a volume costs several writes to the journal of its file system.
+constexpr unsigned kTurnsPerIdleTest = 10;
 // The wait is added up from these steps, so that a pause of the whole host counts as only one.
 constexpr Duration kWaitStep = 500ms;
 
@@ -56,8 +58,7 @@ void DiskTrial::on_time() noexcept {
 }
 
 void DiskTrial::begin() {
-    if (is_volume_ && !plan_.doubted.contains(directory_) &&
-        tests_ % unsigned{TestPace::kIdleIntervals} != 0) {
+    if (is_volume_ && !plan_.doubted.contains(directory_) && tests_ % kTurnsPerIdleTest != 0) {
         ++tests_;
         return end(finding_);
     }

@@ -67,7 +67,8 @@ Profile data_recovery_is_long() {
 // The seed chooses among a move, a standby and a shutdown.
 Profile data_checkpoint_is_long() {
     return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
-        const Duration work = make_large(cluster, 4min);  // a preparation has a limit
+        // A preparation has a limit.
+        const Duration work = make_large(cluster, 20 * cluster.config().deadtime + 30s);
         if (cluster.world().prng().chance(500)) take_move_back(cluster);
         const std::size_t way = cluster.world().prng().index(3);
         if (way == 0) ask_for_group(cluster, kReplicaNode, ipc::RequestKind::kMove, kReplicaNode);

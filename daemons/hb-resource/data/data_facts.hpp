@@ -52,8 +52,8 @@ struct DataFacts {
     bool witness_counts = false;
     MonoTime address_answered = kNever;  // by another host, for an address of the group
     TestPace pace{};
-    bool host_is_doubted = false;    // H1
-    bool has_stepped_aside = false;  // H3, and no process of the group can run any more
+    bool host_is_doubted = false;          // H1
+    bool has_stepped_aside = false;        // H3, and no process of the group can run any more
     bool awaits_preparation = false;       // D29: a planned stop of the group does
     std::optional<NodeId> successor = {};  // D31: an admin wants the group there
 

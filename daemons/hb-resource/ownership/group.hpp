@@ -51,12 +51,12 @@ struct GroupStatus {
     // process published. It decides claims and repairs after a respawn (T1, section 8).
     GroupState before = GroupState::kUnknown;
     std::optional<MonoTime> running_since;
-    bool weak_evidence = false;      // the gate heard no other host before the start
-    bool incomplete = false;         // L9: the agents are still to start what was added
-    bool stop_waits = false;         // L9: until what was taken out of the group is gone
-    bool let_go_when_known = false;  // L5: after a pause, as soon as it is known what is here
+    bool weak_evidence = false;       // the gate heard no other host before the start
+    bool incomplete = false;          // L9: the agents are still to start what was added
+    bool stop_waits = false;          // L9: until what was taken out of the group is gone
+    bool let_go_when_known = false;   // L5: after a pause, as soon as it is known what is here
     bool awaits_preparation = false;  // D29: it would be stopping otherwise
-    bool hide_stopping = false;      // test only (L5 dropped)
+    bool hide_stopping = false;       // test only (L5 dropped)
 };
 
 class Group : public GroupData {

@@ -60,10 +60,10 @@ struct DriverAction {
         {};  // of kPromote; of the primary for kFollow and kRejoin; the state for kWatch
     std::string name = {};    // of the replica, for kPromote, kWait and kFollow
     bool is_drastic = false;  // `demote now`, `rejoin full`, `promote force`, `outdate force`
-    std::optional<Admission> admission = {};  // of kPromote and kWait
-    bool needs_tls = false;                   // of kFollow and kRejoin
-    std::vector<std::string> stamp = {};      // the arguments of kStamp
-    bool deletes_first = false;               // of kRejoin
+    std::optional<Admission> admission = {};    // of kPromote and kWait
+    bool needs_tls = false;                     // of kFollow and kRejoin
+    std::vector<std::string> stamp = {};        // the arguments of kStamp
+    bool deletes_first = false;                 // of kRejoin
     std::optional<DataPosition> required = {};  // of kPromote: the recovery has to reach it (D21)
     bool operator==(const DriverAction&) const = default;
 };

@@ -22,7 +22,7 @@ struct Options {
     bool force = false;
     unsigned timeout = 60;  // in seconds
     bool is_timeout_given = false;
-    std::string group;      // as people call it
+    std::string group;  // as people call it
     std::string node;
     std::string path;
     std::vector<std::string> names;  // of files or of hosts

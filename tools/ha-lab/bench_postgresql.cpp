@@ -35,8 +35,10 @@ constexpr Duration kCalmBeforeFault = 3s;
 constexpr Duration kWritesAfterFault = 1s;
 constexpr Duration kLoadBeforeFault = 10s;
 constexpr unsigned kPagesOfGigabyte = 131'072;
-// What a start leaves to be done is not rest.
-constexpr Duration kCalmBeforeIdle = 30s;
+// The first timed checkpoint still finishes what the start has left. Then one whole interval
+// between checkpoints is measured, so that no periodic work is missed.
+constexpr std::chrono::minutes kIdleTime{5};
+constexpr Duration kCalmBeforeIdle = kIdleTime + 30s;
 
 enum class DatabaseEvent : std::uint8_t { kPrimaryDies, kReplicaDies, kPlannedMove, kBackendDies };
 enum class DatabaseSize : std::uint8_t { kSmallInMemory, kIdleOnDisk, kLargeOnDisk, kChangedPages };
@@ -499,13 +501,13 @@ void compare_throughput(BenchTable& table) {
     table.keep(std::move(row));
 }
 
-// Both pairs rest at the same time, so whatever else the machine does weighs on both. A run is a
-// minute.
+// Both pairs rest at the same time, so whatever else the machine does weighs on both.
 void compare_idle(BenchTable& table) {
     Comparison cpu{.name = "idle database: CPU time",
                    .unit = "ms per minute on both nodes",
                    .other = "a release",
                    .how_to_get_other = "--beside"};
+    cpu.ours.runs.is_single = true;
     Comparison writes = cpu;
     writes.name = "idle database: disk writes";
     writes.unit = "writes per minute on both nodes";
@@ -518,33 +520,32 @@ void compare_idle(BenchTable& table) {
         for (Comparison* row : {&cpu, &writes}) {
             row->other = release->programs;
             row->promised_ratio = is_yardstick ? 0.2 : 0;
-            row->theirs = Comparison::Side{};
+            row->theirs = row->ours;
         }
     }
     const auto values_of = [](Comparison& row, std::size_t pair) -> std::vector<double>& {
         return (pair == 0 ? row.ours : *row.theirs).runs.values;
     };
-    std::vector<std::unique_ptr<SuiteDatabase>> pairs;
     cpu.ours.runs.name = "idle database";
     table.repeat({&cpu.ours.runs, &writes.ours.runs}, [&] {
-        if (pairs.empty()) {
-            for (const LabOptions& lab : labs)
-                pairs.emplace_back(std::make_unique<SuiteDatabase>(lab, DatabaseSize::kIdleOnDisk))
-                    ->come_to_rest();
-            std::this_thread::sleep_for(kCalmBeforeIdle);
-        }
+        std::vector<std::unique_ptr<SuiteDatabase>> pairs;
+        pairs.reserve(labs.size());
+        for (const LabOptions& lab : labs)
+            pairs.emplace_back(std::make_unique<SuiteDatabase>(lab, DatabaseSize::kIdleOnDisk))
+                ->come_to_rest();
+        std::this_thread::sleep_for(kCalmBeforeIdle);
         std::vector<std::pair<double, double>> before;
         before.reserve(pairs.size());
         for (const auto& pair : pairs)
             before.emplace_back(pair->cpu_ms(), pair->disk_writes());
-        std::this_thread::sleep_for(1min);
+        std::this_thread::sleep_for(kIdleTime);
         for (std::size_t n = 0; n < pairs.size(); ++n) {
             const double used = pairs[n]->cpu_ms() - before[n].first;
             const double written = pairs[n]->disk_writes() - before[n].second;
             // A pair whose server has stopped is cheap, and must not count.
             if (!pairs[n]->is_whole()) throw LabError("an idle pair has lost a copy");
-            values_of(cpu, n).push_back(used);
-            values_of(writes, n).push_back(written);
+            values_of(cpu, n).push_back(used / kIdleTime.count());
+            values_of(writes, n).push_back(written / kIdleTime.count());
         }
     });
     for (Comparison* row : {&cpu, &writes})

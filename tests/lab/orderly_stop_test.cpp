@@ -20,8 +20,9 @@ TEST_F(OrderlyStop, of_all_leaves_the_address_nowhere) {
     EXPECT_EQ(cluster().stop(2), 0);
     EXPECT_EQ(cluster().stop(1), 0);
     EXPECT_TRUE(lab().addresses().holders(kVip).empty());
-    EXPECT_FALSE(cluster().has_processes(1));
-    EXPECT_FALSE(cluster().has_processes(2));
+    // hb-master does not wait for the helpers that it has killed, because a disk may hold them.
+    cluster().wait("no process is left",
+                   [&] { return !cluster().has_processes(1) && !cluster().has_processes(2); });
     start_cluster();
 }
 

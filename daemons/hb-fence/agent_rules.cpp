@@ -12,7 +12,7 @@ namespace hb::fence {
 namespace {
 
 constexpr int kExitOff = 2;
-constexpr std::size_t kMostComplaint = 120;
+constexpr std::size_t kMostComplaint = 300;
 
 bool says_off(const std::string& line) {
     return line == "Status: OFF";
@@ -72,17 +72,17 @@ Result<std::string> outlet_of(std::string_view node, const std::vector<std::stri
 
 std::string complaint(const runtime::ExitStatus& status, const std::vector<std::string>& lines) {
     if (status.timed_out) return "no answer within fence_timeout";
-    std::string_view last;
-    bool is_error = false;
-    for (const std::string& line : lines) {
-        const bool error = line.find(" ERROR: ") != std::string::npos ||
-                           line.find(" CRITICAL: ") != std::string::npos;
-        if (line.empty() || (is_error && !error)) continue;
-        last = without_prefix(line);
-        is_error = error;
-    }
-    if (last.empty()) return status.to_string();
-    return std::string(last.substr(0, kMostComplaint));
+    // The first error is the cause. An agent of Debian ends with the advice to read its usage.
+    const auto is_error = [](const std::string& line) {
+        return line.contains(" ERROR: ") || line.contains(" CRITICAL: ");
+    };
+    const auto has_text = [](const std::string& line) { return !without_prefix(line).empty(); };
+    for (const std::string& line : lines)
+        if (is_error(line) && has_text(line))
+            return std::string(without_prefix(line).substr(0, kMostComplaint));
+    const auto last = std::ranges::find_if(lines.rbegin(), lines.rend(), has_text);
+    if (last == lines.rend()) return status.to_string();
+    return std::string(without_prefix(*last).substr(0, kMostComplaint));
 }
 
 std::string without_secrets(std::string_view line, const config::FenceDevice& device) {

@@ -28,7 +28,7 @@ namespace hb::fence {
 [[nodiscard]] Result<std::string> outlet_of(std::string_view node,
                                             const std::vector<std::string>& lines);
 
-// What went wrong, in a sentence: its last error, without time and level; else how it ended.
+// What went wrong, in a sentence: its first error, without time and level; else how it ended.
 [[nodiscard]] std::string complaint(const runtime::ExitStatus& status,
                                     const std::vector<std::string>& lines);
 

@@ -45,7 +45,10 @@ TEST(AgentRules, off_is_what_the_status_says_in_words_and_by_its_code) {
     EXPECT_EQ(of(AgentAction::kOff, {.code = 0}, {"Success: Powered OFF"}), Outcome::kDone);
 }
 
-TEST(AgentRules, the_complaint_is_the_last_error) {
+TEST(AgentRules, the_complaint_is_the_first_error) {
+    EXPECT_EQ(complaint({.code = 1}, {"2026-11-27 06:40:56,992 ERROR: Failed: no such plug", "",
+                                      "2026-11-27 06:40:56,993 ERROR: Please use '-h' for usage"}),
+              "Failed: no such plug");
     EXPECT_EQ(
         complaint({.code = 1}, {"  from pipes import quote",
                                 "2026-11-27 06:40:56,992 ERROR: Connection timed out", "", ""}),

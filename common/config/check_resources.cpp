@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <string_view>
 #include <tuple>
@@ -16,6 +15,7 @@
 #include "common/config/built_in.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/shared_disks.hpp"
 #include "common/config/suggest.hpp"
 
 namespace hb::config {
@@ -47,7 +47,6 @@ bool provides(const Resource& resource, const IpAddress& address) {
 // ---- what several groups want
 
 constexpr std::string_view kUnit = ".service";
-constexpr std::array<std::string_view, 3> kOfManyHosts = {"gfs2", "ocfs2", "gfs"};
 
 // What two groups would have in common, and whether it is a disk.
 struct Thing {
@@ -56,20 +55,12 @@ struct Thing {
     auto operator<=>(const Thing&) const = default;
 };
 
-std::optional<Thing> disk_of(const Resource& resource) {
-    const Parameters given = built_in_arguments(*find_built_in(resource.type), resource.args).given;
-    const std::string& device = value_of(given, "device");
-    const bool is_disk = device.starts_with("/dev/") ||
-                         (device.find('=') != std::string::npos && !device.starts_with('/'));
-    if (!is_disk ||
-        std::ranges::find(kOfManyHosts, value_of(given, "fstype")) != kOfManyHosts.end())
-        return std::nullopt;
-    return Thing{device, true};
-}
-
 // Nothing: several groups may have it, or what they share is looked at elsewhere.
 std::optional<Thing> thing_of(const Resource& resource) {
-    if (resource.type == "Filesystem") return disk_of(resource);
+    if (resource.type == "Filesystem") {
+        const std::optional<std::string> disk = exclusive_disk_of(resource);
+        return disk ? std::optional(Thing{*disk, true}) : std::nullopt;
+    }
     const bool is_container = resource.type == kContainerType || resource.type == kComposeType;
     if (is_address_type(resource.type) || is_replicated(resource) ||
         (find_built_in(resource.type) != nullptr && !is_container))
@@ -97,11 +88,6 @@ std::map<Thing, Uses> shared_things(const Settings& settings) {
 }
 
 }  // namespace
-
-std::optional<std::string> exclusive_disk_of(const Resource& resource) {
-    const std::optional<Thing> thing = thing_of(resource);
-    return thing && thing->is_disk ? std::optional(thing->name) : std::nullopt;
-}
 
 void check_monitoring(const Settings& settings, Diagnostics& diagnostics) {
     std::vector<std::string_view> known;

@@ -22,7 +22,4 @@ void check_shared_resources(const Settings& settings, Diagnostics& diagnostics);
 // The same for people, by group: what of it another group has, too.
 [[nodiscard]] std::map<GroupName, std::string> shared_resources(const Settings& settings);
 
-// Returns the block device of a Filesystem resource, if only one host at a time may mount it.
-[[nodiscard]] std::optional<std::string> exclusive_disk_of(const Resource& resource);
-
 }  // namespace hb::config

@@ -304,9 +304,16 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload =
          needs_restart("this setting is safe only after the watchdog has been armed on every node"),
      .help = "With `on`, the cluster relies on the watchdog to reset a node that is unreachable "
-             "and has lost quorum. The other nodes wait until that node's watchdog timeout has "
-             "passed, and then assume that the node has been reset. Use `on` only if every node "
-             "has a watchdog. This setting works only in a cluster that uses quorum. This "
+             "and has lost quorum or the witness's vote. The other nodes wait until that node's "
+             "watchdog timeout has passed, and then assume that the node has been reset. Use `on` "
+             "only if every node has a watchdog. This setting needs quorum or a witness. This "
+             "directive is new in ha-suite."},
+    {.name = "accept_disk_risk",
+     .syntax = "on|off",
+     .form = value<&Settings::accept_disk_risk>(),
+     .on_reload = takes_effect(),
+     .help = "With `on`, a shared disk that neither fencing nor watchdogs protect is no longer "
+             "reported as a problem. This protects nothing, and changes no failover. This "
              "directive is new in ha-suite."},
     {.name = "gate_ignore",
      .syntax = "MAC...",

@@ -89,6 +89,14 @@ std::string_view why_no_fence_device(std::string_view type) {
     return {};
 }
 
+std::string_view why_agent_cannot_work(std::string_view agent) {
+    agent.remove_prefix(agent.rfind('/') + 1);
+    if (agent == "fence_scsi" || agent == "fence_mpath")
+        return "it needs root, and each node would have to register with the disk when it starts";
+    if (agent == "fence_sbd") return "it needs root, and the daemon sbd of Pacemaker";
+    return {};
+}
+
 bool is_secret_parameter(std::string_view name) {
     return name.find("passw") != std::string_view::npos || name == "community" ||
            name.find("secret") != std::string_view::npos ||

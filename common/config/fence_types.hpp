@@ -43,6 +43,9 @@ struct FenceType {
 // Why a type can never be a fence device here; empty: nothing is known against it.
 [[nodiscard]] std::string_view why_no_fence_device(std::string_view type);
 
+// The same for an agent that earlier releases have accepted. `agent` may be a path.
+[[nodiscard]] std::string_view why_agent_cannot_work(std::string_view agent);
+
 // Parameters that are passwords or name them: never shown to anybody.
 [[nodiscard]] bool is_secret_parameter(std::string_view name);
 

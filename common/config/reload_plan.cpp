@@ -190,6 +190,11 @@ class Planner {
                 "fencing cannot be turned on or off for a node while ha-suite is running";
         if (name == "health" && s.health.empty() != fresh_.settings.health.empty())
             change.note = s.health.empty() ? "hb-health is started" : "hb-health is stopped";
+        // G13: the nodes of a pair tell each other when they have taken the setting.
+        if (name == "watchdog_evidence" && fresh_.settings.watchdog_evidence && !s.has_quorum()) {
+            change.refused.clear();
+            change.note = "each node relies on its peer's watchdog once the peer has reported it";
+        }
         if (name == "deadtime" && (!s.watchdog.empty() || s.watchdog_evidence))
             change.refused =
                 "deadtime determines the watchdog's timeout, and that timeout cannot be changed "

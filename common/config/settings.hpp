@@ -230,6 +230,10 @@ struct Fencing {
             if (d.serves(self, node)) return true;
         return false;
     }
+    // Names what one device says about one node, for as long as its line keeps the type, the level
+    // and the plug. The other parameters do not count, because only hb-fence knows them.
+    [[nodiscard]] std::uint64_t mark_of(std::size_t device, NodeId node,
+                                        const std::string& node_name) const;
     // Has `self` any device at all?
     [[nodiscard]] bool is_used_by(NodeId self) const {
         for (const FenceDevice& d : devices)
@@ -374,6 +378,7 @@ struct Settings {
     bool wake_clients = true;        // K1
     std::string watchdog;            // the device of this node; empty: none
     bool watchdog_evidence = false;  // every node has one: it resets a node that could not let go
+    bool accept_disk_risk = false;   // a shared disk without a proof is no problem in the status
     std::optional<WitnessHost> witness;      // of two nodes (Q1)
     std::string bgp_socket;                  // empty: the usual ones of BIRD and FRR
     std::vector<std::string> bgp_neighbors;  // whose sessions count; empty: all
@@ -406,12 +411,11 @@ struct Settings {
               HB_F(media, Most{limits::kMedia}), HB_F(auto_failback),
               HB_F(respawn, Most{kFileLines}), HB_F(notify, Most{kFileLines}),
               HB_F(health, Most{limits::kHealthChecks}), HB_F(status_pages, Most{kFileLines}),
-              HB_F(files, Most{kFileLines}),
-              HB_F(pings, Most{limits::kPingNodes}),
+              HB_F(files, Most{kFileLines}), HB_F(pings, Most{limits::kPingNodes}),
               HB_F_AS(isolation_stop, isolation_keep, Inverted{}), HB_F(quorum, YesOrNo{}),
               HB_F(handover), HB_F(sick_timeout), HB_F(failback_delay), HB_F(learn_ports),
               HB_F(wake_clients), HB_F(provider_addresses, Most{kFileLines}),
-              HB_F(watchdog, Bytes{kWordBytes}), HB_F(watchdog_evidence),
+              HB_F(watchdog, Bytes{kWordBytes}), HB_F(watchdog_evidence), HB_F(accept_disk_risk),
               HB_F(bgp_socket, Bytes{kWordBytes}),
               HB_F(bgp_neighbors, Most{kFileLines}, Bytes{kWordBytes}), HB_F(witness),
               HB_F(gate_ignore, Most{kFileLines}), HB_F(logfile, Bytes{kWordBytes}),

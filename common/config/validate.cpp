@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "common/base/line_budget.hpp"
-#include "common/config/coverage.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/parser.hpp"
+#include "common/config/proofs.hpp"
 #include "common/config/values.hpp"
 #include "common/model/ping_times.hpp"
 
@@ -298,11 +298,12 @@ void Validator::check_watchdog() {
             at,
             "'watchdog_evidence on' requires a 'watchdog' line. Without a watchdog, an unreachable "
             "node is not reset, so the other nodes could start groups that it is still running");
-    if (is_sound({"node", "quorum"}) && !s.nodes.empty() && !s.has_quorum())
+    if (is_sound({"node", "quorum", "witness"}) && !s.nodes.empty() && !s.has_quorum() &&
+        !s.witness)
         diagnostics_.error(at,
-                           "'watchdog_evidence on' works only in a cluster that uses quorum. "
-                           "Otherwise, an isolated node is not reset by its watchdog, so the other "
-                           "nodes could never take over its groups");
+                           "'watchdog_evidence on' needs quorum or a witness ('hactl witness add "
+                           "HOST'). Otherwise, a node that is cut off goes on, and is not reset by "
+                           "its watchdog");
 }
 
 // A node that no device covers is taken over as if there were no fencing.

@@ -30,9 +30,11 @@ struct Watch {
     MonoTime decided_from = kNever;
     // D25: until then, neither the peers nor the witness get a frame.
     std::optional<MonoTime> silent_until = {};
+    // G14: the answers of claims bear the cluster's mark, and SuiteSeen is wanted.
+    bool shows_life = false;
     HB_MESSAGE(Watch, watch, HB_F(claims, Most{limits::kAddresses}),
                HB_F(probes, Most{limits::kAddresses}), HB_F(switched_off, Most{limits::kMacs}),
-               HB_F(decided_from, Undecided{}), HB_F(silent_until))
+               HB_F(decided_from, Undecided{}), HB_F(silent_until), HB_F(shows_life))
 };
 using ResourceToComm = std::variant<Watch, ConnectionPages>;
 
@@ -87,6 +89,14 @@ struct AddressConflict {
     HB_MESSAGE(AddressConflict, address_conflict, HB_F(where), HB_F(by))
 };
 
+// G14: this host has sent a packet with the cluster's mark, so the suite runs there. A switch that
+// answers ARP for a host does not send those. At most eight times per deadtime and MAC.
+struct SuiteSeen {
+    MacAddress by;
+    MonoTime when{};
+    HB_MESSAGE(SuiteSeen, suite_seen, HB_F(by), HB_F(when))
+};
+
 // Any of the configured ping nodes answered us (L3).
 struct PingAnswered {
     MonoTime when{};
@@ -116,6 +126,6 @@ struct CommStoodStill {
 
 using CommToResource =
     std::variant<CommReady, Acknowledged, ProbeStatuses, AddressConflict, PingAnswered,
-                 CommStoodStill, OldHeartbeatHeard, ConnectionPages>;
+                 CommStoodStill, OldHeartbeatHeard, ConnectionPages, SuiteSeen>;
 
 }  // namespace hb::ipc

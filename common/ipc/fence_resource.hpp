@@ -25,12 +25,24 @@ struct FenceWish {
     std::uint64_t generation = 0;  // newest known of it: what a confirmation is for
     Duration delay{};              // before the first try
     std::string why;               // for people
-    HB_FIELDS(FenceWish, HB_F(peer), HB_F(generation), HB_F(delay), HB_F(why))
+    Duration patience{};           // as `delay`, but it ends when a device says "off" (G15, G16)
+    bool is_rival = false;         // the peer runs, and may be trying to fence this node (G16)
+    HB_FIELDS(FenceWish, HB_F(peer), HB_F(generation), HB_F(delay), HB_F(why), HB_F(patience),
+              HB_F(is_rival))
+};
+struct HeardNode {
+    NodeId peer{};
+    std::uint64_t generation = 0;
+    HB_FIELDS(HeardNode, HB_F(peer), HB_F(generation))
 };
 // All nodes that have to be off now, by rank. Whoever is not among them is left alone from here on.
 struct FenceWishes {
     std::vector<FenceWish> wishes;
-    HB_MESSAGE(FenceWishes, fence_wishes, HB_F(wishes, Most{limits::kNodes}))
+    std::vector<HeardNode> heard = {};              // their devices have to say "on" (G14)
+    std::vector<std::uint64_t> false_devices = {};  // by Fencing::mark_of(); they are not used
+    HB_MESSAGE(FenceWishes, fence_wishes, HB_F(wishes, Most{limits::kNodes}),
+               HB_F(heard, Most{limits::kNodes}),
+               HB_F(false_devices, Most{limits::kFenceDevices * limits::kNodes}))
 };
 inline std::string_view fault(const FenceWishes& all) {
     for (std::size_t i = 1; i < all.wishes.size(); ++i)
@@ -75,8 +87,9 @@ struct FenceState {
     std::uint32_t failed = 0;  // tries that were in vain
     std::string text;          // what it waits for, what went wrong last, or who confirmed
     bool needs_human = false;  // no device has failed, and `text` says how to confirm
+    std::vector<std::uint64_t> devices = {};  // that have confirmed, by Fencing::mark_of()
     HB_MESSAGE(FenceState, fence_state, HB_F(peer), HB_F(generation), HB_F(phase), HB_F(failed),
-               HB_F(text), HB_F(needs_human))
+               HB_F(text), HB_F(needs_human), HB_F(devices, Most{limits::kFenceDevices}))
 };
 // What is wrong with the devices themselves, for people; empty: all that were asked answered.
 struct FenceDeviceTrouble {
@@ -84,6 +97,16 @@ struct FenceDeviceTrouble {
     HB_MESSAGE(FenceDeviceTrouble, fence_device_trouble, HB_F(text))
 };
 
-using FenceToResource = std::variant<FenceState, FenceDeviceTrouble, AdminAnswer>;
+// What a device has just said about the power of a node (G14).
+struct DeviceAnswer {
+    std::uint64_t device = 0;  // by Fencing::mark_of()
+    NodeId peer{};
+    std::uint64_t generation = 0;  // a run of that node which began before the question; 0: none
+    bool is_off = false;
+    HB_MESSAGE(DeviceAnswer, device_answer, HB_F(device), HB_F(peer), HB_F(generation),
+               HB_F(is_off))
+};
+
+using FenceToResource = std::variant<FenceState, FenceDeviceTrouble, AdminAnswer, DeviceAnswer>;
 
 }  // namespace hb::ipc

@@ -100,8 +100,10 @@ struct WitnessStanding {
     bool supports_other = false;
     std::optional<MonoTime> voted;  // since when this node has the vote, or had it last
     bool is_returning = false;      // Q11: it has voted, and does not count for both nodes yet
+    // G13: `word` comes from an ordinary vote, and the nodes have not been connected since.
+    bool has_won = false;
     HB_MESSAGE(WitnessStanding, witness_standing, HB_F(word, Spread{}), HB_F(supports_other),
-               HB_F(voted), HB_F(is_returning))
+               HB_F(voted), HB_F(is_returning), HB_F(has_won))
 };
 // The witness acknowledged our frame sent at `sent` (Q7).
 struct WitnessLease {

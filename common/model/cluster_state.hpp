@@ -221,6 +221,7 @@ struct GroupReport {
     RunOrder order;
     bool is_restarting = false;  // O3
     bool has_recovered = false;  // T10: a failure has ended by itself, so nothing fails back
+    bool reads_disks = false;    // H9: the last read of each shared disk has succeeded
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(conditions, Translated{}), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -229,7 +230,15 @@ struct GroupReport {
               HB_F(transition, OrNone{}), HB_F(gate_rule, Shared{}),
               HB_F(resources, Most{limits::kResourcesPerGroup}), HB_F(no_arp), HB_F(longest_stop),
               HB_F(is_unsteady), HB_F(ports, OrNone{}), HB_F(order, OrNone{}), HB_F(is_restarting),
-              HB_F(has_recovered))
+              HB_F(has_recovered), HB_F(reads_disks))
+};
+
+// G13: what a node of a pair says about the watchdogs.
+struct PairWatchdogReport {
+    bool is_armed = false;        // its own resets it if it cannot let go without the witness
+    bool trusts_peer = false;     // the peer has said the same, and that is on this node's disk
+    bool relies_on_vote = false;  // Q15: it counts on the peer to need the witness still
+    HB_FIELDS(PairWatchdogReport, HB_F(is_armed), HB_F(trusts_peer), HB_F(relies_on_vote))
 };
 
 // Topic `report`, by hb-resource.
@@ -263,13 +272,15 @@ struct Report {
     std::optional<PassedRequest> asks;  // O4
     std::vector<PassedAnswer> answers;
     std::optional<std::uint32_t> working_routes;  // H6; the releases before 0.4.0 do not tell
+    bool has_false_device = false;                // G14: `fence_trouble` is about a lie
+    PairWatchdogReport watchdog;
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
               HB_F(macs, Most{limits::kMacs}), HB_F(is_removing), HB_F(leftover, Shared{}),
               HB_F(no_ping_answers), HB_F(data, Most{limits::kDataSets}), HB_F(routing, OrNone{}),
               HB_F(tests_itself), HB_F(lost_routes), HB_F(takes_orders), HB_F(has_unsaved_orders),
               HB_F(standby_persists), HB_F(lost), HB_F(asks), HB_F(answers, Most{limits::kNodes}),
-              HB_F(working_routes),
+              HB_F(working_routes), HB_F(has_false_device), HB_F(watchdog, OrNone{}),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

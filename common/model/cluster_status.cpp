@@ -503,6 +503,7 @@ NodeSummary compose_node(const NodeView& from, const StatusView& view, MonoTime 
         to.has_unsaved_orders = from.report->has_unsaved_orders;
         to.isolated = from.report->isolated;
         to.fence_trouble = from.report->fence_trouble;
+        to.has_false_device = from.report->has_false_device;
         to.is_removing = from.report->is_removing;
         to.leftover = from.report->leftover;
         to.no_ping_answers = from.report->no_ping_answers;
@@ -629,6 +630,11 @@ const CopySummary* DataSummary::primary() const {
                !copy.report->token.empty() && (copy.report->mirror || is_in_sync(copy));
     });
     return found == copies.end() ? nullptr : &*found;
+}
+
+bool DataSummary::is_chosen(NodeId node) const {
+    const auto copy = std::ranges::find(copies, node, &CopySummary::node);
+    return copy != copies.end() && copy->report && copy->report->is_chosen;
 }
 
 bool DataSummary::is_in_sync(const CopySummary& copy) const {

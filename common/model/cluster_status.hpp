@@ -59,6 +59,7 @@ struct NodeSummary {
     bool has_unsaved_orders = false;
     bool standby_persists = false;
     bool is_lost = false;  // an admin has told the node that was asked that this one is off (O5)
+    bool has_false_device = false;  // G14
     HB_FIELDS(NodeSummary, HB_F(name, Name{limits::kNodeNameBytes}), HB_F(status), HB_F(in_view),
               HB_F(standby), HB_F(leaving), HB_F(isolated), HB_F(heard_ago),
               HB_F(links, Most{limits::kMedia}), HB_F(fence_trouble),
@@ -66,7 +67,7 @@ struct NodeSummary {
               HB_F(release, Spread{}), HB_F(is_removing), HB_F(leftover), HB_F(no_ping_answers),
               HB_F(troubles, Most{HostTrouble::kMost}), HB_F(record, Spread{}), HB_F(takes_orders),
               HB_F(has_unsaved_orders), HB_F(standby_persists), HB_F(is_lost),
-              HB_F(routing, OrNone{}))
+              HB_F(has_false_device), HB_F(routing, OrNone{}))
 };
 
 // A ping node, as the node that was asked sees it.
@@ -152,6 +153,9 @@ struct GroupSummary {
     bool is_stopped = false;   // by an admin (O1)
     bool order_known = false;  // all nodes that are heard, and take orders, agree on that
     bool is_outage = false;    // it is down, and not just for a planned move or its first start
+    std::string shared_disk = {};   // its first one
+    bool is_risk_accepted = false;  // `may_run_twice` is no problem, by the admin's word
+    std::string no_proof = {};      // why a takeover would have to wait for an admin (G13)
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     [[nodiscard]] const Conditions& on(NodeId node) const;
     // Returns the detail for each node that has this condition.
@@ -167,7 +171,8 @@ struct GroupSummary {
               HB_F(failing_checks, Most{limits::kNodes}),
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(addresses), HB_F(down_for),
               HB_F(slow_stop), HB_F(maintenance_by_admin), HB_F(conditions, Translated{}),
-              HB_F(is_stopped), HB_F(order_known), HB_F(is_outage))
+              HB_F(is_stopped), HB_F(order_known), HB_F(is_outage), HB_F(shared_disk),
+              HB_F(is_risk_accepted), HB_F(no_proof))
 };
 
 // Appends to `reason` and `remarks`.
@@ -228,6 +233,8 @@ struct DataSummary {
     [[nodiscard]] const CopySummary* primary() const;
     // Is this copy in the in-sync set?
     [[nodiscard]] bool is_in_sync(const CopySummary& copy) const;
+    // D12: an admin has forced the copy on this node, which has not been promoted yet.
+    [[nodiscard]] bool is_chosen(NodeId node) const;
     // Returns nothing unless the copy is connected to the primary.
     [[nodiscard]] std::optional<std::uint64_t> lag_of(const CopySummary& copy) const;
     HB_FIELDS(DataSummary, HB_F(name, Name{limits::kGroupNameBytes}),

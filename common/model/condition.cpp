@@ -39,6 +39,7 @@ constexpr auto kConditionTable = [] {
         {kNoRoute,       {kWouldFail, kPartial}, "has no default route", C::kNoRoute},
         {kIll,           {kWouldFail, kDown}, "has a failing health check", C::kHealth},
         {kNoUnit,        {kWouldFail}, "cannot start a unit of the group"},
+        {kNoDisk,        {kWouldFail}, "cannot read a disk of the group"},
         {kFailedTest,    {kWouldFail}, "fails the test of the group's files"},
         {kUnready,       {kDefective}, "has a database that is not ready"},
         {kOldFiles,      {kRisky}, "has outdated files of the group"},

@@ -58,8 +58,9 @@ enum class ConditionKind : std::uint8_t {
     kProviderFails,  // its API; as far as is known, the address still points here (P1)
     kNotRouted,      // the provider's address does not point here
     kCrashed,        // the primary has crashed, and its replica serves sooner (D30)
+    kNoDisk,         // a shared disk of the group is missing, or cannot be read (H9)
 };
-HB_VALUES(ConditionKind, kUnknown, kCrashed)
+HB_VALUES(ConditionKind, kUnknown, kNoDisk)
 
 [[nodiscard]] inline bool is_of_provider(ConditionKind kind) {
     return kind == ConditionKind::kProviderFails || kind == ConditionKind::kNotRouted;

@@ -146,7 +146,7 @@ struct DataRulesDropped {
     bool d30_give_way = false;   // a crashed primary recovers although its replica is ready
     bool d30_revive = false;     // a server that crashes in maintenance stays down
     bool d31_exchange = false;   // a third copy never becomes a member while the other two work
-    bool d12_effect = false;     // a force is accepted although the copy cannot start
+    bool d12_effect = false;     // a force begins its era before the copy has been promoted
 };
 
 // D3: may this node write the record after its present one? `of_other` is the entry that the other
@@ -251,6 +251,7 @@ struct DataReport {
     std::vector<std::uint64_t> restarts = {};  // D26: the servers that an admin wants restarted
     DataWork work = {};
     std::string remedy = {};  // for `problem`, if the driver knows one
+    bool is_chosen = false;   // D12: an admin has forced this copy, and its promotion is still due
     HB_FIELDS(DataReport, HB_F(entry), HB_F(role, OrUnknown{}), HB_F(state, OrUnknown{}),
               HB_F(lineage, NameOrNone{limits::kDataWordBytes}),
               HB_F(token, NameOrNone{limits::kDataWordBytes}),
@@ -263,7 +264,7 @@ struct DataReport {
               HB_F(caution, Sentence{limits::kDataProblemBytes}), HB_F(ends, OrNone{}),
               HB_F(has_weak_key), HB_F(is_stalled), HB_F(server, OrNone{}),
               HB_F(restarts, Most{limits::kNodes}), HB_F(work, OrNone{}),
-              HB_F(remedy, Sentence{limits::kDataProblemBytes}))
+              HB_F(remedy, Sentence{limits::kDataProblemBytes}), HB_F(is_chosen))
 };
 [[nodiscard]] const DataReport* find_report(const std::vector<DataReport>& reports,
                                             const DataName& name);

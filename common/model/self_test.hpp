@@ -10,6 +10,7 @@ enum class SelfTest : std::uint8_t {
     kRead,    // of the state directory; nothing is written
     kWrite,   // of the state directory
     kVolume,  // a write that leaves no file behind
+    kDevice,  // a read of a block device
 };
 
 // Both are values of errno, or 0.

@@ -38,8 +38,11 @@ enum class StateFile : std::uint8_t {
     kRoutes,
     kStandby,
     kLost,
+    kFalseDevices,
+    kPeerWatchdog,
+    kChosenCopies,
 };
-HB_VALUES(StateFile, kGenerations, kLost)
+HB_VALUES(StateFile, kGenerations, kChosenCopies)
 
 // Each value includes those before it. Only the last one is kept in the state directory.
 enum class Survives : std::uint8_t {
@@ -102,6 +105,9 @@ inline constexpr auto kStateTable = [] {
         {kRoutes, "routes", "hb-resource", kRestart},
         {kStandby, "standby", "hb-resource", kCrash},
         {kLost, "lost", "hb-resource", kCrash},
+        {kFalseDevices, "false-devices", "hb-resource", kPowerLoss, 32 * kKiB},
+        {kPeerWatchdog, "peer-watchdog", "hb-resource", kPowerLoss, kKiB},
+        {kChosenCopies, "chosen-copies", "hb-resource", kPowerLoss, 32 * kKiB},
     });
 }();
 

@@ -55,6 +55,9 @@ constexpr ConditionWording kConditionWordings[] = {
     {ConditionKind::kNoUnit, "unit-missing",
      "repair that on {node}. ha-suite notices the repair by itself",
      "{group} would fail to start on {node}, because {detail}"},
+    {ConditionKind::kNoDisk, "disk-unreadable",
+     "on {node}, check the path to the storage, and look at 'dmesg'",
+     "{node} cannot use a disk of {group}: {detail}"},
     {ConditionKind::kSick, "host-sick",
      "on {node}, look for the cause with 'dmesg'. The node recovers by itself once the host works "
      "again",

@@ -69,7 +69,7 @@ class DownGroup {
                 "start {0}, which may have newer data. If it is gone for good, run '{1} "
                 "--accept-data-loss'",
                 name(*newer), lost_command(status_));
-        if (is_blocked_by("G5") && unheard_.size() == 1)
+        if ((is_blocked_by("G5") || is_blocked_by("G13")) && unheard_.size() == 1)
             return fmt::format("if this lasts, switch {0} off, then run 'hactl lost {0}'",
                                name(unheard_.front()));
         if (waits_for_unheard()) return start_or_give_up(status_);
@@ -142,8 +142,9 @@ class DownGroup {
         return status_.witness && status_.witness->word.step() != WitnessWord::Step::kNone &&
                std::ranges::all_of(status_.data, [this](const DataSummary& data) {
                    const DataRecord& record = data.record;
-                   return record.id.author() == status_.self && record.forced_over.number != 0 &&
-                          record.id.number == record.forced_over.number + 1;
+                   return data.is_chosen(status_.self) ||
+                          (record.id.author() == status_.self && record.forced_over.number != 0 &&
+                           record.id.number == record.forced_over.number + 1);
                });
     }
 

@@ -10,6 +10,7 @@
 #include "common/status/condition_problems.hpp"
 #include "common/status/group_down.hpp"
 #include "common/status/problem_table.hpp"
+#include "common/status/protection.hpp"
 #include "common/status/remedies.hpp"
 
 namespace hb {
@@ -31,15 +32,7 @@ class GroupSearch {
         if (group_.state == GroupState::kRunning) look_at_service();
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
             if (node_id(r) != group_.owner) look_at_spare(node_id(r));
-        if (group_.may_run_twice)
-            out_.add(
-                "may-run-twice",
-                fmt::format("if the nodes lose contact with each other, {} may run on two nodes "
-                            "at once (split brain)",
-                            shown_),
-                status_.nodes.size() == 2
-                    ? "add a witness ('hactl witness add HOST') or a fence device (stonith_host)"
-                    : "turn quorum on, or add fence devices (stonith_host)");
+        add_protection_problems(status_, group_, out_.all);
         if (group_.shares.empty()) return;
         out_.add(
             "shared-resource",

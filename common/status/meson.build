@@ -13,6 +13,7 @@ common_sources += files(
   'remedies.cpp',
   'route_problems.cpp',
   'server_problems.cpp',
+  'protection.cpp',
   'slow_stops.cpp',
   'verdict.cpp',
 )

@@ -145,6 +145,15 @@ class NodeSearch {
         for (const NodeSummary& target : status_.nodes)
             if (&target != &node_)
                 tests.push_back(fmt::format("'hactl fence test {}'", target.name));
+        if (node_.has_false_device) {
+            out_.add("fence-false",
+                     fmt::format("{} no longer believes one of its fence devices: {}", node_.name,
+                                 node_.fence_trouble),
+                     fmt::format("make the device's line in ha.cf name the right machine, then run "
+                                 "{} on {}",
+                                 fmt::join(tests, " or "), node_.name));
+            return;
+        }
         out_.add("fence-trouble",
                  fmt::format("a fence device that {} uses is not responding: {}", node_.name,
                              node_.fence_trouble),

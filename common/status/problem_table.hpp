@@ -65,11 +65,15 @@ inline constexpr auto kProblemTable = [] {
         {"address-conflict", kTwoOwners, "Another host has just announced the group's address."},
         {"copy-runs", kWeakened, "A resource runs on a node that does not own its group."},
         {"may-run-twice", kWeakened, "Nothing protects the group against a split brain."},
+        {"disk-unprotected", kWeakened, "Neither fencing nor watchdogs protect a shared disk."},
         {"stop-too-slow", kWeakened, "A stop has taken longer than the other nodes would wait."},
         {"shared-resource", kWeakened, "Several groups have the same resource."},
         // Taking a group over
         {"unit-missing", kNoReserve, "A node lacks something that a start needs, such as a unit.",
          "no-takeover health-fails no-carrier"},
+        {"disk-unreadable", kNoReserve, "A node cannot read a shared disk of the group.",
+         "no-takeover"},
+        {"no-proof", kNoReserve, "The standby could not prove that a failed owner is off."},
         {"no-takeover", kNoReserve, "An earlier start has failed on a spare node.",
          "health-fails no-carrier"},
         {"no-carrier", kNoReserve, "The group's network interface has no carrier on a spare node."},
@@ -124,6 +128,7 @@ inline constexpr auto kProblemTable = [] {
         {"health-stale", kWeakened, "A health check has no recent result."},
         {"health-never-passed", kWeakened, "A health check has never passed."},
         {"fence-trouble", kWeakened, "A fence device does not answer."},
+        {"fence-false", kNoReserve, "A fence device has called a running node \"off\"."},
         // A host
         {.id = "host-sick",
          .harm = kNoReserve,

@@ -2,11 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <string>
 
-#include "common/config/coverage.hpp"
+#include "common/config/address_spec.hpp"
+#include "common/config/proofs.hpp"
+#include "common/config/shared_disks.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 
@@ -22,6 +25,12 @@ Duration handover_for(Duration took, Duration deadtime) {
     return std::chrono::ceil<Tenths>(needed);
 }
 
+// The addresses are removed in time, however long the rest takes (L11).
+bool is_harmed_by_late_stop(const config::Group& group) {
+    return config::mounts_file_system(group) ||
+           std::ranges::none_of(group.resources, config::is_address_type, &config::Resource::type);
+}
+
 std::optional<SlowStop> slowest_stop(const config::Group& group, const StatusView& view,
                                      const config::Settings& settings) {
     const Duration allowed = config::stop_allowance(settings);
@@ -32,13 +41,14 @@ std::optional<SlowStop> slowest_stop(const config::Group& group, const StatusVie
         if (said == node.report->groups.end()) continue;
         const Duration took = said->second.longest_stop;
         if (took <= (slowest ? slowest->took : allowed) ||
-            !config::relies_on_timely_stop(settings, node.node))
+            !config::lets_go_when_cut_off(settings) ||
+            config::proofs_against(settings, node.node).show_host_off())
             continue;
         slowest = SlowStop{.node = node.node,
                            .took = took,
                            .allowed = allowed,
                            .handover = handover_for(took, settings.deadtime),
-                           .is_unsafe = config::is_harmed_by_late_stop(group)};
+                           .is_unsafe = is_harmed_by_late_stop(group)};
     }
     return slowest;
 }

@@ -31,7 +31,7 @@ struct NdpPacket {
     bool router = false;  // and its router flag: without it, hosts forget routes through `target`
     // The link-layer address of the source (solicitation) or of the target (advertisement).
     std::optional<MacAddress> link_address;
-    std::optional<MacAddress> mark;  // askers_mark(), as the nonce of a solicitation (RFC 3971)
+    std::optional<MacAddress> mark;  // askers_mark(), as the nonce (RFC 3971)
     bool operator==(const NdpPacket&) const = default;
 };
 

@@ -33,13 +33,8 @@ const char* to_string(AgentAction action) {
 
 FenceCore::FenceCore(FenceSettings settings, MonoTime now) : settings_(std::move(settings)) {
     devices_.resize(settings_.fencing.devices.size());
-    if (settings_.fencing.check == Duration::zero()) return;
-    for (std::size_t d = 0; d < devices_.size(); d++) {
-        const bool ours = std::ranges::any_of(device(d).targets, [&](const auto& t) {
-            return device(d).serves(settings_.self, t.node);
-        });
-        if (ours && !device(d).is_human()) devices_[d].check_at = now + settings_.first_check;
-    }
+    for (std::size_t d = 0; d < devices_.size(); d++)
+        check_soon(d, now + settings_.first_check);
 }
 
 void FenceCore::handle(const FenceInput& input, MonoTime now, Out& out) {
@@ -69,8 +64,12 @@ void FenceCore::notice_pause(MonoTime now) {
 
 MonoTime FenceCore::next_deadline() const {
     MonoTime t = watches_for_pauses() ? ran_at_ + settings_.deadtime / 4 : kForever;
-    for (const auto& [node, job] : jobs_)
-        if (job.stage == Stage::kPause) t = std::min(t, job.until);
+    for (const auto& [node, job] : jobs_) {
+        if (job.stage != Stage::kPause) continue;
+        if (!job.call || !job.wish.is_rival) t = std::min(t, due(job));
+        if (const auto d = device_to_ask(job, job.asks_at); d && !devices_[*d].call)
+            t = std::min(t, job.asks_at);
+    }
     for (const Device& d : devices_)
         if (!d.call) t = std::min(t, d.check_at);
     return t;
@@ -97,6 +96,7 @@ ipc::FenceState FenceCore::state_of(const Job& job) const {
     if (job.stage == Stage::kConfirmed) {
         state.phase = ipc::FencePhase::kConfirmed;
         state.text = job.confirmed_by;
+        state.devices = job.witnesses;
     }
     return state;
 }
@@ -117,28 +117,57 @@ void FenceCore::on(const ipc::FenceWishes& in, MonoTime now, Out& out) {
         }
         it = goes_on ? std::next(it) : jobs_.erase(it);
     }
-    for (const ipc::FenceWish& wish : in.wishes) {
-        if (wish.peer == settings_.self || rank(wish.peer) >= settings_.node_names.size()) continue;
-        const auto [at, is_new] = jobs_.try_emplace(wish.peer);
-        Job& job = at->second;
-        job.wish = wish;
-        if (is_new) {
-            Duration delay = wish.delay;
-            for (std::size_t d = 0; d < devices_.size(); d++)
-                if (device(d).serves(settings_.self, wish.peer))
-                    delay = std::max(delay, device(d).delay);
-            job.until = now + delay;
-            out.emplace_back(
-                event(Level::kWarn, "fencing-wanted", name_of(wish.peer),
-                      fmt::format("{} has to be fenced{}: {}", name_of(wish.peer),
-                                  delay > Duration::zero()
-                                      ? fmt::format(" after a delay of {}", hb::to_string(delay))
-                                      : std::string(),
-                                  wish.why),
-                      wish.why));
-        }
-        out.emplace_back(state_of(job));
+    take_heard(in.heard, now);
+    take_false_devices(in.false_devices, now, out);
+    for (const ipc::FenceWish& wish : in.wishes)
+        if (wish.peer != settings_.self && rank(wish.peer) < settings_.node_names.size())
+            take_wish(wish, now, out);
+}
+
+void FenceCore::take_wish(const ipc::FenceWish& wish, MonoTime now, Out& out) {
+    const auto [at, is_new] = jobs_.try_emplace(wish.peer);
+    Job& job = at->second;
+    if (is_new) job.wished_at = job.asks_at = now;
+    // A rival may have begun its own wait only now.
+    if (is_new || (wish.is_rival && !job.wish.is_rival)) job.patient_from = now;
+    job.wish = wish;
+    Duration delay = wish.delay;
+    for (std::size_t d = 0; d < devices_.size(); d++)
+        if (device(d).serves(settings_.self, wish.peer)) delay = std::max(delay, device(d).delay);
+    if (job.failed == 0) job.until = job.wished_at + delay;
+    // Where only a human can fence, the time that the human needs is patience enough.
+    if (wish.patience > Duration::zero() && !device_to_ask(job, kNever)) job.is_spared = true;
+    if (is_new) {
+        delay = due(job) - now;
+        out.emplace_back(
+            event(Level::kWarn, "fencing-wanted", name_of(wish.peer),
+                  fmt::format("{} has to be fenced{}: {}", name_of(wish.peer),
+                              delay > Duration::zero()
+                                  ? fmt::format(" after a delay of {}", hb::to_string(delay))
+                                  : std::string(),
+                              wish.why),
+                  wish.why));
     }
+    out.emplace_back(state_of(job));
+}
+
+// G14: whatever such a device has done for a job counts for nothing.
+void FenceCore::take_false_devices(const std::vector<std::uint64_t>& marks, MonoTime now,
+                                   Out& out) {
+    const std::set<std::uint64_t> before =
+        std::exchange(false_devices_, {marks.begin(), marks.end()});
+    for (std::size_t d = 0; d < devices_.size(); d++)
+        for (const config::FenceTarget& target : device(d).targets) {
+            if (!is_false(d, target.node) || before.contains(mark_of(d, target.node))) continue;
+            check_soon(d, now + settings_.longest_pause);
+            const auto found = jobs_.find(target.node);
+            if (found == jobs_.end()) continue;
+            Job& job = found->second;
+            const bool is_by_human = job.stage == Stage::kConfirmed && job.witnesses.empty();
+            if (job.stage == Stage::kPause || is_by_human || job.level != device(d).level) continue;
+            abandon(job, out);
+            next_level(job, now, out);
+        }
 }
 
 void FenceCore::abandon(Job& job, Out& out) {
@@ -146,6 +175,47 @@ void FenceCore::abandon(Job& job, Out& out) {
     calls_.at(*job.call).abandoned = true;
     out.emplace_back(KillAgent{*job.call});
     job.call.reset();
+}
+
+// ---- before a try
+
+MonoTime FenceCore::due(const Job& job) {
+    if (job.is_spared || job.wish.patience == Duration::zero()) return job.until;
+    return std::max(job.until, job.patient_from + job.wish.patience);
+}
+
+// Any device will do, because its "off" only ends the wait.
+std::optional<std::size_t> FenceCore::device_to_ask(const Job& job, MonoTime at) const {
+    if (job.is_spared || job.wish.patience == Duration::zero() ||
+        at >= job.patient_from + job.wish.patience)
+        return std::nullopt;
+    std::optional<std::size_t> first;
+    for (std::size_t d = 0; d < devices_.size(); d++)
+        if (device(d).serves(settings_.self, job.wish.peer) && !device(d).is_human() &&
+            !is_false(d, job.wish.peer) && (!first || device(d).level < device(*first).level))
+            first = d;
+    return first;
+}
+
+void FenceCore::pause(Job& job, MonoTime now, Out& out) {
+    if (now >= due(job) && (!job.call || !job.wish.is_rival)) {
+        abandon(job, out);
+        return begin_try(job, now, out);
+    }
+    if (job.call || now < job.asks_at) return;
+    if (const auto d = device_to_ask(job, job.asks_at); d && is_free(*d, out))
+        run(*d, AgentAction::kStatus, job.wish.peer, std::nullopt, job.call, out);
+}
+
+void FenceCore::call_of_pause(Job& job, const Call& call, const CallDone& done, MonoTime now,
+                              Out& out) {
+    job.asks_at = now + settings_.first_pause;
+    job.is_spared = done.outcome == Outcome::kOff;
+    if (done.outcome != Outcome::kFailed) return;
+    // G16: the rival's device may be away too, and the rival then pauses between its tries.
+    if (job.wish.is_rival) job.patient_from = now + settings_.longest_pause;
+    job.problem = fmt::format("fence device {} failed ({})", device(call.device).type, done.text);
+    out.emplace_back(state_of(job));
 }
 
 // ---- one try: level by level
@@ -158,6 +228,7 @@ void FenceCore::begin_try(Job& job, MonoTime now, Out& out) {
 }
 
 void FenceCore::next_level(Job& job, MonoTime now, Out& out) {
+    job.witnesses.clear();
     while (true) {
         unsigned next = 0;
         for (const config::FenceDevice& d : settings_.fencing.devices)
@@ -177,6 +248,14 @@ void FenceCore::next_level(Job& job, MonoTime now, Out& out) {
         if (human) {
             ask_human(job, out);
             continue;  // nothing waits here: a device may work again before the human comes
+        }
+        const auto liar = std::ranges::find_if(
+            job.devices, [&](std::size_t d) { return is_false(d, job.wish.peer); });
+        if (liar != job.devices.end()) {
+            job.problem = fmt::format(
+                "fence device {} is not believed, because it has called the running node off",
+                device(*liar).type);
+            continue;
         }
         job.stage = Stage::kOff;
         return;
@@ -200,6 +279,7 @@ void FenceCore::try_failed(Job& job, MonoTime now, Out& out) {
     job.failed++;
     job.stage = Stage::kPause;
     job.until = now + pause;
+    if (job.wish.is_rival) job.patient_from = now + settings_.longest_pause;
     job.devices.clear();
     if (job.problem.empty() && !job.human_asked)
         job.problem = "no fence device is configured for the node";
@@ -221,6 +301,7 @@ void FenceCore::try_failed(Job& job, MonoTime now, Out& out) {
 
 void FenceCore::call_of_job(Job& job, const Call& call, const CallDone& done, MonoTime now,
                             Out& out) {
+    if (job.stage == Stage::kPause) return call_of_pause(job, call, done, now, out);
     if (job.stage == Stage::kOff) {
         // It may be off all the same: the status decides.
         job.off_said = done.outcome == Outcome::kDone ? std::string() : done.text;
@@ -230,6 +311,7 @@ void FenceCore::call_of_job(Job& job, const Call& call, const CallDone& done, Mo
     const std::string& type = device(call.device).type;
     if (done.outcome == Outcome::kOff) {
         std::erase(job.devices, call.device);
+        job.witnesses.push_back(mark_of(call.device, job.wish.peer));
         job.stage = Stage::kOff;
         if (job.devices.empty()) {
             // All of one level, as two power supplies: the last one is named.
@@ -282,7 +364,7 @@ bool FenceCore::is_free(std::size_t d, Out& out) {
     if (!devices_[d].call) return true;
     // A check gives way to what matters.
     Call& call = calls_.at(*devices_[d].call);
-    if (call.action == AgentAction::kMonitor && !call.abandoned) {
+    if (call.is_check && !call.abandoned) {
         call.abandoned = true;
         out.emplace_back(KillAgent{*devices_[d].call});
     }
@@ -293,7 +375,9 @@ void FenceCore::run(std::size_t d, AgentAction action, std::optional<NodeId> tar
                     std::optional<std::uint64_t> test, std::optional<std::uint64_t>& slot,
                     Out& out) {
     const std::uint64_t id = next_call_++;
-    calls_[id] = {d, action, target, test, false};
+    Call& call = calls_[id] = {d, action, target, test};
+    if (target && jobs_.contains(*target)) call.generation = jobs_.at(*target).wish.generation;
+    if (target && heard_.contains(*target)) call.generation = heard_.at(*target);
     devices_[d].call = id;
     slot = id;
     out.emplace_back(RunAgent{id, d, action, target});
@@ -305,7 +389,12 @@ void FenceCore::on(const CallDone& in, MonoTime now, Out& out) {
     const Call call = it->second;
     calls_.erase(it);
     devices_.at(call.device).call.reset();
-    if (call.action == AgentAction::kMonitor) return call_of_check(call, in, now, out);
+    if (call.action == AgentAction::kStatus && call.target && in.outcome != Outcome::kFailed)
+        out.emplace_back(ipc::DeviceAnswer{.device = mark_of(call.device, *call.target),
+                                           .peer = *call.target,
+                                           .generation = call.generation,
+                                           .is_off = in.outcome == Outcome::kOff});
+    if (call.is_check) return call_of_check(call, in, now, out);
     if (call.test) return call_of_test(call, in, out);
     if (call.action == AgentAction::kOn) {
         const std::string& node = name_of(*call.target);
@@ -327,7 +416,7 @@ void FenceCore::on(const CallDone& in, MonoTime now, Out& out) {
 
 void FenceCore::step(MonoTime now, Out& out) {
     for (auto& [node, job] : jobs_) {
-        if (job.stage == Stage::kPause && now >= job.until) begin_try(job, now, out);
+        if (job.stage == Stage::kPause) pause(job, now, out);
         if ((job.stage != Stage::kOff && job.stage != Stage::kStatus) || job.call) continue;
         const std::size_t d = job.devices.front();
         const bool off = job.stage == Stage::kOff;
@@ -349,11 +438,8 @@ void FenceCore::step(MonoTime now, Out& out) {
         run(p.device, AgentAction::kOn, p.target, std::nullopt, no_request, out);
         return true;
     });
-    for (std::size_t d = 0; d < devices_.size(); d++) {
-        if (devices_[d].call || now < devices_[d].check_at) continue;
-        devices_[d].check_at = kForever;
-        run(d, AgentAction::kMonitor, std::nullopt, std::nullopt, no_request, out);
-    }
+    for (std::size_t d = 0; d < devices_.size(); d++)
+        if (!devices_[d].call && now >= devices_[d].check_at) begin_check(d, out);
 }
 
 }  // namespace hb::fence

@@ -8,6 +8,10 @@
 // level; when the last level is through, a pause, and all again, without end: a pause of 5 s first,
 // doubled up to a minute. A level with a human in it waits for `hactl fence confirm` meanwhile.
 //
+// A wish may ask for patience first (G15, G16). Meanwhile a device is only asked for the status,
+// and "off" ends the wait. Every status goes to hb-resource, which finds the lies (G14). A level
+// with a device that has lied is skipped.
+//
 // It owns no process and no clock. A device is used by one call at a time. What it believes of a
 // node is forgotten with the wish: a new wish asks the device again.
 #pragma once
@@ -16,6 +20,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -69,7 +74,7 @@ struct KillAgent {  // CallDone follows all the same
 };
 
 using FenceOutput = std::variant<RunAgent, KillAgent, ipc::FenceState, ipc::FenceDeviceTrouble,
-                                 ipc::AdminAnswer, Event>;
+                                 ipc::DeviceAnswer, ipc::AdminAnswer, Event>;
 
 class FenceCore {
   public:
@@ -88,7 +93,11 @@ class FenceCore {
     struct Job {  // one node that has to be off
         ipc::FenceWish wish;
         Stage stage = Stage::kPause;
+        MonoTime wished_at{};
         MonoTime until{};  // end of the pause
+        MonoTime patient_from{};
+        MonoTime asks_at{};      // the next status of that time
+        bool is_spared = false;  // that time
         std::uint32_t failed = 0;
         unsigned level = 0;
         std::vector<std::size_t> devices;  // of this level, not confirmed yet, in order
@@ -97,12 +106,15 @@ class FenceCore {
         std::string off_said;  // when `off` failed: why
         bool human_asked = false;
         std::string confirmed_by;
+        std::vector<std::uint64_t> witnesses;  // the devices that have confirmed
     };
     struct Device {
         std::optional<std::uint64_t> call;  // it is busy with
         MonoTime check_at = kForever;
         std::string trouble;  // it did not answer its newest check
         bool checked = false;
+        std::vector<NodeId> unchecked;  // the targets that the present check has yet to ask for
+        bool has_said_off = false;      // in that check
     };
     struct Call {
         std::size_t device = 0;
@@ -110,6 +122,8 @@ class FenceCore {
         std::optional<NodeId> target;
         std::optional<std::uint64_t> test;  // request that asked
         bool abandoned = false;             // its answer is not waited for
+        bool is_check = false;
+        std::uint64_t generation = 0;  // of the target, as known when the call began
     };
     struct Test {
         std::uint64_t id = 0;
@@ -135,6 +149,21 @@ class FenceCore {
     [[nodiscard]] bool watches_for_pauses() const;
     void notice_pause(MonoTime now);
     void step(MonoTime now, Out& out);
+    void take_wish(const ipc::FenceWish& wish, MonoTime now, Out& out);
+    void take_false_devices(const std::vector<std::uint64_t>& marks, MonoTime now, Out& out);
+    void take_heard(const std::vector<ipc::HeardNode>& heard, MonoTime now);
+    [[nodiscard]] static MonoTime due(const Job& job);
+    [[nodiscard]] std::optional<std::size_t> device_to_ask(const Job& job, MonoTime at) const;
+    void pause(Job& job, MonoTime now, Out& out);
+    void call_of_pause(Job& job, const Call& call, const CallDone& done, MonoTime now, Out& out);
+    void begin_check(std::size_t device, Out& out);
+    void check_soon(std::size_t device, MonoTime when);
+    [[nodiscard]] std::uint64_t mark_of(std::size_t device, NodeId node) const {
+        return settings_.fencing.mark_of(device, node, name_of(node));
+    }
+    [[nodiscard]] bool is_false(std::size_t device, NodeId node) const {
+        return false_devices_.contains(mark_of(device, node));
+    }
     void begin_try(Job& job, MonoTime now, Out& out);
     void next_level(Job& job, MonoTime now, Out& out);
     void ask_human(Job& job, Out& out);
@@ -160,6 +189,8 @@ class FenceCore {
 
     FenceSettings settings_;
     std::map<NodeId, Job> jobs_;
+    std::map<NodeId, std::uint64_t> heard_;  // the generation of each
+    std::set<std::uint64_t> false_devices_;
     std::vector<Device> devices_;
     std::map<std::uint64_t, Call> calls_;
     std::deque<Test> tests_;

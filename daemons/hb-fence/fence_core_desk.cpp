@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "common/base/limits.hpp"
 #include "daemons/hb-fence/fence_core.hpp"
@@ -65,8 +66,10 @@ void FenceCore::confirm_by_human(const ipc::FenceRequest& in, MonoTime now, Out&
             in.id, false, fmt::format("this node is not waiting for {} to be fenced", node), {}});
         return;
     }
-    if (job->second.stage != Stage::kConfirmed)
+    if (job->second.stage != Stage::kConfirmed) {
+        job->second.witnesses.clear();
         confirmed(job->second, fmt::format("a human, {}", in.who), now, out);
+    }
     out.emplace_back(ipc::AdminAnswer{
         in.id, true, fmt::format("the cluster now treats {} as switched off", node), {}});
 }
@@ -74,12 +77,18 @@ void FenceCore::confirm_by_human(const ipc::FenceRequest& in, MonoTime now, Out&
 void FenceCore::call_of_test(const Call& call, const CallDone& done, Out& out) {
     const auto test = std::ranges::find(tests_, *call.test, &Test::id);
     if (test == tests_.end()) return;
-    const bool answered = done.outcome != Outcome::kFailed;
-    test->ok = test->ok && answered;
-    test->text += fmt::format("{}{}: {}", test->text.empty() ? "" : "; ", device(call.device).type,
-                              done.outcome == Outcome::kOff    ? "off"
-                              : done.outcome == Outcome::kDone ? "on"
-                                                               : done.text);
+    const bool is_off = done.outcome == Outcome::kOff;
+    const auto heard = heard_.find(test->target);
+    const bool is_lie = is_off && heard != heard_.end() && heard->second == call.generation;
+    test->ok = test->ok && done.outcome != Outcome::kFailed && !is_lie;
+    std::string said = done.outcome == Outcome::kFailed ? done.text : is_off ? "off" : "on";
+    if (is_lie)
+        said += fmt::format(
+            ", although {} is sending heartbeats. Does its line in ha.cf name "
+            "another machine?",
+            name_of(test->target));
+    test->text +=
+        fmt::format("{}{}: {}", test->text.empty() ? "" : "; ", device(call.device).type, said);
     test->devices.erase(test->devices.begin());
     test->under_way = false;
     if (!test->devices.empty()) return;
@@ -87,16 +96,55 @@ void FenceCore::call_of_test(const Call& call, const CallDone& done, Out& out) {
     tests_.erase(test);
 }
 
+// ---- checks
+
+void FenceCore::check_soon(std::size_t d, MonoTime when) {
+    const bool is_ours = std::ranges::any_of(device(d).targets, [&](const auto& target) {
+        return device(d).serves(settings_.self, target.node);
+    });
+    if (settings_.fencing.check != Duration::zero() && is_ours && !device(d).is_human())
+        devices_[d].check_at = std::min(devices_[d].check_at, when);
+}
+
+// A node that has started again may be another machine by now.
+void FenceCore::take_heard(const std::vector<ipc::HeardNode>& heard, MonoTime now) {
+    const std::map<NodeId, std::uint64_t> before = std::exchange(heard_, {});
+    for (const ipc::HeardNode& node : heard) {
+        heard_[node.peer] = node.generation;
+        if (before.contains(node.peer) && before.at(node.peer) == node.generation) continue;
+        for (std::size_t d = 0; d < devices_.size(); d++)
+            if (device(d).serves(settings_.self, node.peer))
+                check_soon(d, now + settings_.first_check);
+    }
+}
+
+// G14. Without a node that is heard, the device only has to answer.
+void FenceCore::begin_check(std::size_t index, Out& out) {
+    Device& d = devices_[index];
+    d.check_at = kForever;
+    if (d.unchecked.empty()) {
+        d.has_said_off = false;
+        for (const auto& [node, generation] : heard_)
+            if (device(index).serves(settings_.self, node)) d.unchecked.push_back(node);
+    }
+    const auto target = d.unchecked.empty() ? std::nullopt : std::optional(d.unchecked.back());
+    std::optional<std::uint64_t> call;
+    run(index, target ? AgentAction::kStatus : AgentAction::kMonitor, target, std::nullopt, call,
+        out);
+    calls_.at(call.value_or(0)).is_check = true;
+}
+
 void FenceCore::call_of_check(const Call& call, const CallDone& done, MonoTime now, Out& out) {
     Device& d = devices_[call.device];
     const Duration soon = std::min<Duration>(settings_.fencing.check, settings_.longest_pause);
-    if (call.abandoned) {
-        d.check_at = now + soon;
-        return;
-    }
-    const std::string& type = device(call.device).type;
     const bool good = done.outcome != Outcome::kFailed;
-    d.check_at = now + (good ? settings_.fencing.check : soon);
+    if (call.abandoned || !good) d.unchecked.clear();
+    if (call.abandoned) return check_soon(call.device, now + soon);
+    if (!d.unchecked.empty()) d.unchecked.pop_back();
+    d.has_said_off = d.has_said_off || done.outcome == Outcome::kOff;
+    if (!d.unchecked.empty()) return check_soon(call.device, now);
+    check_soon(call.device, now + (good && !d.has_said_off ? settings_.fencing.check : soon));
+    const std::string& type = device(call.device).type;
     std::string nodes;
     for (const config::FenceTarget& t : device(call.device).targets)
         nodes += (nodes.empty() ? "" : ", ") + name_of(t.node);

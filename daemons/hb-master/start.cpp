@@ -32,6 +32,7 @@
 #include "daemons/hb-master/host_disk.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
 #include "daemons/hb-master/state/call_record.hpp"
+#include "daemons/hb-master/watchdog/watchdog_shell.hpp"
 
 namespace hb::master {
 
@@ -233,10 +234,16 @@ bool is_ipfail_wanted(const config::Settings& settings) {
 config::Assessment assess_here(const Options& options, const config::GivenTexts& texts,
                                const config::Loaded* running) {
     // A start has an exit code of its own for missing capabilities.
-    const auto probe = [running](const config::Loaded& loaded, config::Diagnostics& to) {
+    const auto probe = [&](const config::Loaded& loaded, config::Diagnostics& to) {
         if (std::string missing = missing_capabilities(loaded.settings);
             running != nullptr && !missing.empty())
             to.error({"ha.cf", 0, 0}, std::move(missing));
+        if (running == nullptr || !loaded.settings.watchdog_evidence ||
+            loaded.settings.watchdog != running->settings.watchdog ||
+            loaded.settings.deadtime != running->settings.deadtime)
+            return;
+        if (std::string why = why_no_evidence(options.run_dir); !why.empty())
+            to.error(loaded.places.directives.at("watchdog_evidence"), std::move(why));
     };
     return config::assess(
         {.purpose = running == nullptr ? config::Purpose::kStart : config::Purpose::kChange,

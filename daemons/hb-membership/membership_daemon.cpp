@@ -11,10 +11,10 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/check_resources.hpp"
 #include "common/config/compare.hpp"
-#include "common/config/coverage.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/status/data_summary.hpp"
 #include "common/status/failing_checks.hpp"
+#include "common/status/protection.hpp"
 #include "common/status/slow_stops.hpp"
 #include "daemons/hb-membership/control/parameter.hpp"
 #include "daemons/hb-membership/views/facts.hpp"
@@ -49,6 +49,7 @@ MembershipSettings core_settings(const ipc::Setup& setup, const TestOnlyRulesDro
             .respawned = setup.respawned(),
             .config = setup.digests,
             .witness = setup.settings.witness.has_value(),
+            .watchdog_evidence = setup.settings.watchdog_evidence,
             .witness_word = setup.witness_word,
             .files = setup.files,
             .data = setup.data,
@@ -77,14 +78,6 @@ std::vector<ConfiguredGroup> configured_groups(const config::Settings& settings)
         groups.push_back({g.name, g.preferred, g.label, std::move(shared[g.name]),
                           shown_addresses(g), config::routed_addresses(g)});
     return groups;
-}
-
-bool has_no_arp(const StatusView& view, const GroupName& group) {
-    return std::ranges::any_of(view.nodes, [&](const NodeView& node) {
-        if (!node.report) return false;
-        const auto said = node.report->groups.find(group);
-        return said != node.report->groups.end() && said->second.no_arp;
-    });
 }
 
 std::optional<std::pair<std::string, std::uint16_t>> way_to_witness(
@@ -140,10 +133,6 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) const {
     const StatusView view = core_.status();
     ClusterStatus status = compose_status(view, groups_, now);
     if (setup_.settings.has_quorum()) status.quorum = quorum_in(view);
-    for (std::size_t g = 0; g < status.groups.size(); ++g)
-        status.groups[g].may_run_twice =
-            config::may_run_twice(setup_.settings, setup_.self, setup_.settings.groups[g],
-                                  has_no_arp(view, status.groups[g].name));
     if (setup_.settings.witness && view.witness)
         status.witness = WitnessSummary{.host = setup_.settings.witness->host,
                                         .heard = view.witness->is_heard,
@@ -162,6 +151,7 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) const {
     status.data = summarize_data(view, setup_.settings);
     status.pings = pings_here_.summaries(now);
     status.readiness = readiness_;
+    note_protection(status, view, setup_.settings);
     note_slow_stops(status, view, setup_.settings);
     note_failing_checks(status, setup_.settings);
     names_.hide_in(status);
@@ -469,7 +459,8 @@ void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {
                       .warntime = s.warntime,
                       .deadtime = s.deadtime,
                       .initdead = s.initdead,
-                      .witness = s.witness.has_value()});
+                      .witness = s.witness.has_value(),
+                      .watchdog_evidence = s.watchdog_evidence});
     handle(NewConfig{setup_.digests, data_nodes(s)});
 }
 

@@ -9,8 +9,8 @@
 #include "common/base/overloaded.hpp"
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
-#include "common/config/coverage.hpp"
 #include "common/config/regroup.hpp"
+#include "common/config/shared_disks.hpp"
 #include "common/model/watchdog_times.hpp"
 
 namespace hb::resource {
@@ -35,7 +35,8 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings 
     for (const config::Group& group : settings.groups)
         result.groups.push_back({group.name, group.preferred, group.label,
                                  config::resource_fingerprints(group),
-                                 config::routed_addresses(group), config::has_shared_disk(group)});
+                                 config::routed_addresses(group), config::holds_storage(group),
+                                 config::shared_disks(group)});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);

@@ -1,9 +1,11 @@
-// hb-selftest DIRECTORY: tries the disk of that directory, and the start of a process, whenever
-// hb-resource asks. It is a process of its own because a disk that hangs stops its caller for good.
+// hb-selftest PATH: tries the disk of that directory and the start of a process, or reads that
+// device, whenever hb-resource asks. It is a process of its own because a disk that hangs stops its
+// caller for good.
 #include <fcntl.h>
 #include <spawn.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -65,6 +67,19 @@ int test_volume(const std::string& directory) {
     return file ? write_block(file.get()) : errno;
 }
 
+// The device is not kept open, because its volume group or its paths could not be removed then.
+int test_device(const std::string& path) {
+    const runtime::UniqueFd device(
+        ::open(path.c_str(), O_RDONLY | O_DIRECT | O_NONBLOCK | O_NOCTTY | O_CLOEXEC));
+    struct stat facts{};
+    if (!device || ::fstat(device.get(), &facts) != 0) return errno;
+    if (!S_ISBLK(facts.st_mode)) return ENOTBLK;
+    Block block{};
+    const ssize_t got = ::pread(device.get(), block.data(), block.size(), 0);
+    if (got < 0) return errno;
+    return got == 0 ? ENXIO : 0;
+}
+
 // The room that only root may use does not count, because services do not run as root.
 bool is_full(const std::string& directory) {
     struct statvfs disk{};
@@ -84,6 +99,7 @@ int test_process() {
 }
 
 SelfTestResult run(SelfTest test, const std::string& directory) {
+    if (test == SelfTest::kDevice) return {.disk = test_device(directory)};
     SelfTestResult result{.disk = test == SelfTest::kVolume
                                       ? test_volume(directory)
                                       : test_state(directory, test == SelfTest::kWrite),

@@ -3,6 +3,7 @@
 
 #include "tests/lab/cluster_test.hpp"
 #include "tools/ha-lab/lab/bmc.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {
@@ -179,6 +180,43 @@ TEST_F(Fencing, an_admin_fences_a_node_with_fence_dummy) {
         2, "node node1 now reset. The node is powered off, as confirmed by fence_dummy");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));
 }
+
+// G14. The device says "on" and "off" as it is told, but it is that of another machine. Nothing but
+// the device could vouch for the group without an address.
+class WrongDevice : public Fencing, public ::testing::WithParamInterface<const char*> {};
+
+TEST_P(WrongDevice, proves_nothing_until_it_passes_again) {
+    ClusterConfig config;
+    config.groups = {{1, GetParam()}, {1, "thing"}};
+    config.more = {"stonith_host node2 fence_dummy nodes=node1 status_file=/tmp/power"};
+    prepare_cluster(config);
+    cluster().write_script("/etc/ha.d/resource.d/thing", kClockedScript);
+    const auto switch_on = [&] {
+        node(2).run({"/bin/sh", "-c", "echo -n on >/tmp/power; chmod 666 /tmp/power"});
+    };
+    switch_on();
+    start_cluster();
+    hactl(2, {"fence", "test", "node1"});
+    node(1).block_heartbeats(Direction::kBoth);
+    cluster().wait(
+        "the lie is found", [&] { return has_problem(2, "fence-false"); }, kAgentPatience);
+    EXPECT_TRUE(stays([&] { return !node(2).has_file("/run/clocked.started"); }));
+
+    node(1).open_firewall();
+    cluster().wait_settled();
+    cluster().stop(2);
+    cluster().start(2);
+    cluster().wait_settled();
+    EXPECT_TRUE(has_problem(2, "fence-false"));
+    hactl(2, {"fence", "test", "node1"}, 3);
+    switch_on();
+    hactl(2, {"fence", "test", "node1"});
+    cluster().wait("the device is believed", [&] { return lacks_problem(2, "fence-false"); });
+    EXPECT_FALSE(node(1).has_file("/run/clocked.stopped"));
+}
+
+INSTANTIATE_TEST_SUITE_P(Each, WrongDevice,
+                         ::testing::Values("10.77.0.100/24/eth0", "IPv6addr::fd77::100/64/eth0"));
 
 // A power switch that wants numbers, and whose outlets an admin renames.
 TEST_F(Fencing, an_outlet_is_looked_up_before_each_call) {

@@ -35,7 +35,7 @@ lab_stories = {
   'five nodes': {'file': 'five_nodes_test.cpp', 'cases': 'FiveNodes.*', 'parts': 2, 'long': true},
   'file system': {'file': 'file_system_test.cpp', 'cases': 'FileSystem.*'},
   'every agent': {'file': 'every_agent_test.cpp', 'cases': 'EveryAgent.*', 'timeout': 300, 'long': true},
-  'fencing': {'file': 'fencing_test.cpp', 'cases': 'Fencing.*', 'timeout': 900, 'parts': 4, 'long': true},
+  'fencing': {'file': 'fencing_test.cpp', 'cases': 'Fencing.*:Each/WrongDevice.*', 'timeout': 900, 'parts': 4, 'long': true},
   'firewall one way': {'file': 'firewall_one_way_test.cpp', 'cases': 'Each/Firewall.*'},
   'flood': {'file': 'flood_test.cpp', 'cases': 'Flood.*'},
   'forged frames': {'file': 'forged_frames_test.cpp', 'cases': 'ForgedFrames.*', 'timeout': 300, 'parts': 2},

@@ -1,6 +1,7 @@
 // The watchdog, with a stand-in for its device: it resets a host whose suite dies or hangs, or that
 // cannot stop what it has to; it never resets one that works or that was stopped in order.
 #include "tests/lab/cluster_test.hpp"
+#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {
@@ -168,6 +169,34 @@ TEST_F(Watchdog, is_evidence_where_a_lost_node_has_to_let_go) {
     node(1).power_off();
     cluster().wait("one of the others runs it", [&] { return has_thing(2) || has_thing(3); });
     EXPECT_FALSE(has_thing(2) && has_thing(3));
+}
+
+// G13: the same in a pair with a witness.
+TEST_F(Watchdog, is_evidence_in_a_pair_while_the_witness_votes) {
+    ClusterConfig config;
+    config.keepalive = "200ms";
+    config.groups = {{1, "thing"}, {2, "10.77.0.100/24/eth0"}};
+    config.more = {"watchdog_evidence on"};
+    run_with_watchdogs(config);
+    WitnessHost witness(lab());
+    witness.serve(cluster(), WitnessHost::address());
+    WitnessHost::wait_counts(cluster(), true);
+    witness.kill();
+    wait_problem(2, "no-proof");
+    witness.start();
+    WitnessHost::wait_counts(cluster(), true);
+    cluster().wait("node2 can rely on the watchdog", [&] { return lacks_problem(2, "no-proof"); });
+
+    node(1).write_file("/run/stuck", "");
+    node(1).pull(Cable::kService, Carrier::kKept);
+    node(1).pull(Cable::kHeartbeat, Carrier::kKept);
+    cluster().wait("the watchdog of node1 runs off, and until then nobody takes it", [&] {
+        const bool taken = has_thing(2);
+        EXPECT_FALSE(taken) << "taken before the reset";
+        return dog(1).expired() || taken;
+    });
+    node(1).power_off();
+    cluster().wait("node2 runs it", [&] { return has_thing(2); });
 }
 
 }  // namespace

@@ -53,6 +53,9 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
             const bool is_address = g.has_address && r == 0;
             group.resources.push_back(
                 {.type = is_address ? kAddressType : word, .args = {word}, .word = word});
+            if (g.disk == r)
+                group.resources.back() = {
+                    .type = "Filesystem", .args = {"/dev/" + g.name, "/srv"}, .word = word};
             if (!g.is_routed || r != 0) continue;
             group.resources.back().type = config::kRoutedType;
             group.resources.back().args = {g.address.to_string()};
@@ -64,6 +67,7 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
     }
     s.auto_failback = c.auto_failback ? config::AutoFailback::kOn : config::AutoFailback::kOff;
     s.handover = c.handover;
+    s.watchdog_evidence = c.watchdog && c.watchdog_evidence;
     s.sick_timeout = c.sick_timeout.value_or(s.sick_timeout);
     s.failback_delay = c.failback_delay;
     if (c.ping_nodes) s.respawn.push_back({.is_ipfail = true});
@@ -81,6 +85,7 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
     }
     // As configuration.md advises: longer than it takes to switch a node off.
     s.fencing.delay = c.deadtime / 2 + c.fence.longest() * 2;
+    s.fencing.timeout = c.fence.longest() + c.fence_lag;
     // Two levels: what the first cannot do, the second tries.
     for (const unsigned level : {1U, 2U})
         for (std::size_t r = 0; c.fencing && r < c.nodes; r++)

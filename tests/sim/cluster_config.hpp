@@ -33,6 +33,7 @@ struct GroupSpec {
     // Replicated data stands in front of the resources, with these options.
     std::optional<std::vector<std::string>> data = {};
     bool is_routed = false;  // without `has_address`: BGP announces resource 0
+    std::optional<std::size_t> disk = {};  // the resource that mounts a shared disk
     [[nodiscard]] std::size_t first_service() const { return has_address ? 1 : 0; }
     // As haresources names that resource.
     [[nodiscard]] std::string word(std::size_t resource) const {
@@ -132,6 +133,7 @@ struct ClusterConfig {
     Delay channel{20us, 200us, 3ms, 20};  // one message between two processes of one node
     Delay respawn{2ms, 30ms, 0ns, 0};     // from the death of a daemon until its successor can run
     Delay fence{50ms, 400ms, 0ns, 0};     // one call of an agent
+    Duration fence_lag{};  // from the command until the power is gone; it cannot be taken back
     unsigned fence_fails_per_mille = 0;
     LinkQuality link;
     ServiceQuality service;

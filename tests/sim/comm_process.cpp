@@ -91,7 +91,8 @@ void NodeNetwork::arp(const ArpPacket& packet) {
                       .sender = packet.sender,
                       .target = packet.target,
                       .from_this_host = packet.sender_mac == mac_of(node_.id()),
-                      .asked_by_node = packet.asked_by_node || (packet.request && anybody_counts)});
+                      .asked_by_node = packet.asked_by_node || (packet.request && anybody_counts),
+                      .answered_by_node = packet.answered_by_node});
 }
 
 void NodeNetwork::pong(const Pong& pong) {
@@ -139,7 +140,8 @@ void NodeNetwork::carry_out(const comm::SendArpAnswer& action) {
                                                 .sender_mac = mac_of(node_.id()),
                                                 .sender = action.where.address,
                                                 .target = action.to_ip,
-                                                .to = action.to});
+                                                .to = action.to,
+                                                .answered_by_node = action.is_marked});
 }
 
 void NodeNetwork::carry_out(const comm::AskControl& action) {

@@ -13,6 +13,7 @@ enum class Need : std::uint8_t {
     kData,
     kDatabase,
     kFencing,
+    kSharedDisk,
     kPingNodes,
     kHealth,
     kReloads
@@ -115,6 +116,8 @@ constexpr std::array<KindOfFault, kFaultKinds> kKindsOfFault{{
     {FaultKind::kBriefCut, "brief-cut", 8, 0},
     {FaultKind::kBlackout, "blackout", 4, 0},
     {FaultKind::kBootBehindCut, "boot-behind-cut", 4, 0},
+    {FaultKind::kFenceDevicesLie, "fence-devices-lie", 8, 0, Need::kFencing},
+    {FaultKind::kDiskPath, "disk-path", 10, 0, Need::kSharedDisk},
 }};
 static_assert(std::ranges::adjacent_find(kKindsOfFault, std::greater_equal(), &KindOfFault::kind) ==
                   kKindsOfFault.end(),
@@ -132,6 +135,9 @@ bool is_met(Need need, const ClusterConfig& config) {
             return config.has_data() && !config.has_mirrors;
         case Need::kFencing:
             return config.fencing;
+        case Need::kSharedDisk:
+            return std::ranges::any_of(config.groups,
+                                       [](const GroupSpec& g) { return g.disk.has_value(); });
         case Need::kPingNodes:
             return config.ping_nodes;
         case Need::kHealth:

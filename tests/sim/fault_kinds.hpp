@@ -99,8 +99,10 @@ enum class FaultKind : std::uint8_t {
     kBriefCut,      // the next fault comes right behind it
     kBlackout,      // all nodes lose power, and return one by one
     kBootBehindCut,
+    kFenceDevicesLie,  // those of one node
+    kDiskPath,         // one node's path to the shared disks hangs
 };
-inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kBootBehindCut) + 1;
+inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kDiskPath) + 1;
 
 using Weights = std::array<unsigned, kFaultKinds>;
 [[nodiscard]] Weights weights(std::initializer_list<std::pair<FaultKind, unsigned>> chosen);

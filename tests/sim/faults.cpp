@@ -124,6 +124,7 @@ void Faults::play(FaultKind kind) {
             return agents(kind);
         case FaultKind::kKillFence:
         case FaultKind::kFenceDevicesDead:
+        case FaultKind::kFenceDevicesLie:
         case FaultKind::kHumanConfirms:
             return fencing(kind);
         case FaultKind::kStandby:
@@ -176,6 +177,7 @@ void Faults::play(FaultKind kind) {
             return data(kind);
         case FaultKind::kStateDisk:
         case FaultKind::kSickHost:
+        case FaultKind::kDiskPath:
         case FaultKind::kNoRoute:
             return host(kind);
         case FaultKind::kIll:
@@ -271,6 +273,15 @@ void Faults::fencing(FaultKind kind) {
         undo(a_while(), [this] { cluster_.fence().set_dead(false); });
         return;
     }
+    if (kind == FaultKind::kFenceDevicesLie) {
+        cluster_.fence().set_lie(any_node(), world.prng().chance(500)
+                                                 ? FenceDevice::Lie::kAlwaysOff
+                                                 : FenceDevice::Lie::kPlaysAlong);
+        is_played();
+        if (world.prng().chance(500))
+            wait(std::min(cluster_.config().fence_check, cluster_.config().deadtime * 30));
+        return undo(a_while() * 4, [this] { cluster_.fence().tell_truth(); });
+    }
     if (world.prng().chance(500)) {
         machine(FaultKind::kPowerOff);
         wait(cluster_.config().deadtime * 9 / 8);
@@ -341,7 +352,9 @@ void Faults::host(FaultKind kind) {
         });
     }
     node.set_illness(kind == FaultKind::kNoRoute ? Illness::kNoRoute
-                                                 : static_cast<Illness>(1 + world.prng().index(3)));
+                     : kind == FaultKind::kDiskPath
+                         ? Illness::kDiskPath
+                         : static_cast<Illness>(1 + world.prng().index(3)));
     // Otherwise most runs would be over before the node steps aside.
     if (world.prng().chance(400)) wait(config.sick_timeout.value_or(0s));
     is_played();
@@ -522,6 +535,7 @@ void Faults::end(bool keep_start_failures) {
     cluster_.network().replay_old_frames(0);
     cluster_.service().set_quality(cluster_.config().service);
     cluster_.fence().set_dead(false);
+    cluster_.fence().tell_truth();
     cluster_.repair(keep_start_failures);
     bool somebody = false;
     for (std::size_t r = 0; r < cluster_.size(); r++) {

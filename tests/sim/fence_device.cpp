@@ -35,13 +35,33 @@ void FenceDevice::check_asker(NodeId by, NodeId victim) {
     for (Kind k : kKinds)
         healthy = healthy && for_long(sick.works_since(k));
     healthy = healthy && !sick.kernel().state_hangs() && !sick.kernel().volume_hangs() &&
-              for_long(sick.ill_until());
+              !sick.kernel().shared_disks_hang() && for_long(sick.ill_until());
     if (!healthy) return;
     if (sick.resource() != nullptr && sick.resource()->published())
         for (const auto& [name, g] : sick.resource()->published()->groups)
             if (g.state == GroupState::kFailed) return;
     cluster_.violated("V1 nobody fences the healthy",
                       cluster_.node(by).name() + " asks for " + sick.name());
+}
+
+void FenceDevice::set_lie(NodeId victim, Lie lie) {
+    cluster_.world().say("fence device", "those of {} LIE", cluster_.node(victim).name());
+    lies_[victim] = lie;
+}
+
+void FenceDevice::switch_off(NodeId by, NodeId victim) {
+    if (const auto lie = lies_.find(victim); lie != lies_.end()) {
+        lie->second = Lie::kAlwaysOff;
+        deceived_.emplace(by, victim);
+        return;
+    }
+    const auto cut_power = [this, &node = cluster_.node(victim)] {
+        if (!node.powered()) return;
+        cluster_.world().say("fence device", "{} is off", node.name());
+        node.power_off();
+    };
+    if (cluster_.config().fence_lag == Duration::zero()) return cut_power();
+    cluster_.world().after(cluster_.config().fence_lag, cut_power);
 }
 
 std::shared_ptr<FenceDevice::Call> FenceDevice::run(NodeId by, NodeId victim,
@@ -56,19 +76,19 @@ std::shared_ptr<FenceDevice::Call> FenceDevice::run(NodeId by, NodeId victim,
     world.say("fence device", "{} says {} of {}{}", cluster_.node(by).name(), to_string(action),
               cluster_.node(victim).name(), fails ? " to a device that does not answer" : "");
     if (!fails)
-        world.after(effect, [this, call, action, victim] {
+        world.after(effect, [this, call, action, by, victim] {
             if (call->killed) return;
-            Node& node = cluster_.node(victim);
-            if (action == fence::AgentAction::kOff && node.powered()) {
-                cluster_.world().say("fence device", "{} is off", node.name());
-                node.power_off();
-            }
-            if (action == fence::AgentAction::kOn) node.boot();
+            if (action == fence::AgentAction::kOff) switch_off(by, victim);
+            if (action == fence::AgentAction::kOn) cluster_.node(victim).boot();
         });
-    world.after(length, [this, call, fails, action, victim, answer = std::move(answer)] {
+    const Duration lag = action == fence::AgentAction::kOff ? config.fence_lag : Duration::zero();
+    world.after(length + lag, [this, call, fails, action, victim, answer = std::move(answer)] {
         call->over = true;
         if (fails || call->killed) return answer(fence::Outcome::kFailed, "no answer");
-        const bool off = action == fence::AgentAction::kStatus && !cluster_.node(victim).powered();
+        const auto lie = lies_.find(victim);
+        const bool off = action == fence::AgentAction::kStatus &&
+                         (lie == lies_.end() ? !cluster_.node(victim).powered()
+                                             : lie->second == Lie::kAlwaysOff);
         answer(off ? fence::Outcome::kOff : fence::Outcome::kDone, "");
     });
     return call;

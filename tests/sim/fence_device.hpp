@@ -1,11 +1,14 @@
 // The fence devices of a cluster: one per node and level, each beside the machine that it switches,
-// reached from everywhere. A device may be slow, or may not answer at all. It never says what is
-// not so: nothing that rests on fencing is promised with a device that lies.
+// reached from everywhere. A device may be slow, may not answer at all, or may belong to another
+// machine, and then it lies.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "common/model/ids.hpp"
 #include "daemons/hb-fence/fence_core.hpp"
@@ -31,11 +34,26 @@ class FenceDevice {
     // Nobody answers any more from here on: not the devices, whose cables are cut.
     void set_dead(bool dead) { dead_ = dead; }
 
+    enum class Lie : std::uint8_t {
+        kAlwaysOff,   // the other machine is off
+        kPlaysAlong,  // the other machine is on until it is switched off
+    };
+    void set_lie(NodeId victim, Lie lie);
+    void tell_truth() { lies_.clear(); }
+    // Whether a device has confirmed to `by` that it has switched the node off, which was false.
+    [[nodiscard]] bool has_deceived(NodeId by, NodeId victim) const {
+        return deceived_.contains({by, victim});
+    }
+    [[nodiscard]] bool has_deceived_any() const { return !deceived_.empty(); }
+
   private:
+    void switch_off(NodeId by, NodeId victim);
     void check_asker(NodeId by, NodeId victim);
 
     Cluster& cluster_;
     bool dead_ = false;
+    std::map<NodeId, Lie> lies_;
+    std::set<std::pair<NodeId, NodeId>> deceived_;
 };
 
 }  // namespace hb::sim

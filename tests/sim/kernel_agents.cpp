@@ -233,7 +233,8 @@ void KernelAgents::test_host() noexcept {
     const SimKernel& kernel = node_.kernel();
     tests_.arm(now + plan_.pace.interval / 2);
     const bool is_well = kernel.illness() == Illness::kNone && plan_.doubted.empty();
-    if (std::exchange(was_well_, is_well) && is_well) return;  // there is no news
+    const bool has_other_devices = std::exchange(devices_, plan_.devices) != plan_.devices;
+    if (std::exchange(was_well_, is_well) && is_well && !has_other_devices) return;  // no news
     const auto before = std::exchange(hanging_since_, {});
     const auto test = [&](const std::string& directory, bool hangs) -> resource::Finding {
         if (!hangs) return {};
@@ -244,9 +245,12 @@ void KernelAgents::test_host() noexcept {
     resource::HostTested tested{test("state", kernel.state_hangs())};
     for (const std::string& volume : plan_.volumes)
         tested.volumes[volume] = test(volume, kernel.volume_hangs());
+    for (const std::string& device : plan_.devices)
+        tested.devices[device] =
+            kernel.shared_disks_hang() ? test(device, true) : resource::Finding{.is_read = true};
     sink_(tested);
-    sink_(kernel.illness() == Illness::kAllDisks ? resource::GroupsStuck{plan_.suspects}
-                                                 : resource::GroupsStuck{});
+    sink_(kernel.shared_disks_hang() ? resource::GroupsStuck{plan_.suspects}
+                                     : resource::GroupsStuck{});
     sink_(resource::DefaultRoutes{kernel.illness() == Illness::kNoRoute ? 0U : 1U, 1U});
 }
 

@@ -51,7 +51,8 @@ class KernelAgents final : public resource::GroupAgents {
     std::map<std::string, config::DataSpec> data_;                        // by word
     std::uint32_t metric_ = kWorstMetric;
     bool looked_ = false;
-    bool was_well_ = false;  // at the last self-test, which had no volume to try
+    std::set<std::string> devices_;  // at the last test
+    bool was_well_ = false;          // at the last self-test, which had no volume to try
     resource::TestPlan plan_;
     std::map<std::string, MonoTime> hanging_since_;  // by directory
     runtime::Timer tests_;

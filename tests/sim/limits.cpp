@@ -4,6 +4,7 @@
 #include <array>
 
 #include "tests/sim/checkers/lost_checker.hpp"
+#include "tests/sim/checkers/promise.hpp"
 #include "tests/sim/checkers/rest_checker.hpp"
 #include "tests/sim/checkers/route_checker.hpp"
 #include "tests/sim/cluster.hpp"
@@ -41,6 +42,7 @@ class LimitWatch final : public Limits {
         for (const NodeId forcer : forcers_)
             if (record_on(node).id.era < record_on(forcer).id.era)
                 started_while_overruled_.insert(started_);
+        note_lies(node);
         Node& host = cluster_.node(node);
         for (std::size_t g = 0; g < config_.groups.size(); g++)
             if (g != started_ && host.kernel().has_copy(g)) started_beside_copy_.emplace(node, g);
@@ -114,7 +116,26 @@ class LimitWatch final : public Limits {
                (!started_without_arbiter_.empty() || !without_state_.empty());
     }
 
+    // limits.md, "Fencing": the holder's suite did not answer on the service network.
+    [[nodiscard]] bool unrevealed_lie(const Violation& violation) const {
+        if (is_second_owner(violation) || violation.property.starts_with("S4"))
+            return started_after_lie_.contains(started_);
+        return (is_parted_data(violation) || violation.property == kNoTugOfWar ||
+                violation.property == kBestRoute) &&
+               cluster_.fence().has_deceived_any();
+    }
+
   private:
+    void note_lies(NodeId starter) {
+        for (std::size_t r = 0; r < cluster_.size(); r++) {
+            if (!cluster_.fence().has_deceived(starter, node_id(r))) continue;
+            const PromiseFacts f = promise_facts(cluster_, starter, node_id(r), started_);
+            const bool shows_life = f.has_address && f.service_whole && f.holder_claim_speaks &&
+                                    f.holder_can_let_go && !f.either_stood_still;
+            if (!shows_life) started_after_lie_.insert(started_);
+        }
+    }
+
     [[nodiscard]] DataRecord record_on(NodeId node) const {
         const DataEntry* const entry =
             find_entry(cluster_.node(node).disk().data, config_.data_name(started_));
@@ -133,6 +154,7 @@ class LimitWatch final : public Limits {
     const LostChecker& losses_;
     std::size_t started_ = 0;                   // the group of the newest start
     std::set<std::size_t> started_while_lost_;  // groups
+    std::set<std::size_t> started_after_lie_;
     std::set<std::size_t> forced_;
     std::set<std::size_t> risked_;
     std::set<std::size_t> started_without_arbiter_;
@@ -156,6 +178,7 @@ constexpr std::array kLimits{
     Limit{"force-forgotten", &LimitWatch::force_forgotten},
     Limit{"copy-may-be-needed", &LimitWatch::copy_may_be_needed},
     Limit{"risky-failover", &LimitWatch::risky_failover},
+    Limit{"unrevealed-lie", &LimitWatch::unrevealed_lie},
     Limit{"metric-unknown", &LimitWatch::metric_unknown},
 };
 

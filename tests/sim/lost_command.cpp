@@ -74,14 +74,18 @@ class LostCommand {
     }
 
     [[nodiscard]] bool force(ipc::AdminRequest request) {
-        const auto era = [&] {
+        const auto data = [&] {
             const ClusterStatus now = status();
-            const auto data = std::ranges::find(now.data, request.group, &DataSummary::group);
-            return data == now.data.end() ? DataRecord{}.id.era : data->record.id.era;
+            const auto found = std::ranges::find(now.data, request.group, &DataSummary::group);
+            return found == now.data.end() ? DataSummary{} : *found;
         };
-        const auto before = era();
+        const auto before = data().record.id.era;
         request.force = true;
-        return ask(request) && await([&] { return era() > before; });
+        return ask(request) && await([&] {
+                   const DataSummary now = data();
+                   return now.record.id.era > before ||
+                          now.is_chosen(request.node.value_or(node_.id()));
+               });
     }
 
     Node& node_;

@@ -20,8 +20,8 @@ Duration choose_deadtime(Prng& prng) {
 void choose_arbiter(ClusterConfig& c, Prng& prng) {
     c.witness = c.nodes == 2 && prng.chance(550);
     if (c.witness) c.keepalive = c.deadtime / 6;
-    if (prng.chance(100)) c.watchdog = c.deadtime;
-    c.watchdog_evidence = c.quorum;  // ha.cf allows it only there
+    if (prng.chance(c.witness ? 200 : 100)) c.watchdog = c.deadtime;
+    c.watchdog_evidence = c.quorum || (c.witness && prng.chance(800));  // as ha.cf allows it
     if (!c.witness || !prng.chance(100)) return;
     // The stop of the largest group takes as long as `handover` allows.
     c.handover = c.deadtime * 2;
@@ -55,6 +55,15 @@ void choose_addresses(ClusterConfig& c, Prng& prng) {
     }
 }
 
+void choose_disks(ClusterConfig& c, Prng& prng) {
+    const bool is_protected = c.fencing || (c.watchdog && c.watchdog_evidence);
+    for (GroupSpec& group : c.groups) {
+        const std::size_t first = group.is_routed ? 1 : group.first_service();
+        if (!group.data && group.resources > first && prng.chance(is_protected ? 700 : 30))
+            group.disk = prng.chance(800) ? first : group.resources - 1;
+    }
+}
+
 void choose_checks(ClusterConfig& c, Prng& prng) {
     if (prng.chance(700)) c.agents.monitor = std::max(c.agents.monitor, c.deadtime);
     c.health = prng.chance(150);
@@ -83,6 +92,7 @@ Profile profiles::mixed_with_losses() {
         c.keepalive = c.deadtime / 6;
         c.has_mirrors = false;
         c.groups.front().data.emplace();
+        c.groups.front().disk.reset();
     };
     return p;
 }
@@ -101,6 +111,7 @@ ClusterConfig mixed_config(Prng& prng, const Profile& profile, std::size_t nodes
     choose_arbiter(c, prng);
     choose_data(c, prng);
     choose_addresses(c, prng);
+    choose_disks(c, prng);
     choose_checks(c, prng);
     if (profile.adjust) profile.adjust(c);
     return c;
@@ -151,7 +162,9 @@ std::string features_of(const ClusterConfig& c) {
     };
     add(c.witness, "witness");
     add(c.watchdog.has_value(), "watchdog");
+    add(c.watchdog && c.watchdog_evidence, "evidence");
     for (std::size_t g = 0; g < c.groups.size(); g++) {
+        add(c.groups[g].disk.has_value(), "disk-of-" + c.groups[g].name);
         if (!c.groups[g].data) continue;
         add(true, c.data_name(g));
         for (const std::string& option : *c.groups[g].data)

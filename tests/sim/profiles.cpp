@@ -423,6 +423,7 @@ Profile watchdogs_without_quorum() {
     p.adjust = [](ClusterConfig& c) {
         watchdogs(c);
         c.groups[0].has_address = false;
+        c.groups[0].disk = 0;
     };
     return p;
 }

@@ -117,29 +117,47 @@ Profile data_moves_to_third_copy() {
     });
 }
 
+namespace {
+
+// The replica boots alone and is forced. `then` ends before its copy has served.
+void force_in_vain(Cluster& cluster, void (*then)(Cluster&)) {
+    Node& replica = cluster.node(kReplicaNode);
+    cluster.witness()->cut(kReplicaNode, false, false);
+    cluster.node(kPrimaryNode).power_off();
+    replica.power_off();
+    replica.boot();
+    cluster.world().run_until(cluster.world().now() + cluster.config().initdead +
+                              10 * cluster.config().deadtime);
+    cluster.wish(kReplicaNode, ipc::RequestKind::kDataForce, ipc::Scope::kGroup,
+                 cluster.config().groups.front().name);
+    pass(cluster, 4);
+    if (!cluster.was_granted(cluster.requests())) cluster.violated("script", "no force");
+    then(cluster);
+    replica.power_off();
+    cluster.data().front().let_calls_fail(std::nullopt);
+    cluster.node(kPrimaryNode).boot();
+    expect_writes(cluster, kPrimaryNode);
+    cluster.witness()->cut(kReplicaNode, true, true);
+    replica.boot();
+    pass(cluster, 10);
+    expect_writes(cluster, kPrimaryNode);
+}
+
+}  // namespace
+
+// As after `hactl data restore`, or a `hactl lost` that is killed halfway.
 Profile data_is_forced_without_vote() {
+    return scripted_data(Arbiter::kVote,
+                         [](Cluster& cluster) { force_in_vain(cluster, [](Cluster&) {}); });
+}
+
+Profile forced_data_fails_to_start() {
     return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
-        Node& replica = cluster.node(kReplicaNode);
-        cluster.witness()->cut(kReplicaNode, false, false);
-        cluster.node(kPrimaryNode).power_off();
-        replica.power_off();
-        replica.boot();
-        cluster.world().run_until(cluster.world().now() + cluster.config().initdead +
-                                  10 * cluster.config().deadtime);
-        cluster.ask(kReplicaNode, {.kind = ipc::RequestKind::kDataForce,
-                                   .scope = ipc::Scope::kGroup,
-                                   .group = cluster.config().groups.front().name,
-                                   .target = {},
-                                   .force = true,
-                                   .needs_effect = true});
-        pass(cluster, 4);
-        replica.power_off();
-        cluster.node(kPrimaryNode).boot();
-        expect_writes(cluster, kPrimaryNode);
-        cluster.witness()->cut(kReplicaNode, true, true);
-        replica.boot();
-        pass(cluster, 10);
-        expect_writes(cluster, kPrimaryNode);
+        force_in_vain(cluster, [](Cluster& forced) {
+            forced.data().front().let_calls_fail(kReplicaNode);
+            forced.wish(kReplicaNode, ipc::RequestKind::kQuorumIgnore);
+            pass(forced, 10);
+        });
     });
 }
 

@@ -13,5 +13,6 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile data_crashes_in_maintenance();
 [[nodiscard]] Profile data_moves_to_third_copy();
 [[nodiscard]] Profile data_is_forced_without_vote();
+[[nodiscard]] Profile forced_data_fails_to_start();
 
 }  // namespace hb::sim::profiles

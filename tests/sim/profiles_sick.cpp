@@ -26,7 +26,8 @@ Profile with_self_tests(Profile p, std::function<void(ClusterConfig&)> more = {}
     return p;
 }
 
-// One group with an address and a service, which runs on node a when the script begins.
+}  // namespace
+
 Profile plain_service(Arbiter arbiter, DataScript script) {
     Profile p = scripted_data(arbiter, script);
     p.script = [script](Cluster& cluster, Faults&) {
@@ -58,6 +59,8 @@ void expect_no_move(Cluster& cluster, NodeId owner, Duration length) {
         cluster.violated("H no stop for a weak reason",
                          cluster.node(owner).name() + " stops the group");
 }
+
+namespace {
 
 template <Illness Which>
 void leaves_group(Cluster& cluster) {

@@ -8,6 +8,7 @@
 #include "tests/sim/profiles.hpp"
 #include "tests/sim/profiles_changes.hpp"
 #include "tests/sim/profiles_data.hpp"
+#include "tests/sim/profiles_disks.hpp"
 #include "tests/sim/profiles_large.hpp"
 #include "tests/sim/profiles_rollback.hpp"
 #include "tests/sim/profiles_routed.hpp"
@@ -213,6 +214,29 @@ const std::vector<Rule>& gate_rules() {
         {"g5-watchdog-last", "B lost A long ago, C only now: B starts before A's watchdog fires",
          "S1 one owner", [](C& c) { c.drop_resource.g5_watchdog_last = true; },
          p::lost_by_one_then_by_the_other},
+        {"g13", "the winner mounts the disk before the loser is reset",
+         "S3 one owner, though a stop failed", [](C& c) { c.drop_resource.g5 = true; },
+         p::outvoted_owner_cannot_stop},
+        {"g13-vote", "an owner that needs no witness is taken for reset", "S1 one owner",
+         [](C& c) { c.drop_resource.g13_vote = true; }, p::cut_while_witness_is_aside},
+        {"q15", "the loser sets the witness aside, and the winner boots with its saved vote",
+         "S1 one owner", [](C& c) { c.drop_membership.q15_bound = true; },
+         p::winner_cannot_forget_its_vote},
+        {"g14-lies", "a device that calls the running owner off is believed", "S1 one owner",
+         [](C& c) { c.drop_resource.g14_lies = true; }, p::device_of_stopped_machine},
+        {"g14-life", "an owner that still answers counts as off", "S1 one owner",
+         [](C& c) { c.drop_resource.g14_life = true; }, p::device_of_running_machine},
+        {"g15", "each node that boots switches off the one that serves",
+         "G fencing hits the right host", [](C& c) { c.drop_resource.g15_address = true; },
+         p::standby_boots_behind_firewall},
+        {"g16", "both nodes are switched off", "G fencing hits the right host",
+         [](C& c) { c.drop_resource.g16_race = true; }, p::controllers_are_slow},
+        {"h9", "the service hangs with its path to the disk, beside a fit node",
+         "H the fit node serves", [](C& c) { c.drop_resource.h5_off = true; },
+         p::path_to_disk_hangs},
+        {"h9-read", "the owner is fenced although the storage hangs for all",
+         "H no stop for a weak reason", [](C& c) { c.drop_resource.h9_read = true; },
+         p::unread_disk_hangs},
         {"g6", "A left, was started again behind a cut, and owns the group: B takes it",
          "S1 one owner", [](C& c) { c.drop_resource.g6_left_passes_g8 = true; },
          p::left_and_came_back},
@@ -550,6 +574,8 @@ const std::vector<Rule>& data_rules() {
              p::data_log_is_damaged),
         rule("d12-effect", "a copy that never served deposes the primary", kLost, &D::d12_effect,
              p::data_is_forced_without_vote),
+        rule("d12-start", "a copy whose start has failed deposes the primary", kLost,
+             &D::d12_effect, p::forced_data_fails_to_start),
         rule("d28", "a long recovery is begun again and again",
              "D28 work that advances is not killed", &D::d28_advances, p::data_recovery_is_long),
         rule("d29", "clients wait for the whole checkpoint",

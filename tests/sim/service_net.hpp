@@ -34,6 +34,7 @@ struct ArpPacket {
     IpAddress target;
     std::optional<MacAddress> to;  // none: broadcast
     bool asked_by_node = false;    // it carries the mark of the nodes' questions
+    bool answered_by_node = false;
 };
 
 // What a ping and its answer carry: a host to ping, and which request it is.

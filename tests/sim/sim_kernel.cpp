@@ -96,7 +96,8 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
         call.effective = false;
         if (faults.status_fails) call.result.outcome = OperationDone::Outcome::kFailed;
         if (faults.status_hangs) end = operation.timeout + 1ms;
-    } else if (illness_ == Illness::kAllDisks &&
+    } else if ((illness_ == Illness::kAllDisks ||
+                (shared_disks_hang() && config_.groups[group].disk)) &&
                operation.resource >= config_.groups[group].first_service()) {
         call.effective = false;
         end = operation.timeout + 1ms;

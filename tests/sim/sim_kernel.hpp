@@ -40,6 +40,7 @@ enum class Illness : std::uint8_t {
     kAllDisks,   // they hang, and so do services and drivers
     kStateDisk,  // no service needs it
     kVolume,     // of the replicated data
+    kDiskPath,   // to the shared disks, on which the services hang
     kNoRoute,
 };
 
@@ -106,6 +107,9 @@ class SimKernel {
     void hang_service(std::size_t group);
     void set_illness(Illness illness) { illness_ = illness; }
     [[nodiscard]] Illness illness() const { return illness_; }
+    [[nodiscard]] bool shared_disks_hang() const {
+        return illness_ == Illness::kAllDisks || illness_ == Illness::kDiskPath;
+    }
     [[nodiscard]] bool state_hangs() const {
         return illness_ == Illness::kAllDisks || illness_ == Illness::kStateDisk;
     }

@@ -11,7 +11,7 @@ pure_tests = files(
   'common/config/check_health_test.cpp',
   'common/config/command_words_test.cpp',
   'common/config/compare_test.cpp',
-  'common/config/coverage_test.cpp',
+  'common/config/proofs_test.cpp',
   'common/config/data_guards_test.cpp',
   'common/config/data_spec_test.cpp',
   'common/config/digest_test.cpp',

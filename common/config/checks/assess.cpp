@@ -123,6 +123,7 @@ void assess_traps(const Subject& subject, Diagnostics& to) {
     check_other_software(fresh, read_host_texts(), to);
     check_outsiders(fresh, subject.before, subject.fresh.places, subject.host, to);
     check_unfenced_disks(fresh, to);
+    check_fence_traps(fresh, subject.before, to);
     for (const BootStart& start : boot_starts(fresh, agent_directories(subject.inquiry.config_dir)))
         to.warning(start.at, start.warning);
 }

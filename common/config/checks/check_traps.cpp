@@ -9,11 +9,13 @@
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
-#include "common/config/check_resources.hpp"
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/fence_types.hpp"
 #include "common/config/host/compose_files.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/proofs.hpp"
+#include "common/config/shared_disks.hpp"
 #include "common/model/routing.hpp"
 #include "common/runtime/state_file.hpp"
 
@@ -124,20 +126,29 @@ void check_outsiders(const Settings& settings, const Settings& before, const Pla
 }
 
 void check_unfenced_disks(const Settings& settings, Diagnostics& to) {
-    if (settings.nodes.size() < 2 || !settings.fencing.devices.empty() ||
-        settings.watchdog_evidence)
+    if (settings.accept_disk_risk || suffice(configured_proofs(settings), GroupKind::kSharedDisk))
         return;
-    for (const Group& group : settings.groups) {
-        if (std::ranges::any_of(group.resources, is_replicated)) continue;
-        for (const Resource& resource : group.resources)
-            if (const auto disk = exclusive_disk_of(resource);
-                disk && !disk->starts_with("/dev/drbd"))
-                to.warning(resource.position,
-                           fmt::format("if the nodes share the disk {}, a node that hangs or is "
-                                       "cut off may still write to it after a failover, and "
-                                       "destroy the file system. Add a fence device "
-                                       "('stonith_host') to ha.cf",
-                                       printable(*disk)));
+    for (const Group& group : settings.groups)
+        for (const SharedDisk& disk : shared_disks(group))
+            to.warning(disk.position,
+                       fmt::format("if the nodes share the disk {}, a node that hangs or is cut "
+                                   "off may still write to it after a failover, and destroy the "
+                                   "file system. {}",
+                                   printable(disk.name), kHowToProtectDisks));
+}
+
+void check_fence_traps(const Settings& settings, const Settings& before, Diagnostics& to) {
+    for (const FenceDevice& device : settings.fencing.devices) {
+        const std::string_view why = why_agent_cannot_work(device.agent);
+        if (why.empty()) continue;
+        const std::string text = fmt::format(
+            "{} cannot work with ha-suite, because {}. Use a device that switches the power off, "
+            "or watchdogs with 'watchdog_evidence on'",
+            printable(device.type), why);
+        if (std::ranges::count(before.fencing.devices, device.agent, &FenceDevice::agent) > 0)
+            to.warning(device.position, text);
+        else
+            to.error(device.position, text);
     }
 }
 

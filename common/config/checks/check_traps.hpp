@@ -31,6 +31,9 @@ void check_outsiders(const Settings& settings, const Settings& before, const Pla
 // Warns of a disk that two nodes could mount at once.
 void check_unfenced_disks(const Settings& settings, Diagnostics& to);
 
+// A fence agent that cannot work is an error, and only a warning if `before` has it already.
+void check_fence_traps(const Settings& settings, const Settings& before, Diagnostics& to);
+
 // Warns of a new resource that is listed before a service which may be running already.
 void check_start_order(const Settings& settings, const Settings& before, Diagnostics& to);
 

@@ -70,12 +70,13 @@ void AddressWatch::set_switched_off(const std::vector<MacAddress>& macs, MonoTim
 void AddressWatch::watch(const ipc::Watch& wish, MonoTime now, std::vector<AddressAction>& out) {
     set_switched_off(wish.switched_off, now, out);
     set_decided_from(wish.decided_from, now);
+    shows_life_ = wish.shows_life;
     for (const PlacedAddress& where : wish.claims) {
         const auto foreign = foreign_probes_.find(where);
         // It came while we still only probed, after the gate had opened: answer it now.
         if (!claims_.contains(where) && foreign != foreign_probes_.end() &&
             now - foreign->second.when <= window_)
-            out.push_back(SendArpAnswer{where, foreign->second.by, {}});
+            out.push_back(SendArpAnswer{where, foreign->second.by, {}, shows_life_});
     }
     claims_ = {wish.claims.begin(), wish.claims.end()};
 
@@ -110,7 +111,10 @@ void AddressWatch::watch(const ipc::Watch& wish, MonoTime now, std::vector<Addre
 
 void AddressWatch::resource_gone(MonoTime now) {
     std::vector<AddressAction> ignored;
-    watch({.claims = {claims_.begin(), claims_.end()}, .decided_from = kNever}, now, ignored);
+    watch({.claims = {claims_.begin(), claims_.end()},
+           .decided_from = kNever,
+           .shows_life = shows_life_},
+          now, ignored);
 }
 
 void AddressWatch::ask_control(const std::string& interface, MonoTime now,
@@ -220,7 +224,7 @@ void AddressWatch::tell(Probe& p, MonoTime now, std::vector<AddressAction>& out)
 void AddressWatch::arp_for_claim(const PlacedAddress& where, const ArpSeen& arp, MonoTime now,
                                  std::vector<AddressAction>& out) {
     if (may_want(arp, where.address))
-        out.push_back(SendArpAnswer{where, arp.sender_mac, arp.sender});
+        out.push_back(SendArpAnswer{where, arp.sender_mac, arp.sender, shows_life_});
     if (is_arp_probe(arp) || arp.sender != where.address || switched_off_.contains(arp.sender_mac))
         return;
     announced_[where] = {now, arp.sender_mac};
@@ -253,9 +257,17 @@ void AddressWatch::arp_for_probe(Probe& p, const ArpSeen& arp, MonoTime now,
     }
 }
 
+void AddressWatch::note_life(const ArpSeen& arp, MonoTime now, std::vector<AddressAction>& out) {
+    if (!shows_life_ || !(arp.asked_by_node || arp.answered_by_node)) return;
+    std::erase_if(suites_, [&](const auto& told) { return now - told.second >= deadtime_ / 8; });
+    if (suites_.size() < kConflicts && suites_.try_emplace(arp.sender_mac, now).second)
+        out.emplace_back(ipc::SuiteSeen{arp.sender_mac, now});
+}
+
 void AddressWatch::arp(const ArpSeen& arp, MonoTime now, std::vector<AddressAction>& out) {
     if (arp.from_this_host) return;
     control(arp.interface);
+    note_life(arp, now, out);
     // Which of our addresses the packet is about: at most two.
     std::set<IpAddress> about{arp.sender};
     if (is_arp_probe(arp) || arp.asked_by_node) about.insert(arp.target);

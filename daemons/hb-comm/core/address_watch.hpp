@@ -33,8 +33,8 @@
 
 namespace hb::comm {
 
-using AddressAction =
-    std::variant<SendArpProbe, SendArpAnswer, AskControl, ipc::ProbeStatus, ipc::AddressConflict>;
+using AddressAction = std::variant<SendArpProbe, SendArpAnswer, AskControl, ipc::ProbeStatus,
+                                   ipc::AddressConflict, ipc::SuiteSeen>;
 
 class AddressWatch {
   public:
@@ -128,6 +128,7 @@ class AddressWatch {
     void step(Probe& p, MonoTime now, std::vector<AddressAction>& out);
     void tell(Probe& p, MonoTime now, std::vector<AddressAction>& out);
     void ask_control(const std::string& interface, MonoTime now, std::vector<AddressAction>& out);
+    void note_life(const ArpSeen& arp, MonoTime now, std::vector<AddressAction>& out);
     void arp_for_claim(const PlacedAddress& where, const ArpSeen& arp, MonoTime now,
                        std::vector<AddressAction>& out);
     void arp_for_probe(Probe& p, const ArpSeen& arp, MonoTime now, std::vector<AddressAction>& out);
@@ -149,6 +150,8 @@ class AddressWatch {
     std::map<PlacedAddress, Heard> announced_;       // of claimed addresses, newest, for d
     std::map<std::string, Interface> interfaces_;
     std::map<std::pair<PlacedAddress, MacAddress>, MonoTime> conflicts_;  // when told
+    bool shows_life_ = false;
+    std::map<MacAddress, MonoTime> suites_;  // when told
 };
 
 }  // namespace hb::comm

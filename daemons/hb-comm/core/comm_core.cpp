@@ -211,6 +211,8 @@ void CommCore::Impl::pass_on(std::vector<AddressAction>& actions, MonoTime now, 
             if (statuses.probes.size() == limits::kProbesPerMessage) tell_statuses();
         } else if (auto* conflict = std::get_if<ipc::AddressConflict>(&action)) {
             to_resource(std::move(*conflict), out);
+        } else if (const auto* seen = std::get_if<ipc::SuiteSeen>(&action)) {
+            to_resource(*seen, out);
         }
     }
     tell_statuses();

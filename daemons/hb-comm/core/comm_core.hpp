@@ -91,6 +91,7 @@ struct ArpSeen {
     IpAddress target;
     bool from_this_host = false;  // its MAC is one of ours
     bool asked_by_node = false;   // a node of this cluster asks who has `target`
+    bool answered_by_node = false;  // ... or answers, and not just its kernel or a switch
 };
 // A ping node answered: a control for G8, as any packet from another host is.
 struct ControlHeard {
@@ -182,6 +183,7 @@ struct SendArpAnswer {  // a claim: reply "address is at our MAC" to this target
     PlacedAddress where;
     MacAddress to;
     IpAddress to_ip;
+    bool is_marked = false;  // G14
 };
 struct AskControl {  // ARP or NDP to the gateway (or a ping): anything that makes another host
                      // speak

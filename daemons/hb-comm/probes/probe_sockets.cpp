@@ -52,7 +52,8 @@ void ProbeSockets::arp(int interface, std::span<const std::uint8_t> bytes) {
                        .sender = packet->sender,
                        .target = packet->target,
                        .from_this_host = interfaces_.is_own_mac(packet->sender_mac),
-                       .asked_by_node = packet->request && packet->target_mac == mark_};
+                       .asked_by_node = packet->request && packet->target_mac == mark_,
+                       .answered_by_node = !packet->request && packet->target_mac == mark_};
     on_input_(seen);
 }
 
@@ -62,7 +63,7 @@ void ProbeSockets::ndp(int interface, const MacAddress& from, std::span<const st
     if (!name || !packet) return;
     ArpSeen seen = arp_of(*packet, from, *name);
     seen.from_this_host = interfaces_.is_own_mac(seen.sender_mac);
-    seen.asked_by_node = packet->mark == mark_;
+    (seen.request ? seen.asked_by_node : seen.answered_by_node) = packet->mark == mark_;
     on_input_(seen);
 }
 
@@ -117,12 +118,15 @@ void ProbeSockets::carry_out(const SendArpAnswer& action) {
     const MacAddress mac = interfaces_.state(action.where.interface).mac;
     if (!action.where.address.is_v4()) {
         const int index = interfaces_.state(action.where.interface).index;
-        send_ndp(action.where.interface,
-                 wire::ndp_announcement(mac, action.where.address, runtime::forwards_ipv6(index)));
+        wire::NdpPacket answer =
+            wire::ndp_announcement(mac, action.where.address, runtime::forwards_ipv6(index));
+        if (action.is_marked) answer.mark = mark_;
+        send_ndp(action.where.interface, answer);
         return;
     }
-    send_arp(action.where.interface, action.to,
-             wire::arp_answer(mac, action.where.address, action.to, action.to_ip));
+    wire::ArpPacket answer = wire::arp_answer(mac, action.where.address, action.to, action.to_ip);
+    if (action.is_marked) answer.target_mac = mark_;
+    send_arp(action.where.interface, action.to, answer);
 }
 
 void ProbeSockets::carry_out(const AskControl& action) {

@@ -18,6 +18,11 @@ namespace hb::master {
 
 namespace {
 
+constexpr const char* kUnfitFile = "/watchdog-unfit";
+constexpr const char* kNeedsFitOne =
+    ". ha-suite refuses to use this watchdog, because 'watchdog_evidence on' requires a reliable "
+    "one";
+
 std::optional<MonoTime> reports_due(const std::string& mark) {
     const auto count = whole_number<Duration::rep>(
         runtime::read_state_file(mark).value_or(std::nullopt).value_or(""));
@@ -57,18 +62,24 @@ std::optional<ArmedWatchdog> arm_watchdog(const config::Settings& settings,
             fmt::format("Using watchdog device: {}{}, timeout {}", settings.watchdog,
                         facts.identity.empty() ? "" : " (" + facts.identity + ")",
                         facts.timeout ? to_string(*facts.timeout) : "unknown"));
+    ::unlink((run_dir + kUnfitFile).c_str());
     for (const std::string& problem : problems_of(facts, settings.deadtime)) {
+        // A reload may turn `watchdog_evidence` on, and has to find this note then.
         if (!settings.watchdog_evidence) {
+            std::ignore = runtime::replace_state_file(run_dir + kUnfitFile, problem);
             log.log(Level::kWarn, "watchdog-unfit", problem);
             continue;
         }
         // Others would count on a reset that comes later than they think, or not at all.
         if (!after_a_death) (void)device->disarm();
-        return refuse(problem +
-                      ". ha-suite refuses to use this watchdog, because 'watchdog_evidence on' "
-                      "requires a reliable one");
+        return refuse(problem + kNeedsFitOne);
     }
     return ArmedWatchdog{std::move(*device), mark, after_a_death, *limit};
+}
+
+std::string why_no_evidence(const std::string& run_dir) {
+    const auto problem = runtime::read_state_file(run_dir + kUnfitFile).value_or(std::nullopt);
+    return problem ? *problem + kNeedsFitOne : "";
 }
 
 Watchdog::Watchdog(runtime::EventLoop& loop, log::Logger& log, ArmedWatchdog armed,

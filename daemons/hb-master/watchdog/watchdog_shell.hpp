@@ -30,6 +30,8 @@ struct ArmedWatchdog {
 [[nodiscard]] std::optional<ArmedWatchdog> arm_watchdog(const config::Settings& settings,
                                                         const std::string& run_dir,
                                                         log::Logger& log);
+// Why other nodes must not count on the device that was armed; empty: they may.
+[[nodiscard]] std::string why_no_evidence(const std::string& run_dir);
 
 class Watchdog {
   public:

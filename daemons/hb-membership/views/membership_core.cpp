@@ -570,6 +570,7 @@ void MembershipCore::Impl::on(const NewTimings& to, MonoTime now, Actions& out) 
     settings.deadtime = to.deadtime;
     settings.initdead = to.initdead;
     settings.witness = to.witness;
+    settings.watchdog_evidence = to.watchdog_evidence;
     judging.new_deadtime();
     tell_peers(out);
     settle(now, out);

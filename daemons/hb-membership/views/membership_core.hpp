@@ -50,6 +50,7 @@ struct TestOnlyRulesDropped {
     bool q11_unused = false;   // a vote that was never used sets the witness aside
     bool q13_behind = false;   // a node trusts a word that the witness has left behind
     bool q14_claim = false;    // the witness is not told of a lost node
+    bool q15_bound = false;    // a loser sets the witness aside while the winner relies on its vote
     bool f1_seen = false;      // numbers go by what is in force alone
     bool f2_one = false;       // several offers at once
     bool f2_life = false;      // an answer to an earlier life is an answer
@@ -74,6 +75,7 @@ struct MembershipSettings {
     bool respawned = false;
     ConfigDigests config{};                  // of what this process was given
     bool witness = false;                    // ha.cf names one
+    bool watchdog_evidence = false;          // Q15
     WitnessWord witness_word;                // on disk
     ipc::FilesMemory files;                  // the same
     ipc::DataMemory data;                    // the same
@@ -111,6 +113,7 @@ struct NewTimings {  // the configuration was read again
     Duration deadtime{};
     Duration initdead{};
     bool witness = false;
+    bool watchdog_evidence = false;
 };
 
 using MembershipInput =

@@ -122,6 +122,7 @@ void Witness::kept(WitnessWord word, MonoTime now, std::vector<Event>& events) {
     const bool by_vote = is_vote(before, word) || is_claim_granted();
     reason_since_.reset();
     if (by_vote) voted_ = now;
+    has_won_ = is_vote(before, word);
     if (word.step() == Step::kWith) counts_since_ = now;
     silence_.restart(now);
     if (word.step() == Step::kParting)
@@ -188,6 +189,7 @@ bool Witness::bars_other() const {
 // A claim is never raised: two nodes that were each told that the other is off would outbid each
 // other for ever.
 void Witness::follow_loss(bool is_lost) {
+    has_won_ = has_won_ && !other().connected();
     if (!is_lost || !matters() || other().heard() || settings_.dropped.q14_claim) {
         claimed_round_ = 0;
         return;
@@ -200,6 +202,17 @@ void Witness::follow_loss(bool is_lost) {
         return;
     // The lost node may have entered the next round before anybody else (Q11).
     claimed_round_ = std::max(word_, frame.word).round() + 2;
+}
+
+// ---- Q15
+
+// The winner of a vote takes this node for reset after a time, because this node has to let go
+// without the witness. So it must have said, in a view of both, that it no longer does.
+bool Witness::may_be_counted_on(const std::optional<View>& view) const {
+    if (!settings_.watchdog_evidence || settings_.dropped.q15_bound) return false;
+    const PublishedTopics& said = other().published;
+    return !view || !said.view || !said.report || said.view->value.accepted != view ||
+           said.report->value.view != view->id || said.report->value.watchdog.relies_on_vote;
 }
 
 // ---- Q3, Q8
@@ -227,6 +240,10 @@ WitnessWord Witness::next_word(const std::optional<View>& view, MonoTime now) {
         return seen_->frame.word;
     const bool is_connected = other().connected() && other().published.view.has_value();
     const WitnessWord theirs = is_connected ? word_of_other() : WitnessWord{};
+    if (theirs > word_ && theirs.step() == Step::kWithout && may_be_counted_on(view)) {
+        reason_since_.reset();
+        return word_;
+    }
     if (is_connected && word_.step() == Step::kNone)
         return theirs.number != 0 ? theirs : kFirstWitnessWord;
     if (theirs.number != 0 && theirs <= word_) is_confirmed_ = true;
@@ -278,8 +295,9 @@ ipc::WitnessStanding Witness::standing() const {
     return {.word = matters() ? trusted_word() : std::max(word_, kFirstWitnessWord),
             .supports_other = given && seen_->frame.vote != settings_.self,
             .voted = voted_,
-            .is_returning = is_ahead_by_vote(word_, theirs) || is_ahead_by_vote(theirs, word_) ||
-                            is_next_round};
+            .is_returning =
+                is_ahead_by_vote(word_, theirs) || is_ahead_by_vote(theirs, word_) || is_next_round,
+            .has_won = has_won_};
 }
 
 // The vote of this node's round, or the later one that holds this node back.

@@ -1,5 +1,5 @@
 // Witness: what this node thinks of the witness of two nodes, in step with the other node: rules
-// Q2, Q3, Q5, Q8 and Q11 to Q14 of docs/internals/protocol.md. Each word is on disk before it is
+// Q2, Q3, Q5, Q8 and Q11 to Q15 of docs/internals/protocol.md. Each word is on disk before it is
 // said.
 #pragma once
 
@@ -63,6 +63,7 @@ class Witness {
     [[nodiscard]] bool is_whole_for(Duration time, MonoTime now) const;
     [[nodiscard]] bool has_voted_in_this_round() const;
     [[nodiscard]] bool waits_for_next_round(WitnessWord theirs, MonoTime now);
+    [[nodiscard]] bool may_be_counted_on(const std::optional<View>& view) const;
     [[nodiscard]] WitnessDoubt doubt() const;
     [[nodiscard]] bool has_reason(MonoTime now) const;
     [[nodiscard]] bool has_unused_vote(MonoTime now) const;
@@ -88,6 +89,7 @@ class Witness {
     std::optional<MonoTime> reason_since_;
     MonoTime acknowledged_ = kNever;  // the newest frame from here that the other node had
     std::optional<MonoTime> voted_;
+    bool has_won_ = false;     // as in WitnessStanding
     Duration hold_;            // of whole_since_, until it counts again
     MonoTime counts_since_{};  // the present round
     MonoTime judged_at_ = kNever;

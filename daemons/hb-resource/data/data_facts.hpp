@@ -26,6 +26,14 @@ struct DataPeer {
     bool ran_heartbeat = false;  // it was last heard running Heartbeat itself
 };
 
+// D12: how a force stands that was ordered while another node was absent.
+enum class Choice : std::uint8_t {
+    kNone,
+    kDue,    // it is not on disk yet, or this node has only just started
+    kHolds,  // the copy may be promoted whatever the record says, and acknowledges nothing
+    kVoid,   // that node is back, so a promotion has to be undone
+};
+
 struct DataFacts {
     const config::DataSpec& spec;
     const DataRulesDropped& dropped;
@@ -56,6 +64,7 @@ struct DataFacts {
     bool has_stepped_aside = false;        // H3, and no process of the group can run any more
     bool awaits_preparation = false;       // D29: a planned stop of the group does
     std::optional<NodeId> successor = {};  // D31: an admin wants the group there
+    Choice choice{};
 
     [[nodiscard]] const DataRecord& record() const { return entry.record; }
     [[nodiscard]] bool is_member() const { return entry.is_member(self); }

@@ -33,7 +33,8 @@ class DataSet {
     // The group is stopped, so a primary that was found here is not wanted.
     virtual void disown() {}
     virtual void rebuild(bool deletes_first) = 0;
-    virtual void force(const DataFacts& facts) = 0;
+    // Returns false if the force has to wait for the promotion, as a Choice (D12).
+    [[nodiscard]] virtual bool force(const DataFacts& facts) = 0;
     virtual void restart(const DataFacts& /*facts*/) {}
     virtual void part(MonoTime /*now*/) {}
 
@@ -72,6 +73,7 @@ class DataSet {
     [[nodiscard]] virtual bool writes_nothing() const { return false; }
     [[nodiscard]] virtual bool knows_copy() const = 0;
     [[nodiscard]] virtual bool is_owner() const = 0;
+    [[nodiscard]] virtual bool may_be_primary() const { return is_owner(); }
     // This node is leaving, and has done what it can for the data before it goes.
     [[nodiscard]] virtual bool has_left(const DataFacts& facts) const = 0;
     [[nodiscard]] virtual bool is_idle() const = 0;

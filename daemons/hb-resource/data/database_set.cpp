@@ -40,14 +40,16 @@ void DatabaseSet::take(const DataOperationCancelled& cancelled, DataOutput& out)
 
 // The data may have been exchanged since the last status. The new record must be about what is
 // on the disk now, or the copy that the admin has chosen would count as outdated.
-void DatabaseSet::force(const DataFacts& facts) {
-    forced_on_ = facts.record().id;
-    forced_without_ = {};
-    for (const DataPeer& peer : facts.peers)
-        if (peer.is_absent) forced_without_.insert(peer.node);
+bool DatabaseSet::force(const DataFacts& facts) {
     force_awaits_status_ = true;
     copy_.look_again();
     check_.agree();
+    forced_without_ = {};
+    for (const DataPeer& peer : facts.peers)
+        if (peer.is_absent) forced_without_.insert(peer.node);
+    if (!forced_without_.empty() && !serves() && !facts.dropped.d12_effect) return false;
+    forced_on_ = facts.record().id;
+    return true;
 }
 
 void DatabaseSet::part(MonoTime now) {
@@ -206,7 +208,16 @@ bool DatabaseSet::is_ours(const DataFacts& facts) const {
            !check_.awaits_consent();
 }
 
+// The admin has set aside all that the record and the marks say about the copy.
+std::string DatabaseSet::unfit_if_chosen(const DataFacts& facts) const {
+    const DriverStatus& status = copy_.status();
+    if (facts.choice == Choice::kVoid) return "its copy was forced, but another node has come back";
+    if (status.data != CopyState::kGood) return fmt::format("its copy {}", describe(status.data));
+    return status.is_held || check_.awaits_consent() ? kWaitsForAdmin : "";
+}
+
 std::string DatabaseSet::unfit(const DataFacts& facts) const {
+    if (facts.choice != Choice::kNone) return unfit_if_chosen(facts);
     const CopyState state = replica_.state(facts, copy_);
     if (!facts.record().exists()) {
         if (is_owner_) return {};  // it was found running, and hb-membership has not answered yet
@@ -232,6 +243,8 @@ std::string DatabaseSet::unfit(const DataFacts& facts) const {
 }
 
 std::string DatabaseSet::start_waits(const DataFacts& facts) const {
+    if (facts.choice == Choice::kHolds && !force_awaits_status_) return {};
+    if (facts.choice != Choice::kNone) return "saving the admin's choice of this copy";
     if (std::string why = promotion_waits(facts); !why.empty()) return why;
     if (check_.is_undecided(facts)) return "checking that the copy has every acknowledged write";
     // D23: a member that is present says what it has, unless its driver fails.
@@ -248,7 +261,7 @@ std::string DatabaseSet::start_waits(const DataFacts& facts) const {
 // move and a takeover need no comparison.
 std::optional<Kinship> DatabaseSet::beside_partner(const DataFacts& facts) const {
     const std::optional<Kinship> found = check_.beside_partner(facts);
-    if (!found || facts.dropped.d23_ahead) return std::nullopt;
+    if (!found || facts.choice != Choice::kNone || facts.dropped.d23_ahead) return std::nullopt;
     const auto& theirs = facts.partner()->report->history;
     const bool has_followed = theirs && !theirs->timelines.empty() &&
                               !replica_.last_token().empty() &&
@@ -277,6 +290,13 @@ OwnStanding DatabaseSet::standing(const DataFacts& facts) const {
 
 std::optional<ipc::DataWish> DatabaseSet::wish(const DataFacts& facts) {
     replica_.judge(facts, copy_);
+    if (facts.choice != Choice::kNone) {
+        if (facts.choice != Choice::kHolds || !serves() || !is_owner_) return std::nullopt;
+        return ipc::DataWish{.name = facts.spec.name,
+                             .on = facts.record().id,
+                             .step = ipc::DataStep::kForce,
+                             .lineage = copy_.status().lineage};
+    }
     if (serves()) primary_->judge(facts);
     if (forced_on_ != facts.record().id || copy_.status().lineage.empty()) forced_on_.reset();
     // A hanging volume can delay the force until a node with the newer data is back.
@@ -295,6 +315,8 @@ std::optional<ipc::DataWish> DatabaseSet::wish(const DataFacts& facts) {
 bool DatabaseSet::must_demote(const DataFacts& facts) const {
     if (!copy_.may_be_primary()) return operations_.has(Operation::kStop) && !copy_.is_certain();
     if (operations_.has(Operation::kStop)) return true;
+    if (facts.choice == Choice::kVoid && !facts.in_maintenance) return true;
+    if (facts.choice != Choice::kNone && is_owner_) return false;
     if (!is_ours(facts)) return false;
     // An admin may have put a former copy to another use.
     if (facts.is_dismissed && !facts.is_member() && copy_.status().token.empty()) return false;
@@ -337,6 +359,15 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
                             .is_drastic = !has_time && !check_.awaits_consent()};
     }
     if (!copy_.is_certain()) return std::nullopt;
+    if (facts.choice != Choice::kNone && is_owner_) {
+        if (!primary_ || serves() || !operations_.has(Operation::kStart) ||
+            !start_waits(facts).empty())
+            return std::nullopt;
+        return DriverAction{.verb = Verb::kPromote,
+                            .token = primary_->token(),
+                            .name = kNobodyReplica,
+                            .admission = peer_ends_.admission(facts)};
+    }
     if (serves()) {
         if (!facts.is_member() && !facts.dropped.d2_member) return std::nullopt;
         if (auto action = primary_->next_action(facts, peer_ends_.admission(facts),
@@ -455,7 +486,7 @@ void DatabaseSet::answer_start(const DataFacts& facts, DataOutput& out) {
     if (!primary_)
         primary_.emplace(fmt::format("{}x{:x}x{:x}x{:x}", rank(self_) + 1, incarnation_.generation,
                                      incarnation_.respawn, ++promotions_));
-    if (!serves()) return;
+    if (!serves() || facts.choice != Choice::kNone) return;
     const DataPeer* const other = facts.partner();
     if (other != nullptr && other->report != nullptr && other->report->state == CopyState::kAhead &&
         other->report->token == primary_->token())
@@ -503,12 +534,14 @@ void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
         leaves_until_.reset();
     else if (!leaves_until_ && !is_owner_ && !operations_.has(Operation::kStop))
         leaves_until_ = facts.now + kYieldPatience;
-    check_.act(facts,
-               {.serves = serves(),
-                .is_usable = replica_.state(facts, copy_) == CopyState::kGood,
-                .token = serves() ? copy_.status().token : replica_.last_token(),
-                .has_fresh_number = replica_.has_fresh_number(facts)},
-               out);
+    // A copy that was promoted by a choice must not be stamped before its era has begun.
+    if (facts.choice == Choice::kNone)
+        check_.act(facts,
+                   {.serves = serves(),
+                    .is_usable = replica_.state(facts, copy_) == CopyState::kGood,
+                    .token = serves() ? copy_.status().token : replica_.last_token(),
+                    .has_fresh_number = replica_.has_fresh_number(facts)},
+                   out);
     answer_start(facts, out);
     answer_the_rest(facts, out);
     // The wait counts also if another call hangs in front of the test write. Discarding a large
@@ -557,6 +590,7 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
                       .server = status.server,
                       .restarts = restarts_.asked()};
     report.weakness = status.weakness;
+    report.is_chosen = facts.choice == Choice::kHolds;
     report.work = work();
     report.remedy = status.remedy;
     report.server.unapplied = shown_lag(status.server.unapplied);

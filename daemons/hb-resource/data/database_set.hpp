@@ -35,7 +35,7 @@ class DatabaseSet final : public DataSet {
     void password_changed() override;
     void disown() override { is_owner_ = is_owner_ && !operations_.is_empty(); }
     void rebuild(bool deletes_first) override { replica_.rebuild(deletes_first); }
-    void force(const DataFacts& facts) override;
+    [[nodiscard]] bool force(const DataFacts& facts) override;
     void restart(const DataFacts& facts) override { restarts_.ask(facts, copy_.status().server); }
     void part(MonoTime now) override;
 
@@ -68,6 +68,9 @@ class DatabaseSet final : public DataSet {
         return copy_.status().data != CopyState::kUnknown;
     }
     [[nodiscard]] bool is_owner() const override { return is_owner_; }
+    [[nodiscard]] bool may_be_primary() const override {
+        return !copy_.is_known() || copy_.may_be_primary();
+    }
     [[nodiscard]] bool has_left(const DataFacts& facts) const override {
         return has_stopped(facts) && !chores_.delay_leaving(facts.now);
     }
@@ -86,6 +89,7 @@ class DatabaseSet final : public DataSet {
     [[nodiscard]] bool can_prepare(const DataFacts& facts) const;
     [[nodiscard]] bool is_restart_due(const DataFacts& facts) const;
     [[nodiscard]] bool is_ours(const DataFacts& facts) const;
+    [[nodiscard]] std::string unfit_if_chosen(const DataFacts& facts) const;
     [[nodiscard]] bool must_demote(const DataFacts& facts) const;
     [[nodiscard]] bool has_stopped(const DataFacts& facts) const;
     [[nodiscard]] bool steps_out(const DataFacts& facts) const;

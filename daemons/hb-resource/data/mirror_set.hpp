@@ -19,7 +19,10 @@ class MirrorSet final : public DataSet {
     void take(const DataOperationCancelled& cancelled, DataOutput& out) override;
     void take(const DriverDone& done, const DataFacts& facts, DataOutput& out) override;
     void rebuild(bool deletes_first) override;
-    void force(const DataFacts& facts) override { forced_on_ = facts.record().id; }
+    [[nodiscard]] bool force(const DataFacts& facts) override {
+        forced_on_ = facts.record().id;
+        return true;
+    }
 
     [[nodiscard]] std::optional<ipc::DataWish> wish(const DataFacts& facts) override;
     void act(const DataFacts& facts, DataOutput& out) override;

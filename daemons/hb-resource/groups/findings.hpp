@@ -40,6 +40,9 @@ enum class Ailment : std::uint8_t {
 struct Finding {
     Ailment ailment{};
     std::string text = {};
+    // These two are only for a device. Without either, kNone means that nothing is known.
+    bool is_read = false;
+    bool is_missing = false;
     bool operator==(const Finding&) const = default;
 };
 
@@ -62,6 +65,7 @@ struct TestPlan {
     bool must_write = false;        // a peer is waiting for this node's disk
     std::set<std::string> volumes;  // besides the state directory
     std::set<std::string> doubted;  // of these; the others are tested less often
+    std::set<std::string> devices;  // H9: they are only read
     std::set<GroupName> suspects;   // whose processes may be stuck
     std::map<GroupName, ServicePlan> services;
     std::map<GroupName, std::vector<IpAddress>> failed;  // whose ports may be taken
@@ -73,6 +77,7 @@ struct TestPlan {
 struct HostTested {
     Finding state;
     std::map<std::string, Finding> volumes = {};
+    std::map<std::string, Finding> devices = {};
     bool operator==(const HostTested&) const = default;
 };
 

@@ -218,7 +218,7 @@ void GroupRunner::begin_stop(std::size_t last_wave, MonoTime now, std::vector<Ru
     step_.tries = 0;
     if (last_wave == 0) return finish(GroupAnswer::kStopped, undoing, now, out);
     step_.wave = last_wave - 1;
-    call_wave(Operation::kStop, out);
+    stop_wave(now, out);
 }
 
 void GroupRunner::begin_ask(MonoTime now, std::vector<RunnerAction>& out) {
@@ -245,6 +245,11 @@ void GroupRunner::call_wave(Operation operation, std::vector<RunnerAction>& out)
     step_.failed.clear();
     for (std::size_t i = 0; i < wave.end - wave.begin; i++)
         call(operation == Operation::kStop ? wave.end - 1 - i : wave.begin + i, operation, out);
+}
+
+void GroupRunner::stop_wave(MonoTime now, std::vector<RunnerAction>& out) {
+    step_.began = now;
+    call_wave(Operation::kStop, out);
 }
 
 void GroupRunner::handle(const OperationDone& done, MonoTime now, std::vector<RunnerAction>& out) {
@@ -359,9 +364,16 @@ void GroupRunner::stop_wave_ended(MonoTime now, std::vector<RunnerAction>& out) 
         if (step_.wave == 0)
             return finish(GroupAnswer::kStopped, phase_ == Phase::kUndoing, now, out);
         step_.wave--;
-        return call_wave(Operation::kStop, out);
+        return stop_wave(now, out);
     }
-    if (!holds_restarts_ && ++step_.tries > settings_.stop_retries) {
+    const MonoTime retry_at = now + settings_.stop_retry_delay;
+    const auto is_out_of_time = [&](std::size_t resource) {
+        return time_to_stop(resource, retry_at) < settings_.stop_retry_delay;
+    };
+    if (holds_restarts_) {
+        step_.began = retry_at;
+    } else if (++step_.tries > settings_.stop_retries ||
+               std::ranges::any_of(step_.failed, is_out_of_time)) {
         for (std::size_t resource : step_.failed)
             out.emplace_back(
                 Event{"resource-stop-failed",
@@ -372,7 +384,7 @@ void GroupRunner::stop_wave_ended(MonoTime now, std::vector<RunnerAction>& out) 
                       {{"HB_GROUP", settings_.group}, {"HB_REASON", stop_problem_}}});
         return finish(GroupAnswer::kFailed, phase_ == Phase::kUndoing, now, out);
     }
-    step_.retry_at = now + settings_.stop_retry_delay;
+    step_.retry_at = retry_at;
 }
 
 void GroupRunner::ask_wave_ended(MonoTime now, std::vector<RunnerAction>& out) {
@@ -532,7 +544,7 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
                          fmt::format("{} failed ({}) and was restarted (attempt {} of {})",
                                      word(resource), problem, count, settings_.restarts),
                          ConditionKind::kRestarting});
-        return begin_restart(resource, out);
+        return begin_restart(resource, now, out);
     }
     wear_out(fmt::format("{} failed after {} restart{} ({})", word(resource), count,
                          count == 1 ? "" : "s", problem),
@@ -696,7 +708,8 @@ void GroupRunner::tell_remaining_trouble(std::vector<RunnerAction>& out) const {
                      left_alone_ ? ConditionKind::kFailed : ConditionKind::kNotMonitored});
 }
 
-void GroupRunner::begin_restart(std::size_t resource, std::vector<RunnerAction>& out) {
+void GroupRunner::begin_restart(std::size_t resource, MonoTime now,
+                                std::vector<RunnerAction>& out) {
     end_monitoring(out);
     problem_.clear();
     stop_problem_.clear();
@@ -711,25 +724,7 @@ void GroupRunner::begin_restart(std::size_t resource, std::vector<RunnerAction>&
     }
     phase_ = Phase::kClearing;
     step_.wave = waves_.size() - 1;
-    call_wave(Operation::kStop, out);
-}
-
-Duration GroupRunner::timeout(std::size_t resource, Operation operation) const {
-    const RunnerResource& own = settings_.resources[resource];
-    switch (operation) {
-        case Operation::kStart:
-            return own.start_timeout.value_or(settings_.start_timeout) * patience(resource);
-        case Operation::kStop:
-            return own.stop_timeout.value_or(settings_.stop_timeout);
-        case Operation::kStatus:
-            return own.status_timeout.value_or(settings_.status_timeout);
-    }
-    HB_UNREACHABLE();
-}
-
-std::int64_t GroupRunner::patience(std::size_t resource) const {
-    const auto times = too_slow_.find(resource);
-    return times == too_slow_.end() ? 1 : std::int64_t{1} << std::min(times->second, 4U);
+    stop_wave(now, out);
 }
 
 std::size_t GroupRunner::wave_of(std::size_t resource) const {
@@ -742,7 +737,7 @@ std::size_t GroupRunner::wave_of(std::size_t resource) const {
 void GroupRunner::on_deadline(MonoTime now, std::vector<RunnerAction>& out) {
     ask_for_health(now, out);
     if (!step_.retry_at || now < *step_.retry_at) return;
-    step_.retry_at.reset();
+    const MonoTime due = *std::exchange(step_.retry_at, std::nullopt);
     stop_problem_.clear();  // a later try may fail for another reason, and that one counts
     const std::vector<std::size_t> again = std::exchange(step_.failed, {});
     for (std::size_t resource : again) {
@@ -750,7 +745,9 @@ void GroupRunner::on_deadline(MonoTime now, std::vector<RunnerAction>& out) {
                                Level::kWarn,
                                fmt::format("Retrying failed stop operation [{}]", word(resource)),
                                {{"HB_GROUP", settings_.group}}});
-        call(resource, Operation::kStop, out);
+        step_.waiting_for.emplace(next_id_, resource);
+        out.emplace_back(RunOperation{next_id_++, settings_.group, resource, Operation::kStop,
+                                      time_to_stop(resource, due)});
     }
 }
 

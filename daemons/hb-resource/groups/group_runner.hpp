@@ -5,8 +5,8 @@
 // called at once and waited for together: a *wave*. A failed start undoes the group (stops what was
 // started, right to left, the failed one first). A stop asked for during a start lets the running
 // calls end (or run into their deadline), then stops; end_start() cuts them short, which is no
-// failure of the start. A failed stop is retried (stop_retries,
-// 1 s apart), then the group is `failed`, and nothing left of what did not stop is touched: an
+// failure of the start. A failed stop is retried (stop_retries, 1 s apart) within the time limit of
+// its first call. Then the group is `failed`, and nothing left of what did not stop is touched: an
 // address stays while something that was started after it may still use it. Idempotent: a stop of
 // what is stopped succeeds.
 //
@@ -206,6 +206,7 @@ class GroupRunner {
     void begin_ask(MonoTime now, std::vector<RunnerAction>& out);
     void call(std::size_t resource, Operation operation, std::vector<RunnerAction>& out);
     void call_wave(Operation operation, std::vector<RunnerAction>& out);
+    void stop_wave(MonoTime now, std::vector<RunnerAction>& out);
     void call_next_fresh(std::size_t from_wave, MonoTime now, std::vector<RunnerAction>& out);
     void call_early_stops(std::vector<RunnerAction>& out);
     void note(std::size_t resource, const OperationDone& done);
@@ -239,11 +240,12 @@ class GroupRunner {
     void well_again(std::size_t resource, std::vector<RunnerAction>& out);
     void put_back(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
     void put_back_ended(MonoTime now, std::vector<RunnerAction>& out);
-    void begin_restart(std::size_t resource, std::vector<RunnerAction>& out);
+    void begin_restart(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
     [[nodiscard]] const std::string& word(std::size_t resource) const {
         return settings_.resources[resource].word;
     }
     [[nodiscard]] Duration timeout(std::size_t resource, Operation operation) const;
+    [[nodiscard]] Duration time_to_stop(std::size_t resource, MonoTime from) const;
     [[nodiscard]] std::int64_t patience(std::size_t resource) const;
     [[nodiscard]] std::size_t wave_of(std::size_t resource) const;
     [[nodiscard]] std::size_t first_service() const;
@@ -254,6 +256,7 @@ class GroupRunner {
         std::map<std::uint64_t, std::size_t> waiting_for;  // call id -> resource
         std::vector<std::size_t> failed;                   // resources, by this try
         unsigned tries = 0;                                // of its stop
+        MonoTime began{};  // its stop, from which the time limits count
         std::optional<MonoTime> retry_at;
     };
     struct Found {  // by an ask

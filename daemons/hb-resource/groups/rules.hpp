@@ -37,6 +37,12 @@ struct TestOnlyRulesDropped {
     bool g5 = false;
     bool g5_watchdog_bound = false;  // a watchdog confirms only who is bound to let go by L2
     bool g5_watchdog_last = false;   // and is timed from the last silence
+    bool g13_vote = false;           // a witness that was set aside counts as a vote
+    bool g14_lies = false;           // a device that has lied is believed
+    bool g14_life = false;           // a suite that answers on the network counts as off
+    bool g15_address = false;        // a node that has just started fences a peer that serves
+    bool g16_race = false;           // the later node waits only for `fence_delay`
+    bool h9_read = false;            // an owner is fenced although no peer has read its disk
     bool l4 = false;                 // takers wait T for who has to let go
     bool g6_left_passes_g8 = false;
     bool g7 = false;

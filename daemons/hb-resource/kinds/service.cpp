@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/config/agents/containers.hpp"
 #include "common/config/host/script_facts.hpp"
 #include "common/config/ocf_times.hpp"
 #include "common/config/provider_addresses.hpp"
@@ -13,6 +14,10 @@
 namespace hb::resource {
 
 using config::AgentKind;
+
+// systemd and the container engines kill a service after its own time limit, which is often longer
+// than a minute. To give up earlier would block a group that is about to stop.
+constexpr Duration kSupervisedStop = 10min;
 
 Service::Service(HostServices& host, const config::Resource& written)
     : ResourceKind(host, written), agent_(config::find_agent(written, host.directories())) {
@@ -32,10 +37,15 @@ RunnerResource Service::describe(const config::Settings& settings, const GroupNa
     const bool is_built_in =
         is(AgentKind::kBuiltIn) || (agent && agent->path == host_.directories().hb_agent);
 
-    RunnerResource result =
-        configured_calls(settings, written_,
-                         is(AgentKind::kOcf) ? config::ocf_times(config::script_text(agent->path))
-                                             : config::CallTimes());
+    config::CallTimes times;
+    if (is(AgentKind::kOcf)) times = config::ocf_times(config::script_text(agent->path));
+    const bool is_of_systemd =
+        is(AgentKind::kUnit) || (agent && config::is_init_script(*agent, host_.directories()) &&
+                                 config::find_unit(written_.type, host_.directories()));
+    if (is_of_systemd || written_.type == config::kContainerType ||
+        written_.type == config::kComposeType)
+        times.stop = kSupervisedStop;
+    RunnerResource result = configured_calls(settings, written_, times);
     result.monitor.lacks_status =
         is(AgentKind::kScript) && !config::knows_status(config::script_text(agent->path));
     // Only a script's status keeps no contract, and a built-in agent leaves no process that could

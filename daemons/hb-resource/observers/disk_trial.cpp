@@ -33,32 +33,48 @@ Finding finding_of(const SelfTestResult& result, const std::string& directory) {
     return {};
 }
 
+// Any other error, such as a reservation of the owner or a container's limit, says nothing.
+Finding finding_of_device(int error, const std::string& path) {
+    if (error == 0) return {.is_read = true};
+    if (error == ENOENT)
+        return {.ailment = Ailment::kFails, .text = path + " does not exist", .is_missing = true};
+    for (const int fault : {EIO, ENXIO, ENODEV, ENOMEDIUM, EREMOTEIO, ENOLINK, ETIMEDOUT})
+        if (error == fault)
+            return {Ailment::kFails,
+                    fmt::format("{} cannot be read ({})", path, std::strerror(error))};
+    return {};
+}
+
 }  // namespace
 
 DiskTrial::DiskTrial(runtime::EventLoop& loop, const TestPlan& plan, std::string directory,
-                     bool is_volume, std::function<void()> on_change)
+                     SelfTest kind, std::function<void()> on_change)
     : plan_(plan),
       directory_(std::move(directory)),
-      is_volume_(is_volume),
+      kind_(kind),
       on_change_(std::move(on_change)),
       process_(loop, {.on_end = [this](const runtime::ChildEnd& last) { exited(last); },
                       .on_message = [this](std::string_view bytes) { read(bytes); }}),
       timer_(loop, [this]() noexcept { on_time(); }) {
     // Most doubts about a volume are over before then, and cost no process.
-    timer_.arm(runtime::now() + (is_volume ? plan.pace.interval : Duration::zero()));
+    timer_.arm(runtime::now() +
+               (kind == SelfTest::kVolume ? plan.pace.interval : Duration::zero()));
 }
 
 void DiskTrial::on_time() noexcept {
     if (!waited_) return begin();
     *waited_ += kWaitStep;
     if (*waited_ >= plan_.pace.lasting)
-        return tell({Ailment::kHangs, fmt::format("the disk of {} does not answer", directory_)});
+        return tell(
+            {Ailment::kHangs, fmt::format("the disk {}{} does not answer",
+                                          kind_ == SelfTest::kDevice ? "" : "of ", directory_)});
     timer_.arm(runtime::now() + kWaitStep);
     if (finding_.ailment < Ailment::kLate) tell({Ailment::kLate});
 }
 
 void DiskTrial::begin() {
-    if (is_volume_ && !plan_.doubted.contains(directory_) && tests_ % kTurnsPerIdleTest != 0) {
+    if (kind_ == SelfTest::kVolume && !plan_.doubted.contains(directory_) &&
+        tests_ % kTurnsPerIdleTest != 0) {
         ++tests_;
         return end(finding_);
     }
@@ -70,9 +86,7 @@ void DiskTrial::begin() {
     const bool writes =
         tests_ % kTestsPerWrite == 0 || plan_.must_write || finding_.ailment == Ailment::kFails;
     ++tests_;
-    const SelfTest test = is_volume_ ? SelfTest::kVolume
-                          : writes   ? SelfTest::kWrite
-                                     : SelfTest::kRead;
+    const SelfTest test = kind_ == SelfTest::kRead && writes ? SelfTest::kWrite : kind_;
     process_.send(std::string(1, static_cast<char>(test)));
     waited_ = Duration::zero();
     timer_.arm(runtime::now() + kWaitStep);
@@ -92,7 +106,8 @@ void DiskTrial::read(std::string_view bytes) {
     SelfTestResult result;
     if (bytes.size() != sizeof result) return;
     std::memcpy(static_cast<void*>(&result), bytes.data(), sizeof result);
-    end(finding_of(result, directory_));
+    end(kind_ == SelfTest::kDevice ? finding_of_device(result.disk, directory_)
+                                   : finding_of(result, directory_));
 }
 
 void DiskTrial::end(Finding found) {

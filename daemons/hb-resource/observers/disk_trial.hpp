@@ -1,5 +1,6 @@
 // DiskTrial: has an hb-selftest try one directory at intervals, and notices when it does not answer
 // (H1). The test of the state directory writes only now and then; a volume is written every time.
+// A device is only read (H9).
 #pragma once
 
 #include <functional>
@@ -15,8 +16,8 @@ namespace hb::resource {
 
 class DiskTrial {
   public:
-    // `on_change` must not destroy the object.
-    DiskTrial(runtime::EventLoop& loop, const TestPlan& plan, std::string directory, bool is_volume,
+    // `on_change` must not destroy the object. `kind` is kRead for the state directory.
+    DiskTrial(runtime::EventLoop& loop, const TestPlan& plan, std::string directory, SelfTest kind,
               std::function<void()> on_change);
 
     [[nodiscard]] const Finding& finding() const { return finding_; }
@@ -31,7 +32,7 @@ class DiskTrial {
 
     const TestPlan& plan_;
     std::string directory_;
-    bool is_volume_;
+    SelfTest kind_;
     std::function<void()> on_change_;
     Finding finding_;
     std::optional<Duration> waited_;  // for the test that is under way

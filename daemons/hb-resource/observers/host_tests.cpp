@@ -35,7 +35,7 @@ HostTests::HostTests(runtime::EventLoop& loop, const std::string& state_dir, Sin
       sink_(std::move(sink)),
       cgroups_of_(std::move(cgroups_of)),
       tell_(loop, [this]() noexcept { tell(); }),
-      state_(loop, plan_, state_dir, /*is_volume=*/false, [this] { tell_.schedule(); }),
+      state_(loop, plan_, state_dir, SelfTest::kRead, [this] { tell_.schedule(); }),
       suspects_timer_(loop, [this]() noexcept { look_at_suspects(); }),
       ports_timer_(loop, [this]() noexcept { look_at_ports(); }),
       taken_timer_(loop, [this]() noexcept { look_at_taken_ports(); }) {}
@@ -50,7 +50,11 @@ void HostTests::plan(const TestPlan& plan) {
     std::erase_if(taken_, [&](const auto& one) { return !plan.failed.contains(one.first); });
     std::erase_if(volumes_, [&](const auto& one) { return !plan.volumes.contains(one.first); });
     for (const std::string& path : plan.volumes)
-        volumes_.try_emplace(path, loop_, plan_, path, /*is_volume=*/true,
+        volumes_.try_emplace(path, loop_, plan_, path, SelfTest::kVolume,
+                             [this] { tell_.schedule(); });
+    std::erase_if(devices_, [&](const auto& one) { return !plan.devices.contains(one.first); });
+    for (const std::string& path : plan.devices)
+        devices_.try_emplace(path, loop_, plan_, path, SelfTest::kDevice,
                              [this] { tell_.schedule(); });
     std::erase_if(services_, [&](const auto& one) {
         const auto planned = plan.services.find(one.first);
@@ -71,6 +75,8 @@ void HostTests::tell() noexcept {
     HostTested tested{state_.finding()};
     for (const auto& [path, test] : volumes_)
         if (test.finding().ailment != Ailment::kNone) tested.volumes[path] = test.finding();
+    for (const auto& [path, test] : devices_)
+        tested.devices[path] = test.finding();
     if (std::exchange(told_, tested) != tested) news.emplace_back(tested);
     for (auto& [group, service] : services_) {
         const PortsSeen seen{group,

@@ -60,6 +60,7 @@ class HostTests {
     runtime::Defer tell_;
     DiskTrial state_;
     std::map<std::string, DiskTrial> volumes_;
+    std::map<std::string, DiskTrial> devices_;
     std::map<GroupName, Service> services_;
     std::map<GroupName, ServicePlan> last_served_;  // also while a service is down
     std::map<GroupName, MonoTime> reloaded_at_;

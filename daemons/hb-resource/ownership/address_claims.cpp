@@ -263,6 +263,15 @@ void AddressClaims::ask_through_silent_ports(ipc::Watch& w, MonoTime now) const 
     }
 }
 
+bool AddressClaims::asks_for_all() const {
+    const auto is_unmet = [this](const auto& peer) {
+        return !peer.second.is_heard() && fencing_.is_unmet(peer.first);
+    };
+    const auto waits = [](const auto& group) { return !group.second.gate.reason.empty(); };
+    return known_.view && !contact_.is_lost() && std::ranges::any_of(known_.peers, is_unmet) &&
+           std::ranges::any_of(known_.groups, waits);
+}
+
 ipc::Watch AddressClaims::make_watch(MonoTime now) const {
     ipc::Watch w;
     w.decided_from = kForever;
@@ -270,12 +279,15 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
         to.insert(to.end(), g.addresses.places.begin(), g.addresses.places.end());
     };
     Prospect likely = prospect(now);
+    const bool all = asks_for_all();
     for (const auto& [name, g] : known_.groups) {
         if (is_claimed(g)) {
             add(w.claims, g);
         } else if (is_worth_asking(g, likely, now)) {
             add(w.probes, g);
             w.decided_from = std::min(w.decided_from, decided_from(g, now));
+        } else if (all && g.state() == GroupState::kStopped) {
+            add(w.probes, g);
         } else if (now >= g.addresses.unwatched.asked_from) {
             if (const PlacedAddress* const place = unwatched_address(g)) w.probes.push_back(*place);
         }
@@ -297,6 +309,7 @@ void AddressClaims::tell_comm(MonoTime now, std::optional<MonoTime> silent_until
     if (!are_known(now)) return;
     ipc::Watch w = make_watch(now);
     w.silent_until = silent_until;
+    w.shows_life = fencing_.is_in_use();
     questions_.ask_for(w.probes, /*by_another=*/resend_, now);
     if (last_ == w && !resend_) return;
     out.emplace_back(w);

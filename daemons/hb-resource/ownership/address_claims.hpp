@@ -58,6 +58,8 @@ class AddressClaims {
     [[nodiscard]] bool can_claim(const Group& g) const {
         return comm_there_ || g.addresses.places.empty() || known_.s.dropped.claim_unheard;
     }
+    // G15: also for the addresses of the groups that this node would not start.
+    [[nodiscard]] bool asks_for_all() const;
     void tell_comm(MonoTime now, std::optional<MonoTime> silent_until,
                    std::vector<OwnershipAction>& out);
     [[nodiscard]] const AddressQuestions& questions() const { return questions_; }

@@ -112,6 +112,17 @@ void Contact::begin_letting_go(MonoTime since, Duration handover, MonoTime now) 
     addresses_due_ = std::min(addresses_due_, std::min(since, now) + in_order);
 }
 
+// A new process learns the end of the leases from hb-comm, and so does not get the time again. A
+// whole new suite knows of none, and where peers count on a reset, the time may be over already.
+void Contact::lose_majority(MonoTime now) {
+    const config::Settings& config = known_.s.config;
+    const MonoTime ended =
+        std::min(now, std::max(leased_until(config.nodes.size() / 2), witness_.supported_until()));
+    begin_letting_go(ended, witness_.is_parting() ? Duration::zero() : config.handover, now);
+    reset_due_ =
+        (ended == kNever && !known_.s.watchdog ? now : ended) + config.deadtime + config.handover;
+}
+
 void Contact::tell_of_majority(bool lost, bool holds_anything) {
     const bool by_witness = !known_.s.config.has_quorum();
     if (lost && holds_anything)
@@ -150,11 +161,8 @@ void Contact::judge(bool holds_anything, MonoTime now) {
             !quorum_ignored_ &&
             ((known_.s.config.has_quorum() && !has_majority(now)) || is_unsupported(now));
         if (lost != no_majority_) tell_of_majority(lost, holds_anything);
-        if (lost && !no_majority_)
-            begin_letting_go(std::max(leased_until(known_.s.config.nodes.size() / 2),
-                                      witness_.supported_until()),
-                             witness_.is_parting() ? Duration::zero() : known_.s.config.handover,
-                             now);
+        if (lost && !no_majority_) lose_majority(now);
+        if (!lost) reset_due_ = kForever;
         no_majority_ = lost;
 
         const bool alone =

@@ -49,8 +49,8 @@ class Contact {
     [[nodiscard]] bool is_lost() const { return no_majority_ || isolated_; }
     // L11: when this node removes the addresses that it still has. kForever unless it is lost.
     [[nodiscard]] MonoTime addresses_due() const { return addresses_due_; }
-    // Until when this node has, or had, leases from so many peers. kNever: it knows of none.
-    [[nodiscard]] MonoTime leased_until(std::size_t peers) const;
+    // G5: when its watchdog is fed no more unless all has stopped. kForever with a majority.
+    [[nodiscard]] MonoTime reset_due() const { return reset_due_; }
     [[nodiscard]] bool has_paused_since(MonoTime then) const { return paused_at_ >= then; }
     [[nodiscard]] bool quorum_ignored() const { return quorum_ignored_; }
     [[nodiscard]] bool pings_count() const {
@@ -77,6 +77,9 @@ class Contact {
   private:
     [[nodiscard]] bool has_majority(MonoTime now) const;
     [[nodiscard]] bool is_unsupported(MonoTime now) const;
+    // Until when this node has, or had, leases from so many peers. kNever: it knows of none.
+    [[nodiscard]] MonoTime leased_until(std::size_t peers) const;
+    void lose_majority(MonoTime now);
     void begin_letting_go(MonoTime since, Duration handover, MonoTime now);
     void tell_of_majority(bool lost, bool holds_anything);
     [[nodiscard]] bool has_a_peer(MonoTime now) const;
@@ -100,6 +103,7 @@ class Contact {
     std::optional<MonoTime> paused_at_;
     std::optional<MonoTime> comm_paused_at_;
     MonoTime addresses_due_ = kForever;
+    MonoTime reset_due_ = kForever;
     bool quorum_ignored_ = false;
     bool no_majority_ = false;
     bool isolated_ = false;

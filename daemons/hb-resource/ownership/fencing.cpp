@@ -12,6 +12,9 @@ namespace hb::resource {
 
 namespace {
 constexpr std::uint32_t kAskedTries = 3;  // what an admin asked for is not tried for ever
+// G15: servers that were switched on together may be minutes apart.
+constexpr int kInitdeadsToBoot = 10;
+constexpr Duration kLongestBootWait = 2min;
 
 bool has_failed(const ipc::FenceState& state) {
     return state.failed > 0 || state.needs_human;
@@ -24,7 +27,8 @@ Fencing::Fencing(const Situation& known, Outbox& outbox, const Contact& contact,
       outbox_(outbox),
       contact_(contact),
       conditions_(conditions),
-      maintenance_(maintenance) {
+      maintenance_(maintenance),
+      trust_(known, outbox, contact) {
     const auto names = split(known.s.stored.text(StateFile::kLost), '\n');
     for (const auto& [id, p] : known.peers) {
         peers_[id].is_declared_lost = std::ranges::count(names, known.name_of(id)) > 0;
@@ -35,6 +39,22 @@ Fencing::Fencing(const Situation& known, Outbox& outbox, const Contact& contact,
 bool Fencing::covers(NodeId peer, NodeId by) const {
     const std::vector<NodeSet>& devices = known_.s.fencing;
     return rank(by) < devices.size() && devices[rank(by)].contains(peer);
+}
+
+bool Fencing::is_in_use() const {
+    return std::ranges::any_of(peers_, [this](const auto& peer) {
+        return covers(peer.first) || covers(known_.s.self, peer.first);
+    });
+}
+
+bool Fencing::has_arbiter() const {
+    return (known_.s.config.has_quorum() && !contact_.quorum_ignored()) ||
+           contact_.witness().has_won();
+}
+
+bool Fencing::is_unmet(NodeId peer) const {
+    return covers(peer) && known_.peers.at(peer).met_generation == 0 && !has_arbiter() &&
+           !is_fenced(peer);
 }
 
 bool Fencing::is_off(NodeId peer, std::uint64_t generation) const {
@@ -64,16 +84,45 @@ std::set<MacAddress> Fencing::macs_of_the_off(MonoTime now) const {
 // Without quorum, two nodes that lose each other may switch each other off. The one that is named
 // later waits, unless it knows that the other one has everything and so has no reason to do it.
 // A primary of replicated data always has one (D5).
-Duration Fencing::delay_of(NodeId peer) const {
+bool Fencing::goes_second(NodeId peer) const {
     const bool quorum = known_.s.config.has_quorum() && !contact_.quorum_ignored();
-    if (quorum || rank(known_.s.self) < rank(peer)) return {};
+    if (quorum || rank(known_.s.self) < rank(peer)) return false;
     const std::optional<Report>& report = known_.peers.at(peer).report;
     const bool has_all =
         report && report->data.empty() && std::ranges::all_of(known_.groups, [&](const auto& g) {
             const auto it = report->groups.find(g.first);
             return it != report->groups.end() && it->second.state == GroupState::kRunning;
         });
-    return has_all ? Duration::zero() : known_.s.config.fencing.delay;
+    return !has_all;
+}
+
+// The peer may notice the silence a deadtime later, and calls each of its devices twice. Zero: it
+// has none for this node.
+Duration Fencing::longest_attempt_of(NodeId peer) const {
+    const config::Settings& config = known_.s.config;
+    Duration calls{};
+    for (const config::FenceDevice& device : config.fencing.devices)
+        if (device.serves(peer, known_.s.self) && !device.is_human())
+            calls += device.delay + 2 * config.fencing.timeout;
+    return calls == Duration::zero() ? calls : calls + config.deadtime;
+}
+
+// G15, G16. Where no group has an address to ask for, silence says nothing about the peer.
+void Fencing::choose_waits(NodeId peer, MonoTime now) {
+    const config::Settings& config = known_.s.config;
+    Peer& p = peers_.at(peer);
+    p.delay = p.patience = {};
+    p.is_rival = false;
+    if (p.asked_by) return;
+    if (is_unmet(peer)) p.patience = std::min(kInitdeadsToBoot * config.initdead, kLongestBootWait);
+    if (!goes_second(peer)) return;
+    p.delay = config.fencing.delay;
+    if (has_arbiter() || known_.in_view(peer) || known_.s.dropped.g16_race) return;
+    const bool can_ask = std::ranges::any_of(
+        known_.groups, [](const auto& group) { return group.second.addresses.can_be_asked_for(); });
+    const Duration attempt = longest_attempt_of(peer);
+    p.is_rival = attempt > Duration::zero() && now < p.seen_at + config.deadtime;
+    if (p.is_rival || now < p.answered_at + config.deadtime || !can_ask) p.patience += attempt;
 }
 
 // T13: a stop failed on a member that is heard. One node of the view has it switched off, so that
@@ -132,10 +181,10 @@ void Fencing::decide(MonoTime now) {
             continue;
         }
         p.last_wanted = now;
+        choose_waits(id, now);
         if (std::exchange(p.wanted, true)) continue;
         p.state.reset();
         p.why = why;
-        p.delay = p.asked_by ? Duration::zero() : delay_of(id);
         outbox_.say(Level::kWarn, "fencing-asked",
                     fmt::format("{} has to be fenced: {}", known_.name_of(id), why),
                     {{"HB_NODE", known_.name_of(id)}, {"HB_REASON", why}});
@@ -145,12 +194,18 @@ void Fencing::decide(MonoTime now) {
 
 void Fencing::tell_fence() {
     ipc::FenceWishes wishes;
-    for (const auto& [id, p] : peers_)
+    for (const auto& [id, p] : peers_) {
+        const PeerFacts& facts = known_.peers.at(id);
         if (p.wanted)
             wishes.wishes.push_back({.peer = id,
-                                     .generation = known_.peers.at(id).known_generation,
+                                     .generation = facts.known_generation,
                                      .delay = p.delay,
-                                     .why = p.why});
+                                     .why = p.why,
+                                     .patience = p.patience,
+                                     .is_rival = p.is_rival});
+        if (covers(id) && facts.is_heard()) wishes.heard.push_back({id, facts.known_generation});
+    }
+    wishes.false_devices.assign(trust_.false_devices().begin(), trust_.false_devices().end());
     if (!there_ || told_ == wishes) return;
     outbox_.after_publish(wishes);
     told_ = std::move(wishes);
@@ -160,12 +215,18 @@ std::string Fencing::progress(NodeId peer) const {
     if (!there_) return "hb-fence is being restarted";
     const Peer& p = peers_.at(peer);
     if (!p.wanted) return {};
-    if (!p.state)
-        return p.delay > Duration::zero() ? "waiting for the fencing delay to expire" : "";
+    const char* const wait = is_unmet(peer) && p.patience > Duration::zero()
+                                 ? "it gets time to boot, unless its device says that it is off"
+                             : p.patience > Duration::zero()
+                                 ? "it may be running, and is the first to fence"
+                                 : "waiting for the fencing delay to expire";
+    if (!p.state) return p.delay + p.patience > Duration::zero() ? wait : "";
     const ipc::FenceState& state = *p.state;
     if (state.needs_human) return state.text;
+    if (state.phase == ipc::FencePhase::kConfirmed)
+        return "it is said to be off, but has just answered on the network";
     const bool waits = state.phase == ipc::FencePhase::kWaiting;
-    if (waits && state.failed == 0) return "waiting for the fencing delay to expire";
+    if (waits && state.failed == 0) return state.text.empty() ? wait : wait + ("; " + state.text);
     std::string text = fmt::format("attempt {}", waits ? state.failed : state.failed + 1);
     if (!state.text.empty()) text += ": " + state.text;
     return text;
@@ -176,8 +237,51 @@ MonoTime Fencing::next_deadline(MonoTime from) const {
     for (const auto& [id, p] : peers_) {
         if (p.wanted) next.at(p.last_wanted + known_.s.config.deadtime);
         next.at(off_for_certain_until(id, from));
+        if (!p.wanted) continue;
+        next.at(alive_until(p));
+        next.at(std::max(p.seen_at, p.answered_at) + known_.s.config.deadtime);
     }
+    next.at(trust_.next_deadline(from));
     return next.get();
+}
+
+void Fencing::describe(Report& report) const {
+    std::string text = trust_.trouble();
+    report.has_false_device = !text.empty();
+    if (!text.empty() && !trouble_.empty()) text += "; ";
+    report.fence_trouble = cut_for_report(text + trouble_);
+    report.lost = lost();
+}
+
+// ---- G14
+
+// The MAC addresses of a node that was never heard are not known: any may be one of them.
+void Fencing::heard(const ipc::SuiteSeen& m) {
+    const std::optional<NodeId> sender = known_.node_with(m.by);
+    for (const auto& [id, facts] : known_.peers) {
+        if (sender ? id != *sender : facts.report.has_value()) continue;
+        peers_.at(id).seen_at = m.when;
+        if (!known_.s.dropped.g14_life) trust_.saw_life(id, m.when);
+    }
+}
+
+// A suite that was answering a moment ago gets the time to do so again.
+MonoTime Fencing::alive_until(const Peer& p) const {
+    return known_.s.dropped.g14_life ? kNever : p.seen_at + known_.s.config.deadtime / 2;
+}
+
+void Fencing::judge(MonoTime now) {
+    trust_.judge();
+    for (auto& [id, p] : peers_) {
+        if (p.confirmed && trust_.is_any_false(p.confirmed_by)) p.confirmed.reset();
+        if (!p.wanted || !p.state || p.state->phase != ipc::FencePhase::kConfirmed ||
+            p.state->generation != known_.peers.at(id).known_generation ||
+            trust_.is_any_false(p.state->devices) || now < alive_until(p))
+            continue;
+        const ipc::FenceState state = *std::exchange(p.state, std::nullopt);
+        confirm(id, state.text, p.state_at);
+        p.confirmed_by = state.devices;
+    }
 }
 
 // ---- what hb-fence says
@@ -202,6 +306,7 @@ void Fencing::confirm(NodeId peer, const std::string& by, MonoTime now) {
     Peer& p = peers_.at(peer);
     p.confirmed = known_.peers.at(peer).known_generation;
     p.confirmed_at = now;
+    p.confirmed_by.clear();
     p.asked_by.reset();
     p.wanted = false;
     maintenance_.release_keeper(peer);
@@ -217,10 +322,10 @@ void Fencing::heard(const ipc::FenceState& m, MonoTime now) {
     // A node that need not be fenced any more has returned: what a device said before is void.
     if (!p.wanted || m.generation != known_.peers.at(m.peer).known_generation) return;
     const std::string& node = known_.name_of(m.peer);
+    if (p.state != m) p.state_at = now;
     p.state = m;
-    if (m.phase == ipc::FencePhase::kConfirmed) {
-        confirm(m.peer, m.text, now);
-    } else if (p.is_declared_lost && has_failed(m)) {
+    if (m.phase == ipc::FencePhase::kConfirmed) return;  // judge() takes it
+    if (p.is_declared_lost && has_failed(m)) {
         confirm(m.peer, "an admin, because the fence device has failed", now);
     } else if (p.asked_by && m.failed >= kAskedTries) {
         outbox_.say(

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "daemons/hb-resource/ownership/contact.hpp"
+#include "daemons/hb-resource/ownership/device_trust.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/node_conditions.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
@@ -26,7 +27,12 @@ class Fencing {
     void fence_is_gone();
     void heard(const ipc::FenceState& m, MonoTime now);
     void heard(const ipc::FenceDeviceTrouble& m) { trouble_ = m.text; }
+    void heard(const ipc::DeviceAnswer& m, MonoTime now) { trust_.heard(m, now); }
     void heard(const ipc::AdminAnswer& m);
+
+    // ---- what the service network says
+    void heard(const ipc::SuiteSeen& m);
+    void address_answers(NodeId peer, MonoTime when) { peers_.at(peer).answered_at = when; }
 
     // ---- what others want
     void request(const ipc::AdminRequest& r, MonoTime now);
@@ -45,12 +51,20 @@ class Fencing {
     void gate_wants(NodeId peer, const std::string& why) { gates_want_.try_emplace(peer, why); }
 
     void peer_changed(const PeerFacts& p, const ipc::PeerStatus& before);
+    // Takes a confirmation, or withdraws it (G14). Comes before any group is started.
+    void judge(MonoTime now);
     // Draws the conclusions, and tells hb-fence.
     void decide(MonoTime now);
 
     // Has this node a device for it?
     [[nodiscard]] bool covers(NodeId peer) const { return covers(peer, known_.s.self); }
     [[nodiscard]] bool covers(NodeId peer, NodeId by) const;
+    // Whether this node has a device for any peer, or any peer for this node.
+    [[nodiscard]] bool is_in_use() const;
+    // A quorum or a vote says that this node is not the one that is cut off.
+    [[nodiscard]] bool has_arbiter() const;
+    // G15: only a boot behind a cut may make this node miss the peer.
+    [[nodiscard]] bool is_unmet(NodeId peer) const;
     // The generation of it that is confirmed to be off.
     [[nodiscard]] std::optional<std::uint64_t> confirmed(NodeId peer) const {
         return peers_.at(peer).confirmed;
@@ -61,7 +75,7 @@ class Fencing {
     [[nodiscard]] std::string progress(NodeId peer) const;
     // An answer for an address with one of these comes from a switch, not from a host.
     [[nodiscard]] std::set<MacAddress> macs_of_the_off(MonoTime now) const;
-    [[nodiscard]] const std::string& trouble() const { return trouble_; }
+    void describe(Report& report) const;
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
 
   private:
@@ -70,9 +84,15 @@ class Fencing {
         MonoTime last_wanted{};
         std::string why;
         Duration delay{};
-        std::optional<std::string> asked_by;     // an admin
-        std::optional<ipc::FenceState> state;    // hb-fence's newest word
-        std::optional<std::uint64_t> confirmed;  // off, of this generation
+        Duration patience{};
+        bool is_rival = false;
+        MonoTime seen_at = kNever;      // its suite, on the service network
+        MonoTime answered_at = kNever;  // for the address of a group
+        MonoTime state_at{};
+        std::vector<std::uint64_t> confirmed_by;  // the devices
+        std::optional<std::string> asked_by;      // an admin
+        std::optional<ipc::FenceState> state;     // hb-fence's newest word
+        std::optional<std::uint64_t> confirmed;   // off, of this generation
         MonoTime confirmed_at{};
         bool is_declared_lost = false;
         // Off, of this generation, by a human's word: its haresources does not count any more (L9).
@@ -83,7 +103,10 @@ class Fencing {
         return peers_.at(peer).confirmed == known_.peers.at(peer).known_generation;
     }
     [[nodiscard]] MonoTime off_for_certain_until(NodeId peer, MonoTime now) const;
-    [[nodiscard]] Duration delay_of(NodeId peer) const;
+    [[nodiscard]] bool goes_second(NodeId peer) const;
+    [[nodiscard]] Duration longest_attempt_of(NodeId peer) const;
+    void choose_waits(NodeId peer, MonoTime now);
+    [[nodiscard]] MonoTime alive_until(const Peer& p) const;
     [[nodiscard]] std::string failed_stop_of(NodeId peer) const;
     [[nodiscard]] std::string reason_for(NodeId peer) const;
     [[nodiscard]] bool lingers(NodeId peer, MonoTime now) const;
@@ -97,6 +120,7 @@ class Fencing {
     const Contact& contact_;
     const NodeConditions& conditions_;
     MaintenanceRules& maintenance_;
+    DeviceTrust trust_;
     std::map<NodeId, Peer> peers_;
     std::map<NodeId, std::string> gates_want_;  // for which group
     bool there_ = false;                        // hb-fence

@@ -27,14 +27,22 @@ bool counts_as_silent(const GatePeer& p, const TestOnlyRulesDropped& drop) {
            p.status.accepted->members.size() == 1;
 }
 
-// G5: a node that lost its majority feeds its watchdog for d + T more, unless it could stop all.
-bool watchdog_fired(const GatePeer& p, const GateInput& in, const TestOnlyRulesDropped& drop) {
+// G5, G13: the nodes outside the view have to let go, and are reset if they cannot.
+bool watchdog_counts(const GateInput& in, const TestOnlyRulesDropped& drop) {
     if (!in.watchdog) return false;
-    const bool bound_to_let_go =
-        in.quorum_applies && !in.quorum_ignored && 2 * in.view.members.size() > in.nodes;
-    if (!bound_to_let_go && !drop.g5_watchdog_bound) return false;
+    if (drop.g5_watchdog_bound) return true;
+    if (in.quorum_applies) return !in.quorum_ignored && 2 * in.view.members.size() > in.nodes;
+    return in.is_peer_armed && (in.is_peer_outvoted || (drop.g13_vote && in.witness_allows));
+}
+
+// A node that lost its majority feeds its watchdog for d + T more, unless it could stop all.
+bool watchdog_fired(const GatePeer& p, const GateInput& in, const TestOnlyRulesDropped& drop) {
+    if (!in.watchdog || !watchdog_counts(in, drop)) return false;
+    // Nothing resets a deaf peer that has stopped the group, and without the vote it starts none.
+    if (!in.quorum_applies && counts_as_silent(p, drop)) return true;
     std::optional<MonoTime> since = p.lost_since;
     if (drop.g5_watchdog_last && p.status.hearing == ipc::Hearing::kSilent) since = p.status.since;
+    if (since && in.witness_vote) since = std::max(*since, *in.witness_vote);
     // Its own deadtime decides when its device fires; in.watchdog goes by the deadtime of this
     // node.
     const Duration longer = std::max<Duration>(
@@ -94,6 +102,27 @@ GateVerdict heard_by_another(const GatePeer& lost, const GatePeer& by, const Gat
     return moment;
 }
 
+// G5, G13. A proof that can come is waited for. In a pair, the watchdog's may be out of reach, and
+// the table then says whether the group can do with less.
+GateVerdict ask_for_proof(const GatePeer& p, const GateInput& in,
+                          const TestOnlyRulesDropped& drop) {
+    if (p.fence_covered)
+        return closed("G5", fmt::format("fencing {}{}", p.name,
+                                        p.fence_text.empty() ? std::string()
+                                                             : fmt::format(" ({})", p.fence_text)));
+    if (!in.watchdog) return {};
+    if (in.quorum_applies || watchdog_counts(in, drop))
+        return closed(in.quorum_applies ? "G5" : "G13",
+                      fmt::format("waiting for the watchdog to reset {}", p.name));
+    const bool awaits_vote = !in.witness_allows && !in.quorum_ignored;  // Q6 says so
+    if (awaits_vote || config::suffice({.address = true, .majority = in.is_peer_outvoted}, in.kind))
+        return {};
+    return closed("G13",
+                  fmt::format("nothing proves that {} has let go, because {}", p.name,
+                              in.is_peer_outvoted ? "it has not reported a watchdog"
+                                                  : "this node has not won a vote of the witness"));
+}
+
 GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRulesDropped& drop) {
     if (GateVerdict v = ask_old_heartbeat(p, in); !v.open() && !drop.g11_old_heartbeat) return v;
     if (!p.status.judged) return closed("G1", fmt::format("waiting for {}", p.name));
@@ -125,15 +154,9 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
         return closed("G10", fmt::format("{} left the cluster while it was running the group in "
                                          "maintenance mode, and has not come back",
                                          p.name));
-    const bool covered = p.fence_covered || in.watchdog;
     const bool off = p.fenced_generation == p.status.generation || watchdog_fired(p, in, drop);
-    if (!left && !drop.g5 && covered && !off)
-        return closed("G5",
-                      p.fence_covered
-                          ? fmt::format("fencing {}{}", p.name,
-                                        p.fence_text.empty() ? std::string()
-                                                             : fmt::format(" ({})", p.fence_text))
-                          : fmt::format("waiting for the watchdog to reset {}", p.name));
+    if (!left && !drop.g5 && !off)
+        if (GateVerdict v = ask_for_proof(p, in, drop); !v.open()) return v;
     if (!left && !off && is_still_stopping(p, in, drop))
         return closed("L4", fmt::format("waiting for {} to stop its groups (handover timeout: {})",
                                         p.name, hb::to_string(in.handover)));
@@ -245,6 +268,31 @@ GateVerdict ask_other_groups(const GateInput& in) {
     return {};
 }
 
+// G15: why a node without a vote or a quorum does not fence these peers. It could not serve in
+// their place, or it has only just come, and they serve.
+GateVerdict ask_before_fencing(const std::vector<NodeId>& victims, const GateInput& in,
+                               const TestOnlyRulesDropped& drop) {
+    if (in.has_arbiter || victims.empty() || drop.g15_address) return {};
+    for (const ipc::ProbeStatus& probe : in.probes)
+        if (!probe.carrier)
+            return closed("G8", fmt::format("no carrier on {}", probe.where.interface));
+    const char* const rule = in.probes.empty() ? "G12" : "G8";
+    for (const GatePeer& p : in.peers) {
+        if (!p.is_unmet || std::ranges::count(victims, p.status.peer) == 0) continue;
+        if (const auto sign = in.signs.answered.find(p.status.peer);
+            sign != in.signs.answered.end())
+            return closed(rule, fmt::format("{} is not fenced, because this node has not met it "
+                                            "yet, and the address {} answers",
+                                            p.name, sign->second.to_string()));
+        if (!in.signs.is_asking) continue;
+        GateVerdict moment =
+            closed(rule, fmt::format("checking whether {} answers on the network", p.name));
+        moment.a_moment = true;
+        return moment;
+    }
+    return {};
+}
+
 }  // namespace
 
 bool left_in_order(const GatePeer& peer) {
@@ -273,10 +321,12 @@ GateVerdict ask_gate(const GateInput& in, const TestOnlyRulesDropped& drop) {
         return in.first_owner && !drop.g8 && !drop.g8_strangers ? ask_strangers(in) : GateVerdict{};
     const GateVerdict majority = ask_majority(in, drop);
     if (!unfenced.open()) {
-        if (majority.open())
-            unfenced.fence = std::move(to_fence);
-        else
+        if (!majority.open()) {
             unfenced.reason += fmt::format(", but {}", majority.reason);
+            return unfenced;
+        }
+        if (GateVerdict v = ask_before_fencing(to_fence, in, drop); !v.open()) return v;
+        unfenced.fence = std::move(to_fence);
         return unfenced;
     }
     if (!majority.open()) return majority;

@@ -1,5 +1,5 @@
 // The takeover gate: may a group be started although some nodes are outside the view? Rules G1 to
-// G12 of docs/internals/protocol.md, as a pure function of what is known. The first rule that fails
+// G15 of docs/internals/protocol.md, as a pure function of what is known. The first rule that fails
 // is the reason.
 #pragma once
 
@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/base/time.hpp"
+#include "common/config/proofs.hpp"
 #include "common/ipc/comm_resource.hpp"
 #include "common/ipc/membership_resource.hpp"
 #include "common/model/cluster_state.hpp"
@@ -39,6 +40,7 @@ struct GatePeer {
         lost_since;              // neither this node nor a node that it hears has heard it since
     bool old_heartbeat = false;  // it runs Heartbeat itself, as far as hb-comm knows
     bool keeps = false;          // it held the group in maintenance, and may still (M4)
+    bool is_unmet = false;       // G15
 };
 
 // G12: what the questions for the addresses of all groups that wait here have shown.
@@ -65,6 +67,11 @@ struct GateInput {
     // Declared as evidence: the watchdog of a node with our deadtime has surely reset it this long
     // after it had to be done with letting go.
     std::optional<Duration> watchdog;
+    // G13, in a pair: the peer has reported a watchdog, and this node relies on an ordinary vote.
+    bool is_peer_armed = false;
+    bool is_peer_outvoted = false;
+    bool has_arbiter = false;  // as in Fencing
+    config::GroupKind kind{};
     Duration handover{};  // T of L4
     // Since when hb-comm listens for nodes that run Heartbeat itself; none: long enough.
     std::optional<MonoTime> listens_since;

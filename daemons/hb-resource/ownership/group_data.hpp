@@ -2,6 +2,7 @@
 // Each part holds its struct in a private PerGroup, so only that part can write it.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -72,6 +73,12 @@ struct GroupAddresses {
     std::optional<MonoTime> conflict_seen;
     std::optional<MonoTime> conflict_logged;
     UnwatchedGroup unwatched;
+
+    [[nodiscard]] bool can_be_asked_for() const {
+        return std::ranges::any_of(places, [this](const PlacedAddress& place) {
+            return !without_neighbours.contains(place.interface);
+        });
+    }
 };
 
 // The reasons that keep the group from starting on this node.
@@ -122,6 +129,8 @@ struct GroupSickness {
     bool has_stepped_aside = false;
     std::string stall;  // how the group fails, for people
     bool needs_power_off = false;
+    bool reads_disks = false;  // H9, as in GroupReport
+    std::string no_disk;       // why one of them cannot be read
 
     [[nodiscard]] bool is_doubted() const { return finding.ailment >= Ailment::kLate; }
     [[nodiscard]] bool is_sick() const { return finding.ailment > Ailment::kLate; }

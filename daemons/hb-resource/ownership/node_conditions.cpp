@@ -29,6 +29,7 @@ Conditions NodeConditions::own_faults(const Group& g) const {
     if (!g.starts.failed) add(kFailedBefore, g.starts.last_failure);
     if (g.sickness.is_sick()) add(kSick, g.sickness.finding.text);
     add(kFullDisk, g.sickness.full_disk);
+    add(kNoDisk, g.sickness.no_disk);
     add(kNoUnit, g.addresses.no_unit);
     // Only the codec cuts these three, as it does where the same texts are published elsewhere.
     all.add_if_said(kUnready, g.copies.unready);

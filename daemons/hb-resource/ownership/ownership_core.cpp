@@ -100,6 +100,7 @@ bool Impl::is_gathered(const OwnershipInput& input) {
            std::holds_alternative<ipc::WitnessLease>(input) ||
            std::holds_alternative<ipc::Acknowledged>(input) ||
            std::holds_alternative<ipc::ProbeStatuses>(input) ||
+           std::holds_alternative<ipc::SuiteSeen>(input) ||
            std::holds_alternative<ipc::PingAnswered>(input);
 }
 
@@ -186,12 +187,14 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     judge_at.reset();
     greet();
     serve_peers(now);
+    fencing.judge(now);
     follow_losses(now);
     contact.judge(known.holds_anything(), now);
     claims.forget_conflicts(now);
     claims.follow_unwatched(now);
     regrouping.block_what_waits();
     watchdog.note_losses(now);
+    pair_watchdog.judge(now);
     connectivity.tell_of_silent_ports(now);
     for (const Group* excused : sickness.examine(now))
         forget_failures(*excused);
@@ -201,7 +204,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     tell_agents();
     Report report = conclude(now);
     // Nothing from here on changes what is reported.
-    watchdog.note_letting_go(now);
+    watchdog.note_letting_go();
     fencing.decide(now);
     starting.name_strangers();
     serials.tell();
@@ -241,6 +244,7 @@ MonoTime Impl::next_deadline() const {
     next.at(fencing.next_deadline(settled_at));
     next.at(claims.next_deadline(settled_at));
     next.at(watchdog.next_deadline(settled_at));
+    next.at(pair_watchdog.next_deadline());
     next.at(replicas.next_deadline(settled_at));
     next.at(groups_due);
     next.at(passed.next_deadline());

@@ -21,6 +21,7 @@
 #include "common/base/ip_address.hpp"
 #include "common/base/time.hpp"
 #include "common/config/settings.hpp"
+#include "common/config/shared_disks.hpp"
 #include "common/ipc/comm_resource.hpp"
 #include "common/ipc/fence_resource.hpp"
 #include "common/ipc/group_files.hpp"
@@ -45,7 +46,8 @@ struct GroupSettings {
     std::string label = {};                     // of haresources, for people; may be empty
     std::vector<std::uint64_t> resources = {};  // their fingerprints, for peers (L9)
     std::vector<IpAddress> routed = {};
-    bool has_shared_disk = false;
+    bool holds_storage = false;
+    std::vector<config::SharedDisk> disks = {};
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
@@ -146,16 +148,18 @@ struct MasterGone {};  // the same, and this process will not be respawned
 struct FenceHere {};
 struct FenceGone {};
 
-using OwnershipInput = std::variant<
-    ipc::MembershipReady, ipc::ViewChanged, ipc::PeerStatus, ipc::PeerReport, ipc::PeerTable,
-    ipc::PeerPing, ipc::Lease, ipc::AdminRequest, ipc::WitnessStanding, ipc::WitnessLease,
-    MembershipHere, MembershipGone, StoodStill, ipc::CommReady, ipc::Acknowledged,
-    ipc::ProbeStatuses, ipc::AddressConflict, ipc::PingAnswered, ipc::CommStoodStill,
-    ipc::OldHeartbeatHeard, CommGone, GroupDone, GroupsDone, GroupTrouble, FailbackAllowed,
-    GroupPlaces, NoCarrier, PingPlaces, NewSettings, StopRequested, MasterGone, ipc::GroupsHealth,
-    FenceHere, FenceGone, ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer,
-    ipc::DataStanding, DataOperation, DataOperationCancelled, DriverDone, DriverAdvanced, BgpState,
-    HostTested, GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding, ipc::Stored>;
+using OwnershipInput =
+    std::variant<ipc::MembershipReady, ipc::ViewChanged, ipc::PeerStatus, ipc::PeerReport,
+                 ipc::PeerTable, ipc::PeerPing, ipc::Lease, ipc::AdminRequest, ipc::WitnessStanding,
+                 ipc::WitnessLease, MembershipHere, MembershipGone, StoodStill, ipc::CommReady,
+                 ipc::Acknowledged, ipc::ProbeStatuses, ipc::AddressConflict, ipc::PingAnswered,
+                 ipc::CommStoodStill, ipc::OldHeartbeatHeard, CommGone, GroupDone, GroupsDone,
+                 GroupTrouble, FailbackAllowed, GroupPlaces, NoCarrier, PingPlaces, NewSettings,
+                 StopRequested, MasterGone, ipc::GroupsHealth, FenceHere, FenceGone,
+                 ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
+                 DataOperation, DataOperationCancelled, DriverDone, DriverAdvanced, BgpState,
+                 HostTested, GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding,
+                 ipc::Stored, ipc::SuiteSeen, ipc::DeviceAnswer>;
 
 // ---- actions
 

@@ -63,6 +63,7 @@ struct OwnershipCore::Impl {
     void on(const ipc::Acknowledged& m, MonoTime now) { contact.acknowledged(m, now); }
     void on(const ipc::ProbeStatuses& m, MonoTime now) { claims.heard(m, now); }
     void on(const ipc::AddressConflict& m, MonoTime now) { claims.heard(m, now); }
+    void on(const ipc::SuiteSeen& m, MonoTime) { fencing.heard(m); }
     void on(const ipc::PingAnswered& m, MonoTime) { contact.ping_answered(m.when); }
     void on(const ipc::OldHeartbeatHeard& m, MonoTime now);
     // ---- hb-fence
@@ -70,6 +71,7 @@ struct OwnershipCore::Impl {
     void on(const FenceGone&, MonoTime) { fencing.fence_is_gone(); }
     void on(const ipc::FenceState& m, MonoTime now) { fencing.heard(m, now); }
     void on(const ipc::FenceDeviceTrouble& m, MonoTime) { fencing.heard(m); }
+    void on(const ipc::DeviceAnswer& m, MonoTime now) { fencing.heard(m, now); }
     void on(const ipc::AdminAnswer& m, MonoTime) { fencing.heard(m); }
     // ---- the groups' agents, the kernel, this process
     void on(const GroupDone& m, MonoTime now);
@@ -96,7 +98,11 @@ struct OwnershipCore::Impl {
     void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
     void on(const BgpState& m, MonoTime) { conditions.bgp_is(m); }
     void on(const ipc::FilesStanding& m, MonoTime) { known.files = m; }
-    void on(const ipc::Stored& m, MonoTime) { orders.kept(m); }
+    void on(const ipc::Stored& m, MonoTime) {
+        orders.kept(m);
+        pair_watchdog.kept(m);
+        replicas.kept(m);
+    }
     void on(const PingPlaces& m, MonoTime) { connectivity.ping_nodes_are(m); }
     void on(const FailbackAllowed& m, MonoTime) { table.allow_failback(m.now); }
     void on(const NewSettings& m, MonoTime now);
@@ -149,6 +155,7 @@ struct OwnershipCore::Impl {
     AddressClaims claims{known, outbox, contact, connectivity, fencing, table};
     Replicas replicas{known, outbox, contact, conditions, fencing, claims.questions()};
     WatchdogRules watchdog{known, contact, maintenance};
+    PairWatchdog pair_watchdog{known, outbox, contact};
     FailedStarts failed_starts{known, outbox};
     Stopping stopping{known, groups, outbox, contact, maintenance, table};
     StopTimes stop_times{known, contact};
@@ -156,13 +163,14 @@ struct OwnershipCore::Impl {
     ServicePorts ports{known, conditions};
     RouteSerials serials{known, outbox};
     Holders holders{known, outbox, contact, fencing};
-    Starting starting{known, groups, outbox, contact, fencing, claims, watchdog, serials};
+    Starting starting{known,  groups,   outbox,        contact, fencing,
+                      claims, watchdog, pair_watchdog, serials};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims,      orders};
     Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas};
-    Publication publication{known,       contact, connectivity, conditions, routes,
-                            maintenance, fencing, replicas,     table,      serials,
-                            stop_times,  orders,  passed};
+    Publication publication{known,       contact, connectivity, conditions,   routes,
+                            maintenance, fencing, replicas,     table,        serials,
+                            stop_times,  orders,  passed,       pair_watchdog};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

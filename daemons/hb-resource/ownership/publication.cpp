@@ -65,7 +65,6 @@ Report Publication::make(MonoTime now) const {
     r.isolated = contact_.is_isolated();
     r.thaws = pauses_;
     r.quorum_ignored = contact_.quorum_ignored();
-    r.fence_trouble = cut_for_report(fencing_.trouble());
     r.haresources =
         known_.retired.empty() && !maintenance_.keeps_removed_groups() ? known_.s.haresources : 0;
     r.is_removing = !known_.retired.empty();
@@ -74,7 +73,8 @@ Report Publication::make(MonoTime now) const {
     r.data = replicas_.reports(now);
     r.routing = serials_.report();
     r.tests_itself = true;
-    r.lost = fencing_.lost();
+    fencing_.describe(r);
+    pair_watchdog_.describe(r);
     orders_.describe(r);
     passed_.describe(r);
     routes_.describe(r);
@@ -107,15 +107,13 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.failures = g.starts.failures;
     r.has_recovered = g.starts.has_recovered;
     r.conditions = conditions_.to_report(g);
-    r.no_arp = !addresses.places.empty() &&
-               std::ranges::all_of(addresses.places, [&](const PlacedAddress& place) {
-                   return addresses.without_neighbours.contains(place.interface);
-               });
+    r.no_arp = !addresses.places.empty() && !addresses.can_be_asked_for();
     r.maintenance = g.maintenance;
     r.order = g.order;
     r.is_restarting = g.wishes.restart;
     r.keepers = g.keeping.keepers;
     r.is_unsteady = connectivity_.is_unsteady(known_.s.self, g, now);
+    r.reads_disks = g.sickness.reads_disks;
     r.ports = g.ports.learned;
     r.port_silent = connectivity_.port_is_silent(g, now);
     r.transition = g.transition;

@@ -11,6 +11,7 @@
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/owner_table.hpp"
+#include "daemons/hb-resource/ownership/pair_watchdog.hpp"
 #include "daemons/hb-resource/ownership/passed_requests.hpp"
 #include "daemons/hb-resource/ownership/replicas.hpp"
 #include "daemons/hb-resource/ownership/route_serials.hpp"
@@ -27,7 +28,7 @@ class Publication {
                 const MaintenanceRules& maintenance, const Fencing& fencing,
                 const Replicas& replicas, OwnerTable& table, const RouteSerials& serials,
                 const StopTimes& stop_times, const StandingOrders& orders,
-                const PassedRequests& passed)
+                const PassedRequests& passed, const PairWatchdog& pair_watchdog)
         : known_(known),
           contact_(contact),
           connectivity_(connectivity),
@@ -40,7 +41,8 @@ class Publication {
           serials_(serials),
           stop_times_(stop_times),
           orders_(orders),
-          passed_(passed) {}
+          passed_(passed),
+          pair_watchdog_(pair_watchdog) {}
 
     // An hb-membership is there that may know nothing of this process.
     [[nodiscard]] ipc::ResourceHello hello() const;
@@ -78,6 +80,7 @@ class Publication {
     const StopTimes& stop_times_;
     const StandingOrders& orders_;
     const PassedRequests& passed_;
+    const PairWatchdog& pair_watchdog_;
     Report last_;
     bool published_ = false;
     bool adopted_ = false;

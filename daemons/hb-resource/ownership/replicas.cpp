@@ -7,6 +7,7 @@
 
 #include "common/base/overloaded.hpp"
 #include "common/config/data_guards.hpp"
+#include "common/config/proofs.hpp"
 #include "daemons/hb-resource/data/admin_steps.hpp"
 #include "daemons/hb-resource/data/database_set.hpp"
 #include "daemons/hb-resource/data/mirror_set.hpp"
@@ -88,14 +89,13 @@ void Replicas::take(const DriverAdvanced& advanced, MonoTime now) {
         set.data->take(advanced, now);
 }
 
-// D12. A force that starts nothing would still depose a primary that serves in the meantime.
+// D12. A force that starts nothing helps no client, and would surprise the admin later.
 std::string Replicas::why_no_effect(const Group& g, const DataFacts& facts) const {
     const auto absent = std::ranges::find_if(facts.peers, &DataPeer::is_absent);
-    if (absent == facts.peers.end() || facts.dropped.d12_effect) return {};
+    if (absent == facts.peers.end()) return {};
     const auto because = [&](std::string_view reason, const std::string& remedy) {
         return fmt::format(
-            "this copy could not start, because {0}, and yet it would replace whatever {1} serves "
-            "in the meantime. Bring {1} back, or run 'hactl {2}' first",
+            "this copy could not start, because {0}. Bring {1} back, or run 'hactl {2}' first",
             reason, absent->name, remedy);
     };
     const std::string& shown = g.settings.shown();
@@ -137,14 +137,16 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
     if (!r.force || r.dry_run)
         return outbox_.after_publish(ipc::AdminAnswer{r.id, true, std::move(text), {}});
     for (Set* const set : meant) {
-        if (r.kind == kDataForce)
-            set->data->force(facts_of(*set, now));
-        else if (r.kind == kDataRestart)
-            set->data->restart(facts_of(*set, now));
-        else if (r.kind == kDataPart)
+        const DataFacts facts = facts_of(*set, now);
+        if (r.kind == kDataForce) {
+            if (!set->data->force(facts)) chosen_.choose(facts);
+        } else if (r.kind == kDataRestart) {
+            set->data->restart(facts);
+        } else if (r.kind == kDataPart) {
             set->data->part(now);
-        else
+        } else {
             set->data->rebuild(r.kind == kDataRebuildInPlace);
+        }
     }
     outbox_.answer(r, true, std::move(text));
 }
@@ -195,7 +197,8 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
                        standing_.answers == wishes_.serial;
     facts.has_view = known_.view.has_value();
     facts.witness_counts = contact_.witness().counts();
-    facts.has_arbiter = set.spec.nodes.size() > 2 || facts.witness_counts;
+    config::Proofs proofs{.majority = set.spec.nodes.size() > 2 || facts.witness_counts,
+                          .watchdog = s.watchdog.has_value()};
     facts.is_cut_off = contact_.is_lost();
     for (const auto& [id, p] : known_.peers) {
         if (!set.spec.nodes.contains(id) && !facts.record().names(id)) continue;
@@ -210,8 +213,10 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
              .report = known_.in_view(id) ? last_report(id, set.spec.name) : nullptr,
              .is_older = set.spec.is_mirror() && is_older(id, set.spec),
              .ran_heartbeat = p.old_heartbeat.hold > Duration::zero() && p.known_generation == 0});
-        if (s.config.nodes.size() == 2 && fencing_.covers(id)) facts.has_arbiter = true;
+        if (s.config.nodes.size() == 2 && fencing_.covers(id)) proofs.fencing = true;
     }
+    facts.has_arbiter = config::suffice(proofs, config::GroupKind::kReplicatedData);
+    facts.choice = chosen_.standing(facts);
     const bool ends_now = set.is_retired || known_.departure.is_asked();
     const bool is_unwanted =
         !set.spec.nodes.contains(s.self) || (standing_.is_removed && !set.spec.is_mirror());
@@ -240,6 +245,20 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
 }
 
 // ---- what the data means for groups
+
+// D12
+std::optional<NodeId> Replicas::chosen_node(const DataName& name, MonoTime now) const {
+    if (const auto own = sets_.find(name); own != sets_.end()) {
+        const Choice choice = facts_of(own->second, now).choice;
+        if (choice == Choice::kDue || choice == Choice::kHolds) return known_.s.self;
+    }
+    for (const auto& [id, p] : known_.peers)
+        if (const Report* const report = known_.report_of(id))
+            if (const DataReport* const said = find_report(report->data, name);
+                said != nullptr && said->is_chosen)
+                return id;
+    return std::nullopt;
+}
 
 // A node that comes back reports by its old record until the new one is on its disk.
 void Replicas::exclude_outdated(const config::DataSpec& spec, GroupCopies& copies) const {
@@ -331,6 +350,11 @@ void Replicas::judge_peers(const config::DataSpec& spec, const Group& g, MonoTim
             copies.outdated = spec.nodes;
             copies.outdated.erase(known_.s.self);
         }
+        return;
+    }
+    if (const std::optional<NodeId> chosen = chosen_node(spec.name, now)) {
+        for (const NodeId node : spec.nodes)
+            if (node != *chosen) copies.outdated.insert(node);
         return;
     }
     exclude_outdated(spec, copies);
@@ -434,6 +458,8 @@ void Replicas::judge_work(const DataSet& data, const DataFacts& facts, const Gro
 void Replicas::judge(MonoTime now) {
     if (specs_.empty() && !has_judged_) return;
     has_judged_ = true;
+    for (const auto& [name, set] : sets_)
+        chosen_.judge(facts_of(set, now), set.data->may_be_primary());
     const std::string let_go = why_let_go(now);
     for (const auto& [name, g] : known_.groups)
         copies_[g] = {.must_stop = g.maintenance.on ? std::string() : let_go};
@@ -465,7 +491,7 @@ void Replicas::judge(MonoTime now) {
             copies.keeps_asking =
                 spec.is_risky || data.report(facts).mirror.value_or(MirrorState{}).is_connected();
         if (data.is_owner() && data.goes_by_record(facts) && facts.record().exists() &&
-            !facts.is_member() && !known_.s.dropped.data.d2_member)
+            !facts.is_member() && facts.choice == Choice::kNone && !known_.s.dropped.data.d2_member)
             copies.must_stop = fmt::format("the local copy of {} may be out of date", spec.name);
     }
 }

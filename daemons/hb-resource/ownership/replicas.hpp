@@ -11,6 +11,7 @@
 #include "daemons/hb-resource/data/data_set.hpp"
 #include "daemons/hb-resource/data/marks_file.hpp"
 #include "daemons/hb-resource/ownership/address_questions.hpp"
+#include "daemons/hb-resource/ownership/chosen_copies.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/node_conditions.hpp"
@@ -29,6 +30,7 @@ class Replicas {
     void take_settings(bool other_password);
     void membership_is_there();
     void heard(const ipc::DataStanding& standing) { standing_ = standing; }
+    void kept(const ipc::Stored& m) { chosen_.kept(m); }
     void take(const DataOperation& operation, MonoTime now);
     void take(const DataOperationCancelled& cancelled);
     void take(const DriverDone& done, MonoTime now);
@@ -69,6 +71,7 @@ class Replicas {
     [[nodiscard]] Proof proof_against_self(const DataFacts& facts) const;
     void judge_succession(const DataSet& data, const DataFacts& facts, const Group& g);
     [[nodiscard]] std::string why_other_starts(const Group& g, MonoTime now) const;
+    [[nodiscard]] std::optional<NodeId> chosen_node(const DataName& name, MonoTime now) const;
     void exclude_outdated(const config::DataSpec& spec, GroupCopies& copies) const;
     [[nodiscard]] bool is_followed(const config::DataSpec& spec, const Group& g,
                                    MonoTime now) const;
@@ -84,6 +87,7 @@ class Replicas {
     const AddressQuestions& questions_;
     std::vector<config::DataSpec> specs_;  // also those of which this node has no copy
     std::vector<DataMark> marks_ = outbox_.recall(StateFile::kDataMarks, parse_marks_text);
+    ChosenCopies chosen_{known_, outbox_};
     std::map<DataName, Set> sets_;
     PerGroup<GroupCopies> copies_;
     bool has_judged_ = false;  // there has been replicated data in this life

@@ -17,7 +17,7 @@ constexpr Duration kTimeToVote = 2s;
 
 // Killing processes does not end the writes of a mounted disk.
 bool holds_disk(const Group& g) {
-    return g.is_active() && (g.settings.has_shared_disk || g.copies.has_mirror);
+    return g.is_active() && (g.settings.holds_storage || g.copies.has_mirror);
 }
 
 }  // namespace
@@ -27,6 +27,10 @@ void Sickness::heard(const HostTested& tested) {
     Finding worst = tested.state;
     for (const auto& [path, finding] : tested.volumes)
         if (finding.ailment > worst.ailment) worst = finding;
+    for (const auto& [path, finding] : tested.devices)
+        if (finding.ailment == Ailment::kHangs ||
+            (finding.ailment == Ailment::kLate && finding.ailment > worst.ailment))
+            worst = finding;
     if (worst.ailment == Ailment::kLate || std::exchange(logged_, worst.text) == worst.text) return;
     if (worst.ailment == Ailment::kNone)
         outbox_.say(Level::kNotice, "host-well", "this host passes its self-test again");
@@ -57,6 +61,7 @@ std::vector<const Group*> Sickness::examine(MonoTime now) {
         for (const auto& [path, finding] : tested_.volumes)
             if (finding.ailment > c.finding.ailment && g.copies.tested_volumes.contains(path))
                 c.finding = finding;
+        examine_disks(g);
         if (!c.is_doubted()) c.full_disk = c.finding.text;
         c.given_up.note(g.state() == GroupState::kFailed || !g.starts.last_failure.empty(), now);
         if (has_recovered(g, now) && c.given_up.since &&
@@ -66,6 +71,38 @@ std::vector<const Group*> Sickness::examine(MonoTime now) {
         c.ailing.note(c.worst != Ailment::kNone, now);
     }
     return excused;
+}
+
+// H9. A stop may take a volume away, but a read that hangs has to be seen to its end.
+bool Sickness::tests(const Group& g, const config::SharedDisk& disk) const {
+    if (disk.path.empty()) return false;
+    return !disk.needs_group || g.state() == GroupState::kRunning ||
+           (g.is_active() && cases_[g].is_disk_late);
+}
+
+// Only a disk that hangs makes its owner sick. After an error the group can still be stopped, so
+// its monitor moves it sooner, and without fencing.
+void Sickness::examine_disks(const Group& g) {
+    Case& c = cases_[g];
+    bool is_late = false;
+    c.no_disk.clear();
+    c.reads_disks = !g.settings.disks.empty() && !g.is_active();
+    for (const config::SharedDisk& disk : g.settings.disks) {
+        const auto tested = tested_.devices.find(disk.path);
+        const Finding found =
+            tested != tested_.devices.end() && tests(g, disk) ? tested->second : Finding{};
+        c.reads_disks = c.reads_disks && found.is_read;
+        const bool waits = found.ailment == Ailment::kLate || found.ailment == Ailment::kHangs;
+        if (waits && g.is_active()) {
+            if (found.ailment <= c.finding.ailment) continue;
+            c.finding = found;
+            is_late = true;
+        } else if (found.ailment >= Ailment::kFails &&
+                   !(found.is_missing && disk.may_lack_path())) {
+            c.no_disk = found.text;
+        }
+    }
+    c.is_disk_late = is_late;
 }
 
 bool Sickness::has_recovered(const Group& g, MonoTime now) {
@@ -127,9 +164,13 @@ bool Sickness::another_is_fit(const Group& g) const {
         // A replica that has lost its hanging primary is eligible again once that is gone.
         Conditions found = known_.conditions_of(m.node, g.settings.name);
         found.remove(ConditionKind::kNoData);
+        const GroupReport* const said = known_.said_by(m.node, g.settings.name);
+        // H9: the storage itself may hang, and not just this host's path to it.
+        const bool needs_read =
+            cases_[g].is_disk_late && !cannot_store() && !known_.s.dropped.h9_read;
         if (objection({}, found, g.is_active() ? Motive::kSickness : Motive::kSickSpare) ==
                 nullptr &&
-            known_.said_by(m.node, g.settings.name) != nullptr &&
+            said != nullptr && (said->reads_disks || !needs_read) &&
             (!g.copies.successors || g.copies.successors->contains(m.node)))
             is_any_fit = true;
     }
@@ -238,6 +279,8 @@ void Sickness::add_to(TestPlan& plan) const {
     for (const auto& [name, g] : known_.groups) {
         plan.volumes.insert(g.copies.tested_volumes.begin(), g.copies.tested_volumes.end());
         plan.doubted.insert(g.copies.doubted_volumes.begin(), g.copies.doubted_volumes.end());
+        for (const config::SharedDisk& disk : g.settings.disks)
+            if (tests(g, disk)) plan.devices.insert(disk.path);
         plan.must_write = plan.must_write || g.copies.owes_promise || !g.sickness.stall.empty();
         const Ailment ailment = g.sickness.finding.ailment;
         if (g.is_active() && (ailment == Ailment::kLate || ailment == Ailment::kHangs))

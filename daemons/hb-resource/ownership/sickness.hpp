@@ -1,4 +1,4 @@
-// Sickness: what a node does when its host is half alive (H1 to H5, D25).
+// Sickness: what a node does when its host is half alive (H1 to H5, H9, D25).
 //
 // A failed self-test alone moves nothing, and neither does a stalled service. The node steps aside
 // only when it has both, for sick_timeout, and another node is fit.
@@ -60,12 +60,15 @@ class Sickness {
         Spell killed;     // and something of the group is still here
         Spell given_up;   // a start or stop has failed
         bool holds_restarts = false;
+        bool is_disk_late = false;  // H9: `finding` is that of a shared disk
     };
 
     [[nodiscard]] Duration lasting() const {
         return TestPace(known_.s.config.sick_timeout).lasting;
     }
     [[nodiscard]] bool cannot_store() const { return tested_.state.ailment > Ailment::kLate; }
+    [[nodiscard]] bool tests(const Group& g, const config::SharedDisk& disk) const;
+    void examine_disks(const Group& g);
     [[nodiscard]] bool has_recovered(const Group& g, MonoTime now);
     [[nodiscard]] std::string symptom(const Group& g) const;
     [[nodiscard]] bool another_is_fit(const Group& g) const;

@@ -20,6 +20,12 @@ Situation::Situation(OwnershipSettings settings, const GroupList& list, MonoTime
     }
 }
 
+std::optional<NodeId> Situation::node_with(const MacAddress& mac) const {
+    for (const auto& [id, p] : peers)
+        if (p.report && p.report->macs.contains(mac)) return id;
+    return std::nullopt;
+}
+
 const Report* Situation::report_of(NodeId peer) const {
     const PeerFacts& p = peers.at(peer);
     return p.report && view && p.report->view == view->id ? &*p.report : nullptr;

@@ -59,6 +59,7 @@ struct Situation {
 
     [[nodiscard]] const std::string& name_of(NodeId n) const { return s.config.nodes.at(rank(n)); }
     [[nodiscard]] bool in_view(NodeId n) const { return view && view->contains(n); }
+    [[nodiscard]] std::optional<NodeId> node_with(const MacAddress& mac) const;
     // From the wish to leave on, eligible for nothing (T12).
     [[nodiscard]] bool is_on_standby() const {
         return standby || (departure.is_asked() && !s.dropped.t12_standby);

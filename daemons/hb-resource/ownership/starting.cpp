@@ -12,6 +12,16 @@
 
 namespace hb::resource {
 
+namespace {
+
+config::GroupKind kind_of(const Group& g) {
+    if (!g.settings.disks.empty()) return config::GroupKind::kSharedDisk;
+    return g.addresses.can_be_asked_for() ? config::GroupKind::kWithAddress
+                                          : config::GroupKind::kWithoutAddress;
+}
+
+}  // namespace
+
 // Once a member has had the group's addresses, a move need not ask the network for them again (G8).
 void Starting::note_holders(const Group& g) {
     if (!known_.view || g.gate.held_in == known_.view->id) return;
@@ -45,6 +55,8 @@ void Starting::start_what_may(MonoTime now) {
     serials_.begin_pass();
     const bool claims_known = claims_.are_known(now);  // to start a group changes nothing of that
     const SignsOfLife signs = signs_of_life(now);
+    for (const auto& [peer, address] : signs.answered)
+        fencing_.address_answers(peer, now);
     for (const auto& [name, g] : known_.groups) {
         note_holders(g);
         const bool has_waited_for_data = g.gate.rule == kDataRule;
@@ -141,7 +153,8 @@ GatePeer Starting::gate_peer(NodeId id, const PeerFacts& p, const Group& g, Mono
                   .fenced_generation = fencing_.confirmed(id),
                   .lost_since = watchdog_.lost_since(id),
                   .old_heartbeat = p.old_heartbeat.runs || now < p.old_heartbeat.unsure_until,
-                  .keeps = MaintenanceRules::keeps(g, id)};
+                  .keeps = MaintenanceRules::keeps(g, id),
+                  .is_unmet = fencing_.is_unmet(id)};
     peer.status.generation = std::max(p.status.generation, p.known_generation);
     if (!p.report) return peer;
     peer.report = {
@@ -154,25 +167,20 @@ GatePeer Starting::gate_peer(NodeId id, const PeerFacts& p, const Group& g, Mono
     return peer;
 }
 
-std::optional<NodeId> Starting::node_with(const MacAddress& mac) const {
-    for (const auto& [id, p] : known_.peers)
-        if (p.report && p.report->macs.contains(mac)) return id;
-    return std::nullopt;
-}
-
 // G12
 SignsOfLife Starting::signs_of_life(MonoTime now) const {
     SignsOfLife signs;
     if (!known_.view || known_.view->members.size() == known_.s.config.nodes.size()) return signs;
     const Duration deadtime = known_.long_deadtime(now);
     const auto note_answer = [&](const ipc::ProbeStatus& probe) {
-        const std::optional<NodeId> known = probe.by ? node_with(*probe.by) : std::nullopt;
+        const std::optional<NodeId> known = probe.by ? known_.node_with(*probe.by) : std::nullopt;
         // The MAC addresses of a node that was never heard are not known: any may be one of them.
         for (const auto& [id, p] : known_.peers)
             if (known ? id == *known : !p.report) signs.answered.emplace(id, probe.where.address);
     };
+    const bool asks_for_all = claims_.asks_for_all();
     for (const auto& [name, g] : known_.groups) {
-        if (!wants_to_start(g)) continue;
+        if (!wants_to_start(g) && !(asks_for_all && g.state() == GroupState::kStopped)) continue;
         for (const PlacedAddress& place : g.addresses.places) {
             const ipc::ProbeStatus probe = claims_.questions().known_of(place);
             if (probe.answered && now - *probe.answered < deadtime)
@@ -188,7 +196,7 @@ GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTim
     const OwnershipSettings& s = known_.s;
     GateInput in;
     in.node_with = [this](const MacAddress& mac) {
-        const std::optional<NodeId> node = node_with(mac);
+        const std::optional<NodeId> node = known_.node_with(mac);
         return node ? known_.name_of(*node) : std::string();
     };
     in.signs = signs;
@@ -201,6 +209,10 @@ GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTim
     in.witness_allows = contact_.witness().allows_takeover();
     in.witness_vote = contact_.witness().voted();
     in.watchdog = s.watchdog;
+    in.is_peer_armed = pair_watchdog_.is_peer_armed();
+    in.is_peer_outvoted = pair_watchdog_.is_peer_outvoted();
+    in.has_arbiter = fencing_.has_arbiter();
+    in.kind = kind_of(g);
     in.handover = s.config.handover;
     in.listens_since = contact_.listens_since(now);
     in.ping_nodes = s.has_ping_nodes();
@@ -226,6 +238,7 @@ std::string Starting::why_no_second_start(const Group& g, MonoTime now) const {
     if (std::string why = start_forbidden(g, now); !why.empty()) return why;
     if (known_.view->members.size() == known_.s.config.nodes.size()) return {};
     const GateVerdict v = ask_gate(g, {}, now);
+    if (!v.fence.empty()) return known_.name_of(v.fence.front()) + " would have to be fenced first";
     return v.open() || v.rule == "G8" || v.rule == "G12" ? g.copies.waits : v.reason;
 }
 

@@ -1,6 +1,6 @@
 // Starting: when this node starts a group that its row gives to it: after the promises and leases
 // of the view's members (T9), and after the gate, which judges the nodes outside the view (G1 to
-// G11).
+// G15).
 #pragma once
 
 #include <string>
@@ -12,6 +12,7 @@
 #include "daemons/hb-resource/ownership/gate.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
+#include "daemons/hb-resource/ownership/pair_watchdog.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/route_serials.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
@@ -23,7 +24,7 @@ class Starting {
   public:
     Starting(const Situation& known, GroupList& groups, Outbox& outbox, const Contact& contact,
              Fencing& fencing, const AddressClaims& claims, const WatchdogRules& watchdog,
-             RouteSerials& serials)
+             const PairWatchdog& pair_watchdog, RouteSerials& serials)
         : known_(known),
           groups_(groups),
           outbox_(outbox),
@@ -31,6 +32,7 @@ class Starting {
           fencing_(fencing),
           claims_(claims),
           watchdog_(watchdog),
+          pair_watchdog_(pair_watchdog),
           serials_(serials) {}
 
     void start_what_may(MonoTime now);
@@ -51,7 +53,6 @@ class Starting {
     [[nodiscard]] std::string forbidden_by(NodeId member, const Group& g, MonoTime now) const;
     [[nodiscard]] GatePeer gate_peer(NodeId id, const PeerFacts& p, const Group& g,
                                      MonoTime now) const;
-    [[nodiscard]] std::optional<NodeId> node_with(const MacAddress& mac) const;
     [[nodiscard]] SignsOfLife signs_of_life(MonoTime now) const;
     [[nodiscard]] GateVerdict ask_gate(const Group& g, const SignsOfLife& signs,
                                        MonoTime now) const;
@@ -66,6 +67,7 @@ class Starting {
     Fencing& fencing_;
     const AddressClaims& claims_;
     const WatchdogRules& watchdog_;
+    const PairWatchdog& pair_watchdog_;
     RouteSerials& serials_;
     PerGroup<GroupGate> gates_;
 };

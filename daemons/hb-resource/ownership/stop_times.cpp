@@ -6,7 +6,7 @@
 #include <chrono>
 
 #include "common/base/text.hpp"
-#include "common/config/coverage.hpp"
+#include "common/config/proofs.hpp"
 
 namespace hb::resource {
 

@@ -26,25 +26,14 @@ void WatchdogRules::note_losses(MonoTime now) {
     }
 }
 
-// When the peers whose leases were good, and this node, were a majority for the last time. A new
-// process learns it from hb-comm: the time of the one before is not given to it again.
-MonoTime WatchdogRules::majority_lost(MonoTime now) const {
-    const std::size_t others = known_.s.config.nodes.size() / 2;  // with this node: more than half
-    const MonoTime end = contact_.leased_until(others);
-    return end == kNever ? now : std::min(now, end);
-}
-
-void WatchdogRules::note_letting_go(MonoTime now) {
+void WatchdogRules::note_letting_go() {
     const bool has_something =
         std::ranges::any_of(known_.groups,
                             [&](const auto& g) {
                                 return g.second.is_active() && !maintenance_.may_keep(g.second);
                             }) ||
         std::ranges::any_of(known_.retired, [](const auto& g) { return g.second.is_active(); });
-    if (!contact_.has_no_majority() || !has_something)
-        must_be_gone_at_.reset();
-    else if (!must_be_gone_at_)
-        must_be_gone_at_ = majority_lost(now) + known_.s.config.deadtime + known_.s.config.handover;
+    must_be_gone_at_ = has_something ? contact_.reset_due() : kForever;
 }
 
 MonoTime WatchdogRules::next_deadline(MonoTime from) const {

@@ -23,20 +23,16 @@ class WatchdogRules {
     }
     // A deadtime and the handover after this node had to let go, unless all is stopped: then others
     // may count on its being reset.
-    void note_letting_go(MonoTime now);
-    [[nodiscard]] bool may_feed(MonoTime now) const {
-        return !must_be_gone_at_ || now < *must_be_gone_at_;
-    }
+    void note_letting_go();
+    [[nodiscard]] bool may_feed(MonoTime now) const { return now < must_be_gone_at_; }
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
 
   private:
-    [[nodiscard]] MonoTime majority_lost(MonoTime now) const;
-
     const Situation& known_;
     const Contact& contact_;
     const MaintenanceRules& maintenance_;
     NodeMap<std::optional<MonoTime>> lost_since_;
-    std::optional<MonoTime> must_be_gone_at_;
+    MonoTime must_be_gone_at_ = kForever;
 };
 
 }  // namespace hb::resource

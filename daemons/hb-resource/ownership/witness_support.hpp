@@ -34,6 +34,9 @@ class WitnessSupport {
     [[nodiscard]] std::optional<MonoTime> voted() const {
         return standing_ ? standing_->voted : std::nullopt;
     }
+    // G13: by an ordinary vote, since the nodes were last connected.
+    [[nodiscard]] bool has_won() const { return standing_ && standing_->has_won; }
+    [[nodiscard]] WitnessWord word() const { return standing_ ? standing_->word : WitnessWord{}; }
     // Q11: nothing moves by itself.
     [[nodiscard]] bool holds_groups_still() const {
         return standing_ && standing_->is_returning && !known_.s.dropped.q11_stay;

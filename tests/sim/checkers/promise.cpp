@@ -37,6 +37,11 @@ bool stood_still(Cluster& cluster, Node& node) {
     return cluster.world().now() - node.thawed_at() < bound;
 }
 
+bool has_forgotten_votes(Cluster& cluster, const Node& starter, const Node& holder) {
+    return cluster.witness() != nullptr && std::min(starter.witness_word(), holder.witness_word()) <
+                                               cluster.witness()->promised_from();
+}
+
 // Both count the witness, or the starter has its vote: then the holder has let go. Else they have
 // set it aside together, and are two nodes like any other two.
 bool witness_counts(Cluster& cluster, const Node& starter, const Node& holder) {
@@ -48,7 +53,7 @@ bool witness_counts(Cluster& cluster, const Node& starter, const Node& holder) {
     };
     if (knows_of_none(starter) || knows_of_none(holder)) return false;
     const WitnessWord word = starter.witness_word();
-    if (std::min(word, holder.witness_word()) < cluster.witness()->promised_from()) return false;
+    if (has_forgotten_votes(cluster, starter, holder)) return false;
     // A holder whose admin has removed the witness never follows into the round of a claim (Q14).
     if (word.step() == WitnessWord::Step::kWithout && !holder.timings().witness_line &&
         holder.witness_word().step() == WitnessWord::Step::kWithout)
@@ -87,8 +92,11 @@ PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder, std:
     PromiseFacts f;
     f.always = config.always_one_owner;
     f.in_maintenance = j.in_maintenance(config.groups.at(group).name);
-    f.fencing =
-        config.fencing || (config.watchdog && config.watchdog_evidence && !f.in_maintenance);
+    // G13: in a pair, only a shared disk waits for the watchdog whatever has become of the witness.
+    const bool needs_watchdog =
+        config.quorum || (config.groups.at(group).disk && !has_forgotten_votes(cluster, i, j));
+    f.fencing = config.fencing || (config.watchdog && config.watchdog_evidence && needs_watchdog &&
+                                   !f.in_maintenance);
     f.quorum = config.quorum || (config.witness && witness_counts(cluster, i, j));
     f.ping_nodes = config.ping_nodes && i.pings_known() && j.pings_known();
     f.has_address = config.groups.at(group).has_address;

@@ -50,8 +50,7 @@ void wait_for_force(const Session& session, const ClusterStatus& before,
             must(control::find_group(now, request.group), ExitCode::kNotYet);
         if (!is_forced(before, now, group->name, request.node)) return false;
         missing = fmt::format(
-            "this node's copy of the data is now marked as up to date. The group {} is not running "
-            "yet: {}",
+            "this node's copy of the data has been chosen. The group {} is not running yet: {}",
             group->shown(), group->reason);
         if (group->state != GroupState::kRunning || !group->owner) return group->is_stopped;
         fmt::print("{} runs on {}.\n", group->shown(), name_of(now, *group->owner));
@@ -102,6 +101,7 @@ bool is_forced(const ClusterStatus& before, const ClusterStatus& now, const Grou
     return std::ranges::all_of(now.data, [&](const DataSummary& data) {
         const auto old = std::ranges::find(before.data, data.name, &DataSummary::name);
         return data.group != group || old == before.data.end() ||
+               data.is_chosen(node.value_or(now.self)) ||
                (data.record.id.era != old->record.id.era &&
                 data.record.names(node.value_or(now.self)));
     });

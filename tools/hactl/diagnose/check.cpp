@@ -9,7 +9,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/checks/assess.hpp"
 #include "common/config/compare.hpp"
-#include "common/config/coverage.hpp"
+#include "common/config/proofs.hpp"
 #include "tools/hactl/diagnose/candidate.hpp"
 #include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/host/address_in_use.hpp"
@@ -58,11 +58,15 @@ class Report {
     std::size_t warnings_ = 0;
 };
 
+// A shared disk is left to the checks of the configuration, so that `apply` names it too.
 void say_what_is_not_covered(const config::Loaded& loaded, Report& report) {
     if (!loaded.self) return;
+    const config::Proofs proofs = config::configured_proofs(loaded.settings);
     for (const config::Group& group : loaded.settings.groups) {
-        if (!config::routed_addresses(group).empty() &&
-            config::may_run_twice(loaded.settings, *loaded.self, group, false)) {
+        const config::GroupKind kind = config::kind_of(group);
+        if (kind != config::GroupKind::kWithoutAddress || proofs.show_host_off()) continue;
+        const bool is_cut = !config::suffice(proofs, kind);
+        if (is_cut && !config::routed_addresses(group).empty())
             report.say({.at = group.position,
                         .severity = config::Severity::kWarning,
                         .text = fmt::format(
@@ -71,22 +75,20 @@ void say_what_is_not_covered(const config::Loaded& loaded, Report& report) {
                             "keep the group on one node, add a witness ('hactl witness add HOST'), "
                             "fencing, or a third node with quorum",
                             group.shown())});
-            continue;
-        }
-        const auto what = config::uncovered(loaded.settings, *loaded.self, group);
-        if (what == config::Uncovered::kNothing) continue;
-        const bool is_cut = what == config::Uncovered::kCut;
-        report.say(
-            {.at = group.position,
-             .severity = config::Severity::kNote,
-             .text = fmt::format("this two-node cluster has no {}. If {}, both nodes may run {} at "
-                                 "the same time. To prevent this, {}",
-                                 is_cut ? "witness and no fencing" : "fencing and no watchdog",
-                                 is_cut ? "the nodes lose contact"
-                                        : "a node freezes or all its processes are killed",
-                                 group.name,
-                                 is_cut ? "run 'hactl witness add HOST'"
-                                        : "add 'stonith_host' or 'watchdog' to ha.cf")});
+        else if (loaded.settings.nodes.size() == 2)
+            report.say(
+                {.at = group.position,
+                 .severity = config::Severity::kNote,
+                 .text = fmt::format(
+                     "this two-node cluster has no {}. If {}, both nodes may run {} at the same "
+                     "time. To prevent this, {}",
+                     is_cut ? "witness and no fencing" : "fencing, and does not rely on watchdogs",
+                     is_cut ? "the nodes lose contact"
+                            : "a node freezes or all its processes are killed",
+                     group.name,
+                     is_cut ? "run 'hactl witness add HOST'"
+                            : "add 'stonith_host' to ha.cf, or 'watchdog' and 'watchdog_evidence "
+                              "on'")});
     }
 }
 

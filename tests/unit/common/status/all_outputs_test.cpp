@@ -110,6 +110,10 @@ std::map<std::string, Scene> scenes_of_groups() {
     s["group-twice"].web().by_node[kB] = kRunning;
     s["copy-runs"].has(kB, Kind::kCopyRuns);
     s["may-run-twice"].web().may_run_twice = true;
+    s["disk-unprotected"].web().may_run_twice = true;
+    s["disk-unprotected"].web().shared_disk = "/dev/sdb";
+    s["no-proof"].web().no_proof = "the witness cannot vote";
+    s["disk-unreadable"].has(kB, Kind::kNoDisk);
     s["stop-too-slow"].web().slow_stop = {.took = 9s, .is_unsafe = true};
     s["shared-resource"].web().shares = "nginx";
     s["no-spare"].has(kB, Kind::kNoFiles);
@@ -172,6 +176,8 @@ std::map<std::string, Scene> all_scenes() {
     s["leftover"].peer().leftover = "old";
     s["health-stale"].peer().checks = {{.check = "web", .stale = "it hangs"}};
     s["health-never-passed"].peer().checks = {{.check = "web", .fails = true, .is_untried = true}};
+    s["fence-false"].peer().fence_trouble = "it has lied";
+    s["fence-false"].peer().has_false_device = true;
     s["fence-trouble"].peer().fence_trouble = "no answer";
     s["host-sick"].has(kB, Kind::kSick);
     s["disk-full"].has(kB, Kind::kFullDisk);

@@ -47,6 +47,7 @@ class Scene {
             w.wishes.push_back({n, generation, delay, "to take over g"});
         core_.handle(w, now_, out_);
     }
+    void tell(const ipc::FenceWishes& wishes) { core_.handle(wishes, now_, out_); }
     void ask(ipc::FenceRequestKind kind, std::optional<NodeId> peer = {},
              std::uint64_t generation = 7) {
         core_.handle(ipc::FenceRequest{++id_, kind, peer, generation, "root (pid 1)"}, now_, out_);
@@ -85,6 +86,10 @@ class Scene {
         collect();
         return std::exchange(events_, {});
     }
+    std::optional<ipc::DeviceAnswer> said() {
+        collect();
+        return std::exchange(said_, std::nullopt);
+    }
     std::string trouble() {
         collect();
         return trouble_;
@@ -110,6 +115,7 @@ class Scene {
             if (std::holds_alternative<KillAgent>(o)) seen_.push_back("kill");
             if (const auto* s = std::get_if<ipc::FenceState>(&o)) state_ = *s;
             if (const auto* a = std::get_if<ipc::AdminAnswer>(&o)) answer_ = *a;
+            if (const auto* d = std::get_if<ipc::DeviceAnswer>(&o)) said_ = *d;
             if (const auto* t = std::get_if<ipc::FenceDeviceTrouble>(&o)) trouble_ = t->text;
             if (const auto* e = std::get_if<Event>(&o)) events_.push_back(e->id + ": " + e->text);
         }
@@ -124,6 +130,7 @@ class Scene {
     std::vector<std::string> events_;
     std::optional<ipc::FenceState> state_;
     std::optional<ipc::AdminAnswer> answer_;
+    std::optional<ipc::DeviceAnswer> said_;
     std::string trouble_;
     std::uint64_t id_ = 0;
 };
@@ -360,6 +367,77 @@ TEST(FenceCore, a_check_gives_way_to_a_fencing) {
     s.answers(Outcome::kFailed, "killed");
     EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
     EXPECT_EQ(s.trouble(), "");
+}
+
+TEST(FenceCore, a_check_asks_for_each_node_that_is_heard) {
+    FenceSettings with = settings({device("pdu", {kB, kC})});
+    with.fencing.check = 1h;
+    const std::uint64_t mark = with.fencing.mark_of(0, kB, "b");
+    Scene s(with);
+    s.tell({.wishes = {}, .heard = {{kB, 7}, {kC, 8}}});
+    s.run(2s);
+    EXPECT_THAT(s.calls(), ElementsAre("pdu status c"));
+    s.answers(Outcome::kDone);
+    EXPECT_THAT(s.calls(), ElementsAre("pdu status b"));
+    s.answers(Outcome::kOff);
+    EXPECT_EQ(s.said(), (ipc::DeviceAnswer{mark, kB, 7, true}));
+    s.run(1min);
+    EXPECT_THAT(s.calls(), ElementsAre("pdu status c")) << "not only after fence_check";
+}
+
+TEST(FenceCore, a_test_demands_on_only_for_a_node_that_is_heard) {
+    Scene s(settings({device("ipmi", {kB})}));
+    s.ask(ipc::FenceRequestKind::kTest, kB);
+    s.answers(Outcome::kOff);
+    EXPECT_TRUE(s.answer().value().ok);
+    s.tell({.wishes = {}, .heard = {{kB, 7}}});
+    s.ask(ipc::FenceRequestKind::kTest, kB);
+    s.answers(Outcome::kOff);
+    EXPECT_FALSE(s.answer().value().ok);
+}
+
+TEST(FenceCore, a_device_that_turns_out_false_gives_way_to_the_next_level) {
+    const FenceSettings with = settings({device("ipmi", {kB}), device("pdu", {kB}, 2)});
+    Scene s(with);
+    s.wish({kB});
+    s.answers(Outcome::kDone);
+    s.answers(Outcome::kOff);
+    const ipc::FenceState confirmed = s.state().value();
+    EXPECT_THAT(confirmed.devices, ElementsAre(with.fencing.mark_of(0, kB, "b")));
+    s.tell({.wishes = {{kB, 7, {}, "why"}}, .false_devices = confirmed.devices});
+    EXPECT_EQ(s.state().value().phase, FencePhase::kTrying);
+    EXPECT_THAT(s.calls(), ElementsAre("pdu off b"));
+}
+
+TEST(FenceCore, patience_ends_with_its_time_or_when_the_device_says_off) {
+    for (const Outcome status : {Outcome::kDone, Outcome::kOff}) {
+        Scene s(settings({device("ipmi", {kB})}));
+        s.tell({.wishes = {{.peer = kB, .generation = 0, .why = "why", .patience = 3s}}});
+        EXPECT_THAT(s.calls(), ElementsAre("ipmi status b"));
+        s.answers(status);
+        if (status == Outcome::kDone) {
+            EXPECT_THAT(s.calls(), IsEmpty());
+            s.run(3s);
+        }
+        EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
+    }
+}
+
+TEST(FenceCore, an_admin_ends_the_patience) {
+    Scene s(settings({device("ipmi", {kB})}));
+    s.tell({.wishes = {{kB, 7, 5s, "why", 2min}}});
+    s.answers(Outcome::kDone);
+    s.wish({kB});
+    EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
+}
+
+TEST(FenceCore, beside_a_rival_the_patience_begins_again_when_the_device_fails) {
+    Scene s(settings({device("ipmi", {kB})}));
+    s.tell({.wishes = {{kB, 7, {}, "why", 3s, true}}});
+    s.run(10s);
+    s.answers(Outcome::kFailed);
+    s.run(5s);
+    EXPECT_THAT(s.calls(), ElementsAre("ipmi status b"));
 }
 
 TEST(FenceCore, history_is_newest_first_and_bounded) {

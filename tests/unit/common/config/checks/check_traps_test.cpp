@@ -77,6 +77,23 @@ TEST_F(Traps, ADiskWithoutFencing) {
     EXPECT_EQ(found_by(check_unfenced_disks, files("stonith_host * meatware a b", disk_).settings),
               "");
     EXPECT_EQ(found_by(check_unfenced_disks, files("", "Filesystem::s:/x::/x::nfs").settings), "");
+    EXPECT_EQ(found_by(check_unfenced_disks, files("accept_disk_risk on", disk_).settings), "");
+}
+
+TEST_F(Traps, AFenceAgentThatCannotWork) {
+    const auto with = [&](const std::string& agent, const std::string& before) {
+        const auto settings = [&](const std::string& name) {
+            return files("stonith_host * " + name + " nodes=a,b", disk_).settings;
+        };
+        const auto check = [&](const Settings& fresh, Diagnostics& to) {
+            check_fence_traps(fresh, settings(before), to);
+        };
+        return found_by(check, settings(agent));
+    };
+    EXPECT_EQ(with("fence_scsi", "fence_pve"), "E");
+    EXPECT_EQ(with("/usr/sbin/fence_mpath", "fence_pve"), "E");
+    EXPECT_EQ(with("fence_scsi", "fence_scsi"), "W");
+    EXPECT_EQ(with("fence_pve", "fence_scsi"), "");
 }
 
 TEST_F(Traps, ANewResourceBeforeARunningService) {

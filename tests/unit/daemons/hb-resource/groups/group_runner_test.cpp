@@ -308,6 +308,31 @@ TEST(GroupRunner, AFailedStopTellsTheReasonOfItsLastTryNotOfTheStart) {
               (GroupDone{"fs", GroupAnswer::kFailed, true, "fs failed to stop: killed after 60s"}));
 }
 
+TEST(GroupRunner, TheRetriesOfAStopShareItsTimeLimit) {
+    GroupRunner runner({.group = "fs", .resources = {{.word = "fs"}}, .stop_timeout = 60s});
+    std::vector<RunnerAction> out;
+    runner.stop({}, out);
+    runner.handle({1, Outcome::kFailed, "busy"}, MonoTime(19s), out);
+    runner.on_deadline(runner.next_deadline(), out);
+    EXPECT_EQ(std::get<RunOperation>(out.back()).timeout, 40s);
+    runner.handle({2, Outcome::kTimeout, ""}, MonoTime(60s), out);
+    EXPECT_EQ(std::get<GroupDone>(out.back()).answer, GroupAnswer::kFailed);
+}
+
+TEST(GroupRunner, OnASickHostEachTryOfAStopHasTheWholeLimit) {
+    GroupRunner runner({.group = "fs", .resources = {{.word = "fs"}}, .stop_timeout = 60s});
+    std::vector<RunnerAction> out;
+    runner.hold_restarts(true, {}, out);
+    runner.stop({}, out);
+    runner.handle({1, Outcome::kTimeout, ""}, MonoTime(60s), out);
+    runner.on_deadline(runner.next_deadline(), out);
+    EXPECT_EQ(std::get<RunOperation>(out.back()).timeout, 60s);
+    runner.hold_restarts(false, MonoTime(70s), out);
+    runner.handle({2, Outcome::kFailed, "busy"}, MonoTime(70s), out);
+    runner.on_deadline(runner.next_deadline(), out);
+    EXPECT_EQ(std::get<RunOperation>(out.back()).timeout, 50s);
+}
+
 TEST(GroupRunner, LogsTheLinesThatHeartbeatUsersKnow) {
     Story story(2);
     for (const char* words : {"start", "a ok", "b failed", "b failed"})

@@ -339,6 +339,64 @@ TEST(Gate, Table) {
     }
 }
 
+// B has been silent for long, and the witness is set aside or has voted.
+GateInput pair_with_watchdogs(config::GroupKind kind) {
+    GateInput in = open_gate();
+    in.nodes = 2;
+    in.peers.pop_back();
+    in.kind = kind;
+    in.watchdog = 10s;
+    b(in).status.deadtime = kDead;
+    b(in).lost_since = in.now - 60s;
+    return in;
+}
+
+TEST(Gate, InAPairTheWatchdogCountsFromTheVote) {
+    GateInput in = pair_with_watchdogs(config::GroupKind::kWithAddress);
+    in.is_peer_armed = in.is_peer_outvoted = true;
+    in.witness_vote = in.now - 10s;
+    EXPECT_EQ(ask_gate(in, {}).rule, "G13");
+    in.witness_vote = in.now - 11s;
+    EXPECT_TRUE(ask_gate(in, {}).open());
+}
+
+TEST(Gate, WithoutTheWatchdogsProofTheTableDecides) {
+    using enum config::GroupKind;
+    const auto rule = [](config::GroupKind kind, bool is_armed, bool is_outvoted) {
+        GateInput in = pair_with_watchdogs(kind);
+        in.is_peer_armed = is_armed;
+        in.is_peer_outvoted = is_outvoted;
+        return ask_gate(in, {}).rule;
+    };
+    EXPECT_EQ(rule(kWithAddress, true, false), "");
+    EXPECT_EQ(rule(kWithoutAddress, true, false), "G13");
+    EXPECT_EQ(rule(kWithoutAddress, false, true), "");
+    EXPECT_EQ(rule(kSharedDisk, true, false), "G13");
+    EXPECT_EQ(rule(kSharedDisk, false, true), "G13");
+    EXPECT_EQ(rule(kSharedDisk, true, true), "");
+}
+
+TEST(Gate, AWatchdogCoversAFenceDeviceThatHasDiedWithItsHost) {
+    GateInput in = pair_with_watchdogs(config::GroupKind::kSharedDisk);
+    b(in).fence_covered = in.is_peer_armed = true;
+    EXPECT_EQ(ask_gate(in, {}).fence, std::vector{kB});
+    in.is_peer_outvoted = true;
+    EXPECT_TRUE(ask_gate(in, {}).open());
+}
+
+TEST(Gate, WithoutAnArbiterNoNodeIsFencedInVain) {
+    GateInput in = open_gate();
+    b(in).fence_covered = true;
+    in.signs.answered[kB] = in.probes.front().where.address;
+    EXPECT_EQ(ask_gate(in, {}).fence, std::vector{kB});
+    b(in).is_unmet = true;
+    EXPECT_TRUE(ask_gate(in, {}).fence.empty());
+    in.signs = {};
+    EXPECT_EQ(ask_gate(in, {}).fence, std::vector{kB});
+    in.probes.front().carrier = false;
+    EXPECT_TRUE(ask_gate(in, {}).fence.empty());
+}
+
 TEST(Gate, StartsOnWeakEvidenceWithoutAControlAndSaysSo) {
     GateInput in = open_gate();
     in.probes[0].control_heard = false;

@@ -1,0 +1,39 @@
+// The disks that a line of haresources names. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/config/settings.hpp"
+
+namespace hb::config {
+
+// Returns the device of a Filesystem resource, if only one host may have it mounted.
+[[nodiscard]] std::optional<std::string> exclusive_disk_of(const Resource& resource);
+
+// A disk that all nodes may see, and that two writers would destroy.
+struct SharedDisk {
+    std::string name;  // as written
+    std::string path;  // of its block device; empty: that is not known
+    // An earlier resource of the group may provide it, as a volume group does.
+    bool needs_group = false;
+    Position position;
+
+    // udev links a label only once it has seen it, and mount(8) finds the disk without the link.
+    [[nodiscard]] bool may_lack_path() const { return needs_group || path != name; }
+};
+// A group with replicated data has none, because each node has a disk of its own.
+[[nodiscard]] std::vector<SharedDisk> shared_disks(const Group& group);
+
+inline constexpr const char* kHowToProtectDisks =
+    "Add fence devices ('stonith_host') to ha.cf, or a witness and watchdogs with "
+    "'watchdog_evidence on'. To accept the risk, or if the disk is not shared, write "
+    "'accept_disk_risk on'";
+
+// Whether the group mounts any file system, also one over the network.
+[[nodiscard]] bool mounts_file_system(const Group& group);
+// Whether it has storage that only an orderly stop or a power-off releases (H5).
+[[nodiscard]] bool holds_storage(const Group& group);
+
+}  // namespace hb::config

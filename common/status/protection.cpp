@@ -1,0 +1,102 @@
+#include "common/status/protection.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/config/lexer.hpp"
+#include "common/config/proofs.hpp"
+#include "common/config/shared_disks.hpp"
+#include "common/status/problem_table.hpp"
+#include "common/status/remedies.hpp"
+
+namespace hb {
+namespace {
+
+bool has_no_arp(const StatusView& view, const GroupName& group) {
+    return std::ranges::any_of(view.nodes, [&](const NodeView& node) {
+        if (!node.report) return false;
+        const auto said = node.report->groups.find(group);
+        return said != node.report->groups.end() && said->second.no_arp;
+    });
+}
+
+// G13. It predicts what the gate of the other node would say if `owner` failed now.
+std::string why_no_proof(const ClusterStatus& status, const StatusView& view,
+                         const config::Settings& settings, NodeId owner, config::GroupKind kind) {
+    if (!settings.watchdog_evidence || settings.has_quorum() || !status.witness) return {};
+    const NodeId spare = node_id(1 - rank(owner));
+    const auto report_of = [&](NodeId node) -> const Report* {
+        const auto found = std::ranges::find(view.nodes, node, &NodeView::node);
+        const bool has_one = found != view.nodes.end() && found->report;
+        return has_one && status.nodes.at(rank(node)).in_view ? &*found->report : nullptr;
+    };
+    const Report* const owners = report_of(owner);
+    const Report* const spares = report_of(spare);
+    const config::Proofs others{.address = true,
+                                .majority = status.witness->counts(),
+                                .fencing = settings.fencing.covers(spare, owner)};
+    if (owners == nullptr || spares == nullptr || config::suffice(others, kind)) return {};
+    if (!status.witness->counts()) return "a watchdog proves nothing while the witness cannot vote";
+    if (!owners->watchdog.is_armed)
+        return fmt::format("{} has not reported a watchdog with 'watchdog_evidence on'",
+                           settings.nodes.at(rank(owner)));
+    if (!spares->watchdog.trusts_peer)
+        return fmt::format("{} has not recorded its peer's watchdog",
+                           settings.nodes.at(rank(spare)));
+    return {};
+}
+
+}  // namespace
+
+void note_protection(ClusterStatus& status, const StatusView& view,
+                     const config::Settings& settings) {
+    const config::Proofs proofs = config::configured_proofs(settings);
+    for (std::size_t g = 0; g < status.groups.size(); ++g) {
+        GroupSummary& group = status.groups[g];
+        const config::Group& line = settings.groups.at(g);
+        const config::GroupKind kind = config::kind_of(line, has_no_arp(view, group.name));
+        group.may_run_twice = !config::suffice(proofs, kind);
+        if (kind == config::GroupKind::kSharedDisk) {
+            group.shared_disk = config::printable(config::shared_disks(line).front().name);
+            group.is_risk_accepted = settings.accept_disk_risk;
+        }
+        if (group.owner) group.no_proof = why_no_proof(status, view, settings, *group.owner, kind);
+    }
+}
+
+void add_protection_problems(const ClusterStatus& status, const GroupSummary& group,
+                             Problems& out) {
+    const ProblemsOf problems{out, group.name};
+    if (!group.no_proof.empty() && group.owner) {
+        const std::string& owner = status.nodes.at(rank(*group.owner)).name;
+        problems
+            .add("no-proof",
+                 fmt::format("if {} fails, {} will wait for an admin, because {}", owner,
+                             group.shown(), group.no_proof),
+                 fmt::format("repair that. If {0} fails first, switch it off, and run 'hactl lost "
+                             "{0}'",
+                             owner))
+            .allow(kStepTime);
+    }
+    if (!group.may_run_twice || group.is_risk_accepted) return;
+    if (!group.shared_disk.empty()) {
+        problems
+            .add("disk-unprotected",
+                 fmt::format("a node that hangs or is cut off may still write to {} after {} has "
+                             "failed over, and destroy the file system",
+                             group.shared_disk, group.shown()),
+                 "add fence devices, or a witness and watchdogs, with 'hactl edit ha.cf'")
+            .explain(config::kHowToProtectDisks);
+        return;
+    }
+    problems.add("may-run-twice",
+                 fmt::format("if the nodes lose contact with each other, {} may run on two nodes "
+                             "at once (split brain)",
+                             group.shown()),
+                 status.nodes.size() == 2
+                     ? "add a witness ('hactl witness add HOST') or a fence device (stonith_host)"
+                     : "turn quorum on, or add fence devices (stonith_host)");
+}
+
+}  // namespace hb

@@ -1,0 +1,161 @@
+#include "tests/sim/profiles_disks.hpp"
+
+#include "tests/sim/profiles_sick.hpp"
+
+namespace hb::sim::profiles {
+namespace {
+
+constexpr NodeId kOwner = kPrimaryNode;
+constexpr NodeId kStandby = kReplicaNode;
+
+// With a vote, the nodes have watchdogs; otherwise they have fence devices.
+Profile shared_disk(Arbiter arbiter, DataScript script, void (*more)(ClusterConfig&) = nullptr) {
+    Profile p = plain_service(arbiter, script);
+    p.adjust = [before = p.adjust, more](ClusterConfig& c) {
+        before(c);
+        c.groups.front().disk = 1;
+        c.auto_failback = false;
+        c.fence_check = 10 * c.deadtime;
+        c.fence_fails_per_mille = 0;
+        c.link_on_service = false;
+        c.service.loss_per_mille = 0;
+        if (c.witness) c.watchdog = c.deadtime;
+        if (more != nullptr) more(c);
+    };
+    return p;
+}
+
+void expect_power(Cluster& cluster, bool is_kept, const char* otherwise) {
+    if (!is_kept) cluster.violated("G fencing hits the right host", otherwise);
+}
+
+void cut_off(Cluster& cluster, NodeId node) {
+    cluster.set_all_cables(node, false);
+    if (cluster.config().witness) cluster.witness()->cut(node, false, false);
+}
+
+void reboot(Node& node) {
+    node.power_off();
+    node.boot();
+}
+
+}  // namespace
+
+// The winner also takes over when it boots alone, by what it has saved.
+Profile outvoted_owner_cannot_stop() {
+    return shared_disk(Arbiter::kVote, [](Cluster& cluster) {
+        cluster.node(kOwner).kernel().faults(0).stop_fails = true;
+        cut_off(cluster, kOwner);
+        expect_owner(cluster, kStandby);
+        cluster.node(kOwner).kernel().clear_faults(false);
+        reboot(cluster.node(kStandby));
+        expect_owner(cluster, kStandby);
+    });
+}
+
+Profile cut_while_witness_is_aside() {
+    return shared_disk(Arbiter::kVote, [](Cluster& cluster) {
+        cluster.witness()->power_off();
+        pass(cluster, 10);
+        cut_off(cluster, kOwner);
+        expect_no_move(cluster, kOwner, 20 * cluster.config().deadtime);
+    });
+}
+
+Profile winner_cannot_forget_its_vote() {
+    return shared_disk(Arbiter::kVote, [](Cluster& cluster) {
+        Node& winner = cluster.node(kStandby);
+        cut_off(cluster, kOwner);
+        expect_owner(cluster, kStandby);
+        cluster.witness()->power_off();
+        winner.fill_disk(true);
+        cluster.set_all_cables(kOwner, true);
+        pass(cluster, 10);
+        cluster.wish(kOwner, ipc::RequestKind::kTakeover);
+        expect_owner(cluster, kOwner);
+        winner.power_off();
+        winner.fill_disk(false);
+        cut_off(cluster, kOwner);
+        winner.boot();
+        expect_owner(cluster, kStandby);
+    });
+}
+
+// The standby has to remember the lie through a reboot.
+Profile device_of_stopped_machine() {
+    return shared_disk(Arbiter::kFencing, [](Cluster& cluster) {
+        cluster.fence().set_lie(kOwner, FenceDevice::Lie::kAlwaysOff);
+        pass(cluster, 15);
+        cut_off(cluster, kOwner);
+        pass(cluster, 10);
+        reboot(cluster.node(kStandby));
+        expect_no_move(cluster, kOwner, 20 * cluster.config().initdead);
+    });
+}
+
+Profile device_of_running_machine() {
+    return shared_disk(Arbiter::kFencing, [](Cluster& cluster) {
+        cluster.fence().set_lie(kOwner, FenceDevice::Lie::kPlaysAlong);
+        cluster.network().cut_both(kOwner, kStandby);
+        expect_no_move(cluster, kOwner, 20 * cluster.config().deadtime);
+    });
+}
+
+// When the owner then falls silent with its power on, the pair recovers unattended.
+Profile standby_boots_behind_firewall() {
+    return shared_disk(Arbiter::kFencing, [](Cluster& cluster) {
+        Node& owner = cluster.node(kOwner);
+        cluster.node(kStandby).power_off();
+        cluster.network().cut_both(kOwner, kStandby);
+        cluster.node(kStandby).boot();
+        World& world = cluster.world();
+        world.run_until(world.now() + 15 * cluster.config().initdead);
+        expect_power(cluster, owner.powered(), "a node that has just booted fences the owner");
+        owner.freeze(Freeze::kMachine);
+        world.run_until(world.now() + 5 * cluster.config().initdead);
+        expect_power(cluster, owner.powered(), "a silent node gets no time to boot");
+        world.run_until(world.now() + 5 * cluster.config().initdead);
+        expect_owner(cluster, kStandby);
+    });
+}
+
+Profile controllers_are_slow() {
+    const DataScript script = [](Cluster& cluster) {
+        cluster.wish(kStandby, ipc::RequestKind::kTakeover, ipc::Scope::kGroup, "second");
+        pass(cluster, 5);
+        cluster.network().cut_both(kOwner, kStandby);
+        pass(cluster, 30);
+        expect_power(cluster, cluster.node(kOwner).powered() || cluster.node(kStandby).powered(),
+                     "the nodes have switched each other off");
+    };
+    return shared_disk(Arbiter::kFencing, script, [](ClusterConfig& c) {
+        c.fence_lag = 6 * c.deadtime;
+        c.groups.push_back(
+            {.name = "second", .preferred = kStandby, .has_address = false, .address = {}});
+    });
+}
+
+Profile path_to_disk_hangs() {
+    return shared_disk(Arbiter::kFencing, [](Cluster& cluster) {
+        for (const NodeId node : {kOwner, kStandby})
+            cluster.node(node).set_illness(Illness::kDiskPath);
+        expect_no_move(cluster, kOwner, 4 * cluster.config().sick_timeout.value_or(0s));
+        cluster.node(kStandby).set_illness(Illness::kNone);
+        expect_owner(cluster, kStandby);
+    });
+}
+
+// An earlier resource provides the disk, so the standby cannot see that it hangs there too.
+Profile unread_disk_hangs() {
+    const DataScript script = [](Cluster& cluster) {
+        for (const NodeId node : {kOwner, kStandby})
+            cluster.node(node).set_illness(Illness::kDiskPath);
+        expect_no_move(cluster, kOwner, 4 * cluster.config().sick_timeout.value_or(0s));
+    };
+    return shared_disk(Arbiter::kFencing, script, [](ClusterConfig& c) {
+        c.groups.front().resources = 3;
+        c.groups.front().disk = 2;
+    });
+}
+
+}  // namespace hb::sim::profiles

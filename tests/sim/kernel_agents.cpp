@@ -23,6 +23,7 @@ KernelAgents::KernelAgents(Node& node, runtime::Clock& clock, const config::Sett
              settings_of(node.cluster().config(), node.cluster().config().timings())))
         data_.emplace("Replicated::" + spec.name, std::move(spec));
     dropped_ = node.cluster().config().drop_resource;
+    node.kernel().seen_stopped().clear();
     begin(settings, retired);
     if (node.cluster().config().sick_timeout) tests_.arm(clock.now());
 }
@@ -143,10 +144,13 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
     if (call.operation == resource::Operation::kStart && call.resource == 0)
         node_.kernel().set_route_metric(node_.cluster().config().group_index(call.group), metric_);
     node_.cluster().tell([&](Checker& c) { c.called(node_.id(), call); });
-    node_.kernel().run(call, [this, group, &node = node_, life = node_.life(Kind::kResource)](
+    node_.kernel().run(call, [this, group, call, &node = node_, life = node_.life(Kind::kResource)](
                                  const resource::OperationDone& done) {
         const Duration lag = node.cluster().config().channel.draw(node.cluster().world().prng());
-        node.post(Kind::kResource, life, lag, [this, group, done](auto&&...) {
+        node.post(Kind::kResource, life, lag, [this, group, call, done](auto&&...) {
+            if (done.outcome == resource::OperationDone::Outcome::kNotRunning)
+                node_.kernel().seen_stopped().emplace(
+                    node_.cluster().config().group_index(call.group), call.resource);
             node_.tell_master(Kind::kResource, ipc::CallFinished{group});
             answer(done);
             look_at_bgp();

@@ -105,6 +105,17 @@ class LimitWatch final : public Limits {
         });
     }
 
+    // resources.md, "Copies on other nodes": "only if the script or agent has reported "not
+    // running"" before.
+    [[nodiscard]] bool copy_never_stopped(const Violation& violation) const {
+        for (std::size_t r = 0; r < config_.nodes; r++)
+            for (std::size_t g = 0; g < config_.groups.size(); g++)
+                if (Node& host = cluster_.node(r);
+                    violation.detail == copy_left_over(config_.groups[g].name, host.name()))
+                    return host.kernel().has_copy_never_seen_stopped(g);
+        return false;
+    }
+
     // promises.md, "DRBD": without a witness or fencing, "a split brain occurs".
     [[nodiscard]] bool risky_failover(const Violation& violation) const {
         return is_parted_data(violation) && concerns(violation, risked_);
@@ -177,6 +188,7 @@ constexpr std::array kLimits{
     Limit{"forced-copy-prevails", &LimitWatch::forced_copy_prevails},
     Limit{"force-forgotten", &LimitWatch::force_forgotten},
     Limit{"copy-may-be-needed", &LimitWatch::copy_may_be_needed},
+    Limit{"copy-never-stopped", &LimitWatch::copy_never_stopped},
     Limit{"risky-failover", &LimitWatch::risky_failover},
     Limit{"unrevealed-lie", &LimitWatch::unrevealed_lie},
     Limit{"metric-unknown", &LimitWatch::metric_unknown},

@@ -264,8 +264,9 @@ Profile data_is_forced_behind_a_cut() {
         cluster.network().cut_both(kPrimaryNode, kReplicaNode);
         expect_writes(cluster, kPrimaryNode);
         pass(cluster, 3);
+        cluster.node(kPrimaryNode).power_off();
         force_on(cluster, kReplicaNode);
-        pass(cluster, 5);
+        expect_writes(cluster, kReplicaNode);
     });
     p.adjust = [before = p.adjust](ClusterConfig& c) {
         before(c);

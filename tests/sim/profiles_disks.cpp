@@ -29,8 +29,10 @@ void expect_power(Cluster& cluster, bool is_kept, const char* otherwise) {
     if (!is_kept) cluster.violated("G fencing hits the right host", otherwise);
 }
 
+// The node keeps its carrier, without which it would let go at once.
 void cut_off(Cluster& cluster, NodeId node) {
-    cluster.set_all_cables(node, false);
+    cluster.network().cut_both(kOwner, kStandby);
+    cluster.set_service_cable(node, false, false);
     if (cluster.config().witness) cluster.witness()->cut(node, false, false);
 }
 
@@ -69,7 +71,8 @@ Profile winner_cannot_forget_its_vote() {
         expect_owner(cluster, kStandby);
         cluster.witness()->power_off();
         winner.fill_disk(true);
-        cluster.set_all_cables(kOwner, true);
+        cluster.network().heal_all();
+        cluster.set_service_cable(kOwner, true, true);
         pass(cluster, 10);
         cluster.wish(kOwner, ipc::RequestKind::kTakeover);
         expect_owner(cluster, kOwner);

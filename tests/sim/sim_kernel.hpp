@@ -125,6 +125,15 @@ class SimKernel {
     [[nodiscard]] bool has_copy(std::size_t group) const {
         return std::ranges::any_of(copies_, [&](const auto& copy) { return copy.first == group; });
     }
+    // The resources whose status has told the present hb-resource that they do not run.
+    [[nodiscard]] std::set<std::pair<std::size_t, std::size_t>>& seen_stopped() {
+        return seen_stopped_;
+    }
+    [[nodiscard]] bool has_copy_never_seen_stopped(std::size_t group) const {
+        return std::ranges::any_of(copies_, [&](const auto& copy) {
+            return copy.first == group && !seen_stopped_.contains(copy);
+        });
+    }
     void add_by_hand(std::size_t group, std::size_t resource) { set(group, resource, true); }
     void remove_by_hand(std::size_t group, std::size_t resource) { set(group, resource, false); }
 
@@ -178,6 +187,7 @@ class SimKernel {
     std::vector<WorldTime> bad_status_;
     std::vector<std::vector<WorldTime>> deaths_;            // as up_
     std::set<std::pair<std::size_t, std::size_t>> copies_;  // group and resource
+    std::set<std::pair<std::size_t, std::size_t>> seen_stopped_;
     std::set<std::size_t> hanging_;                         // groups
     std::map<std::size_t, std::uint32_t> metrics_;
     std::list<Call> calls_;

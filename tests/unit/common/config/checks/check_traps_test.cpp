@@ -83,7 +83,7 @@ TEST_F(Traps, ADiskWithoutFencing) {
 TEST_F(Traps, AFenceAgentThatCannotWork) {
     const auto with = [&](const std::string& agent, const std::string& before) {
         const auto settings = [&](const std::string& name) {
-            return files("stonith_host * " + name + " nodes=a,b", disk_).settings;
+            return files("stonith_host * " + name + " nodes=a:1,b:2", disk_).settings;
         };
         const auto check = [&](const Settings& fresh, Diagnostics& to) {
             check_fence_traps(fresh, settings(before), to);

@@ -18,7 +18,7 @@ TEST(ForcedCopy, IsWhatIsOnTheDiskAfterTheCommand) {
                  facts, out);
     };
     answer_status("replaced");
-    set.force(facts);
+    EXPECT_TRUE(set.force(facts));
     EXPECT_FALSE(set.wish(facts));
     answer_status("restored");
     const ipc::DataWish wish = set.wish(facts).value_or(ipc::DataWish{});

@@ -30,11 +30,11 @@ TEST(WatchdogRules, ItIsFedUntilADeadtimeAfterTheMajorityWasLost) {
     a.acknowledges(kB, kStart + 1s);
     const MonoTime lost = kStart + 1s + lease_length(a.known.s.config.deadtime);
     a.contact.judge(true, lost);
-    a.watchdog.note_letting_go(lost);
+    a.watchdog.note_letting_go();
     EXPECT_TRUE(a.watchdog.may_feed(lost + a.known.s.config.deadtime - 1ms));
     EXPECT_FALSE(a.watchdog.may_feed(lost + a.known.s.config.deadtime));
     a.becomes(GroupState::kStopped);
-    a.watchdog.note_letting_go(lost + 500ms);
+    a.watchdog.note_letting_go();
     EXPECT_TRUE(a.watchdog.may_feed(lost + 1min)) << "nothing is left here";
 }
 

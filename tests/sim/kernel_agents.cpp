@@ -58,10 +58,15 @@ void KernelAgents::forget_restarts(const GroupName& group) {
 void KernelAgents::act(const resource::HostAction& action) {
     std::visit(Overloaded{[&](const resource::AnnounceGroup& m) { announce(m.group); },
                           [&](const resource::UseRouteMetric& m) { metric_ = m.metric; },
-                          [&](const resource::TestPlan& m) { plan_ = m; },
+                          [&](const resource::TestPlan& m) { follow(m); },
                           [&](const resource::EndDriverCall& m) { end_driver_call(m.id); },
                           [](const auto&) {}},
                action);
+}
+
+// A new device is read at once.
+void KernelAgents::follow(const resource::TestPlan& plan) {
+    if (std::exchange(plan_, plan).devices != plan.devices) tests_.arm(clock_.now());
 }
 
 void KernelAgents::announce(const GroupName& group) {
@@ -249,9 +254,13 @@ void KernelAgents::test_host() noexcept {
     resource::HostTested tested{test("state", kernel.state_hangs())};
     for (const std::string& volume : plan_.volumes)
         tested.volumes[volume] = test(volume, kernel.volume_hangs());
-    for (const std::string& device : plan_.devices)
-        tested.devices[device] =
-            kernel.shared_disks_hang() ? test(device, true) : resource::Finding{.is_read = true};
+    for (const std::string& device : plan_.devices) {
+        resource::Finding& found = tested.devices[device];
+        found = test(device, kernel.shared_disks_hang());
+        found.is_read = !kernel.shared_disks_hang();
+        if (found.is_read) read_.insert(device);
+        found.is_first = !read_.contains(device);
+    }
     sink_(tested);
     sink_(kernel.shared_disks_hang() ? resource::GroupsStuck{plan_.suspects}
                                      : resource::GroupsStuck{});

@@ -39,6 +39,7 @@ class KernelAgents final : public resource::GroupAgents {
     [[nodiscard]] bool was_started(const std::string& word) const override;
     [[nodiscard]] bool can_kill(const GroupName& group, std::size_t resource) override;
     void kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) override;
+    void follow(const resource::TestPlan& plan);
     void announce(const GroupName& group);
     void end_driver_call(std::uint64_t id);
     void test_host() noexcept;
@@ -51,6 +52,7 @@ class KernelAgents final : public resource::GroupAgents {
     std::map<std::string, config::DataSpec> data_;                        // by word
     std::uint32_t metric_ = kWorstMetric;
     bool looked_ = false;
+    std::set<std::string> read_;     // devices, at least once
     std::set<std::string> devices_;  // at the last test
     bool was_well_ = false;          // at the last self-test, which had no volume to try
     resource::TestPlan plan_;

@@ -1,5 +1,6 @@
 #include "tests/sim/profiles_disks.hpp"
 
+#include "tests/sim/lost_command.hpp"
 #include "tests/sim/profiles_sick.hpp"
 
 namespace hb::sim::profiles {
@@ -69,7 +70,7 @@ Profile winner_cannot_forget_its_vote() {
         Node& winner = cluster.node(kStandby);
         cut_off(cluster, kOwner);
         expect_owner(cluster, kStandby);
-        cluster.witness()->power_off();
+        cluster.witness()->cut(kStandby, false, false);
         winner.fill_disk(true);
         cluster.network().heal_all();
         cluster.set_service_cable(kOwner, true, true);
@@ -79,8 +80,24 @@ Profile winner_cannot_forget_its_vote() {
         winner.power_off();
         winner.fill_disk(false);
         cut_off(cluster, kOwner);
+        cluster.witness()->cut(kStandby, true, true);
         winner.boot();
         expect_owner(cluster, kStandby);
+    });
+}
+
+Profile lost_winner_boots_behind_a_cut() {
+    return shared_disk(Arbiter::kVote, [](Cluster& cluster) {
+        cluster.node(kOwner).power_off();
+        expect_owner(cluster, kStandby);
+        cluster.node(kStandby).power_off();
+        cluster.node(kOwner).boot();
+        pass(cluster, 10);
+        run_lost_command(cluster.node(kOwner), false);
+        expect_owner(cluster, kOwner);
+        cut_off(cluster, kStandby);
+        cluster.node(kStandby).boot();
+        expect_no_move(cluster, kOwner, 20 * cluster.config().initdead);
     });
 }
 
@@ -145,6 +162,20 @@ Profile path_to_disk_hangs() {
         expect_no_move(cluster, kOwner, 4 * cluster.config().sick_timeout.value_or(0s));
         cluster.node(kStandby).set_illness(Illness::kNone);
         expect_owner(cluster, kStandby);
+    });
+}
+
+// The host is back before its peer has waited for the watchdog, and its path still hangs.
+Profile path_hangs_after_reset() {
+    return shared_disk(Arbiter::kVote, [](Cluster& cluster) {
+        Node& owner = cluster.node(kOwner);
+        owner.power_off();
+        owner.boot();
+        owner.set_illness(Illness::kDiskPath);
+        expect_owner(cluster, kStandby);
+        expect_no_move(cluster, kStandby, 20 * cluster.config().deadtime);
+        if (owner.kernel().holds(0))
+            cluster.violated("H the fit node serves", "the sick node has begun a start");
     });
 }
 

@@ -8,11 +8,13 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile outvoted_owner_cannot_stop();
 [[nodiscard]] Profile cut_while_witness_is_aside();
 [[nodiscard]] Profile winner_cannot_forget_its_vote();
+[[nodiscard]] Profile lost_winner_boots_behind_a_cut();
 [[nodiscard]] Profile device_of_stopped_machine();
 [[nodiscard]] Profile device_of_running_machine();
 [[nodiscard]] Profile standby_boots_behind_firewall();
 [[nodiscard]] Profile controllers_are_slow();
 [[nodiscard]] Profile path_to_disk_hangs();
+[[nodiscard]] Profile path_hangs_after_reset();
 [[nodiscard]] Profile unread_disk_hangs();
 
 }  // namespace hb::sim::profiles

@@ -4,6 +4,7 @@
 #include "tests/sim/membership_process.hpp"
 #include "tests/sim/profiles.hpp"
 #include "tests/sim/profiles_data.hpp"
+#include "tests/sim/profiles_disks.hpp"
 #include "tests/sim/profiles_rollback.hpp"
 #include "tests/sim/resource_process.hpp"
 
@@ -164,6 +165,8 @@ constexpr NamedProfile kRegressions[] = {
     {"force-waits-for-a-volume", force_waits_for_a_volume},
     {"record-of-another-past", record_of_another_past},
     {"dead-member-looks-better", dead_member_looks_better},
+    {"lost-winner-boots", lost_winner_boots_behind_a_cut},
+    {"path-hangs-after-reset", path_hangs_after_reset},
 };
 
 }  // namespace

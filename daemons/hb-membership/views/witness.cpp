@@ -291,9 +291,12 @@ ipc::WitnessStanding Witness::standing() const {
     const WitnessWord theirs = peers_.size() == 2 ? word_of_other() : WitnessWord{};
     const bool is_next_round =
         word_.step() == Step::kWith && seen_ && seen_->frame.vote && seen_->frame.word < word_;
+    // The winner's word still tells of a vote that the witness has forgotten.
+    const bool is_outvoted = word_.step() == Step::kWith && is_ahead_by_vote(theirs, word_);
     // The line may have been removed before this node had a word.
     return {.word = matters() ? trusted_word() : std::max(word_, kFirstWitnessWord),
-            .supports_other = given && seen_->frame.vote != settings_.self,
+            .supports_other = (given && seen_->frame.vote != settings_.self) ||
+                              (settings_.watchdog_evidence && is_outvoted),
             .voted = voted_,
             .is_returning =
                 is_ahead_by_vote(word_, theirs) || is_ahead_by_vote(theirs, word_) || is_next_round,

@@ -40,9 +40,10 @@ enum class Ailment : std::uint8_t {
 struct Finding {
     Ailment ailment{};
     std::string text = {};
-    // These two are only for a device. Without either, kNone means that nothing is known.
+    // These are only for a device. Without any of them, kNone means that nothing is known.
     bool is_read = false;
     bool is_missing = false;
+    bool is_first = false;  // no read has ended yet
     bool operator==(const Finding&) const = default;
 };
 

@@ -56,6 +56,7 @@ DiskTrial::DiskTrial(runtime::EventLoop& loop, const TestPlan& plan, std::string
       process_(loop, {.on_end = [this](const runtime::ChildEnd& last) { exited(last); },
                       .on_message = [this](std::string_view bytes) { read(bytes); }}),
       timer_(loop, [this]() noexcept { on_time(); }) {
+    finding_.is_first = kind == SelfTest::kDevice;
     // Most doubts about a volume are over before then, and cost no process.
     timer_.arm(runtime::now() +
                (kind == SelfTest::kVolume ? plan.pace.interval : Duration::zero()));
@@ -69,7 +70,8 @@ void DiskTrial::on_time() noexcept {
             {Ailment::kHangs, fmt::format("the disk {}{} does not answer",
                                           kind_ == SelfTest::kDevice ? "" : "of ", directory_)});
     timer_.arm(runtime::now() + kWaitStep);
-    if (finding_.ailment < Ailment::kLate) tell({Ailment::kLate});
+    if (finding_.ailment < Ailment::kLate)
+        tell({.ailment = Ailment::kLate, .is_first = finding_.is_first});
 }
 
 void DiskTrial::begin() {

@@ -120,7 +120,7 @@ GateVerdict ask_for_proof(const GatePeer& p, const GateInput& in,
     return closed("G13",
                   fmt::format("nothing proves that {} has let go, because {}", p.name,
                               in.is_peer_outvoted ? "it has not reported a watchdog"
-                                                  : "this node has not won a vote of the witness"));
+                                                  : "the witness has shown no vote for this node"));
 }
 
 GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRulesDropped& drop) {

@@ -131,6 +131,8 @@ struct GroupSickness {
     bool needs_power_off = false;
     bool reads_disks = false;  // H9, as in GroupReport
     std::string no_disk;       // why one of them cannot be read
+    bool awaits_read = false;  // the first read of one has only just begun
+    bool yields_disk = false;  // one does not answer here, but does on another member
 
     [[nodiscard]] bool is_doubted() const { return finding.ailment >= Ailment::kLate; }
     [[nodiscard]] bool is_sick() const { return finding.ailment > Ailment::kLate; }

@@ -23,7 +23,8 @@ Conditions NodeConditions::own_faults(const Group& g) const {
     else
         all.add_if(std::ranges::any_of(g.addresses.interfaces, is_dark), kNoCarrier);
     all.add_if(routes_.lacks_route(g), kNoRoute);
-    all.add_if(unchecked_.contains(g.settings.name) || (!bgp_ && !g.settings.routed.empty()),
+    all.add_if(unchecked_.contains(g.settings.name) || (!bgp_ && !g.settings.routed.empty()) ||
+                   g.sickness.awaits_read,
                kUnchecked);
     if (const auto ill = ill_.find(g.settings.name); ill != ill_.end()) add(kIll, ill->second);
     if (!g.starts.failed) add(kFailedBefore, g.starts.last_failure);
@@ -61,7 +62,7 @@ Conditions NodeConditions::to_report(const Group& g) const {
     using enum ConditionKind;
     Conditions all = own_faults(g);
     all.add_if(g.starts.failed || !g.addresses.problem.empty(), kStartFailed);
-    all.add_if(g.sickness.has_stepped_aside, kSteppedAside);
+    all.add_if(g.sickness.has_stepped_aside || g.sickness.yields_disk, kSteppedAside);
     all.add_if(known_.is_regrouped(g), kRegrouped);
     all.add_if_said(kNoData, g.copies.no_data);
     all.add_if(g.copies.gives_way, kCrashed);

@@ -70,8 +70,11 @@ void PairWatchdog::kept(const ipc::Stored& m) {
     may_have_saved_vote_ = now_.vote.number != 0;
 }
 
+// An admin may have declared this node lost while it was off. So a vote from the disk counts only
+// when the witness has shown it again.
 bool PairWatchdog::is_peer_outvoted() const {
-    return now_.vote.number != 0 && now_.vote == contact_.witness().word();
+    const WitnessSupport& witness = contact_.witness();
+    return now_.vote.number != 0 && now_.vote == witness.word() && witness.voted().has_value();
 }
 
 void PairWatchdog::describe(Report& report) const {

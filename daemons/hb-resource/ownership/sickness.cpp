@@ -14,6 +14,8 @@ namespace {
 constexpr Duration kLongestUnnoticed = 90s;
 // The witness and the peer each write once to their disks before the vote counts.
 constexpr Duration kTimeToVote = 2s;
+// A start waits this long for the first read of a shared disk.
+constexpr Duration kFirstRead = 2s;
 
 // Killing processes does not end the writes of a mounted disk.
 bool holds_disk(const Group& g) {
@@ -61,7 +63,7 @@ std::vector<const Group*> Sickness::examine(MonoTime now) {
         for (const auto& [path, finding] : tested_.volumes)
             if (finding.ailment > c.finding.ailment && g.copies.tested_volumes.contains(path))
                 c.finding = finding;
-        examine_disks(g);
+        examine_disks(g, now);
         if (!c.is_doubted()) c.full_disk = c.finding.text;
         c.given_up.note(g.state() == GroupState::kFailed || !g.starts.last_failure.empty(), now);
         if (has_recovered(g, now) && c.given_up.since &&
@@ -82,15 +84,18 @@ bool Sickness::tests(const Group& g, const config::SharedDisk& disk) const {
 
 // Only a disk that hangs makes its owner sick. After an error the group can still be stopped, so
 // its monitor moves it sooner, and without fencing.
-void Sickness::examine_disks(const Group& g) {
+void Sickness::examine_disks(const Group& g, MonoTime now) {
     Case& c = cases_[g];
     bool is_late = false;
+    bool hangs = false;
+    bool is_unread = false;
     c.no_disk.clear();
     c.reads_disks = !g.settings.disks.empty() && !g.is_active();
     for (const config::SharedDisk& disk : g.settings.disks) {
         const auto tested = tested_.devices.find(disk.path);
-        const Finding found =
-            tested != tested_.devices.end() && tests(g, disk) ? tested->second : Finding{};
+        const Finding found = !tests(g, disk)                   ? Finding{}
+                              : tested == tested_.devices.end() ? Finding{.is_first = true}
+                                                                : tested->second;
         c.reads_disks = c.reads_disks && found.is_read;
         const bool waits = found.ailment == Ailment::kLate || found.ailment == Ailment::kHangs;
         if (waits && g.is_active()) {
@@ -100,9 +105,24 @@ void Sickness::examine_disks(const Group& g) {
         } else if (found.ailment >= Ailment::kFails &&
                    !(found.is_missing && disk.may_lack_path())) {
             c.no_disk = found.text;
+            hangs = hangs || waits;
+        } else if (found.is_first && !g.is_active()) {
+            is_unread = true;
         }
     }
     c.is_disk_late = is_late;
+    // A host that was reset for its hanging path must not take the group again when it has booted.
+    c.unread.note(is_unread, now);
+    c.awaits_read = is_unread && now < c.unread.after(kFirstRead);
+    c.yields_disk = (hangs || (is_unread && !c.awaits_read)) && another_has_disks(g);
+}
+
+bool Sickness::another_has_disks(const Group& g) const {
+    return known_.view && std::ranges::any_of(known_.view->members, [&](const Member& m) {
+               const GroupReport* const said =
+                   m.node == known_.s.self ? nullptr : known_.said_by(m.node, g.settings.name);
+               return said != nullptr && (said->reads_disks || said->state != GroupState::kStopped);
+           });
 }
 
 bool Sickness::has_recovered(const Group& g, MonoTime now) {
@@ -296,6 +316,7 @@ MonoTime Sickness::next_deadline(MonoTime from) const {
         for (const Spell* spell : {&c.mended, &c.failing, &c.has_spare, &c.killed})
             if (spell->since) next.at(spell->after(lasting()));
         next.at(c.failing.after(known_.s.config.sick_timeout));
+        next.at(c.unread.after(kFirstRead));
     }
     return next.get();
 }

@@ -59,6 +59,7 @@ class Sickness {
         Spell has_spare;  // another node is fit
         Spell killed;     // and something of the group is still here
         Spell given_up;   // a start or stop has failed
+        Spell unread;     // H9: no read of a shared disk has ended yet
         bool holds_restarts = false;
         bool is_disk_late = false;  // H9: `finding` is that of a shared disk
     };
@@ -68,7 +69,8 @@ class Sickness {
     }
     [[nodiscard]] bool cannot_store() const { return tested_.state.ailment > Ailment::kLate; }
     [[nodiscard]] bool tests(const Group& g, const config::SharedDisk& disk) const;
-    void examine_disks(const Group& g);
+    void examine_disks(const Group& g, MonoTime now);
+    [[nodiscard]] bool another_has_disks(const Group& g) const;
     [[nodiscard]] bool has_recovered(const Group& g, MonoTime now);
     [[nodiscard]] std::string symptom(const Group& g) const;
     [[nodiscard]] bool another_is_fit(const Group& g) const;

@@ -105,6 +105,8 @@ std::string Starting::start_forbidden(const Group& g, MonoTime now) const {
         return fmt::format("{} is isolated (it cannot reach any peer or ping node)", self);
     if (!g.copies.no_data.empty()) return g.copies.no_data;
     if (known_.is_regrouped(g)) return self + " " + to_string(ConditionKind::kRegrouped);
+    if (g.sickness.awaits_read || g.sickness.yields_disk)
+        return "waiting for the group's shared disk to answer";
     if (const ipc::GroupStanding& files = known_.files_of(g); !s.dropped.s4_hold) {
         if (!files.no_files.empty()) return self + " " + to_string(ConditionKind::kNoFiles);
         if (files.is_held) return "waiting until the group's files are complete";

@@ -74,7 +74,8 @@ void add_protection_problems(const ClusterStatus& status, const GroupSummary& gr
             .add("no-proof",
                  fmt::format("if {} fails, {} will wait for an admin, because {}", owner,
                              group.shown(), group.no_proof),
-                 fmt::format("repair that. If {0} fails first, switch it off, and run 'hactl lost "
+                 fmt::format("see that the witness votes, and that both nodes run with their "
+                             "watchdogs. If {0} fails first, switch it off, and run 'hactl lost "
                              "{0}'",
                              owner))
             .allow(kStepTime);

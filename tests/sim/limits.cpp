@@ -66,6 +66,7 @@ class LimitWatch final : public Limits {
     }
     void lost_state(NodeId node) override {
         without_state_.insert(node);
+        if (!cluster_.node(node).disk().data.empty()) restored_.insert(node);
         if (!forcers_.contains(node)) return;
         for (const std::size_t group : forced_) {
             const auto& eras = knowers_[config_.data_name(group)];
@@ -93,6 +94,12 @@ class LimitWatch final : public Limits {
     // limits.md, "Replicated data": the other node "serves its older data".
     [[nodiscard]] bool force_forgotten(const Violation& violation) const {
         return is_parted_data(violation) && concerns(violation, forgotten_);
+    }
+
+    // limits.md, "DRBD": "If the state directories of both nodes are restored".
+    [[nodiscard]] bool record_forgotten(const Violation& violation) const {
+        return config_.has_mirrors && is_parted_data(violation) &&
+               restored_.size() == config_.nodes;
     }
 
     // resources.md, "Copies on other nodes": it may have come with the start of another group.
@@ -175,6 +182,7 @@ class LimitWatch final : public Limits {
     std::map<DataName, std::map<std::uint64_t, NodeSet>> knowers_;  // of each era
     NodeSet forcers_;
     NodeSet without_state_;
+    NodeSet restored_;  // with an earlier record
 };
 
 struct Limit {
@@ -187,6 +195,7 @@ constexpr std::array kLimits{
     Limit{"accepted-data-loss", &LimitWatch::accepted_data_loss},
     Limit{"forced-copy-prevails", &LimitWatch::forced_copy_prevails},
     Limit{"force-forgotten", &LimitWatch::force_forgotten},
+    Limit{"record-forgotten", &LimitWatch::record_forgotten},
     Limit{"copy-may-be-needed", &LimitWatch::copy_may_be_needed},
     Limit{"copy-never-stopped", &LimitWatch::copy_never_stopped},
     Limit{"risky-failover", &LimitWatch::risky_failover},

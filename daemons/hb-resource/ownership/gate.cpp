@@ -35,7 +35,14 @@ bool watchdog_counts(const GateInput& in, const TestOnlyRulesDropped& drop) {
     return in.is_peer_armed && (in.is_peer_outvoted || (drop.g13_vote && in.witness_allows));
 }
 
-// A node that lost its majority feeds its watchdog for d + T more, unless it could stop all.
+// A node that lost its majority feeds its watchdog for d + T more, unless it could stop all. Its
+// own deadtime decides when its device fires; in.watchdog goes by the deadtime of this node.
+Duration time_to_reset(const GatePeer& p, const GateInput& in) {
+    const Duration longer = std::max<Duration>(
+        watchdog_surely_fired(p.status.deadtime) - watchdog_surely_fired(in.deadtime), 0ns);
+    return p.status.deadtime + in.handover + in.watchdog.value_or(0ns) + longer;
+}
+
 bool watchdog_fired(const GatePeer& p, const GateInput& in, const TestOnlyRulesDropped& drop) {
     if (!in.watchdog || !watchdog_counts(in, drop)) return false;
     // Nothing resets a deaf peer that has stopped the group, and without the vote it starts none.
@@ -43,11 +50,11 @@ bool watchdog_fired(const GatePeer& p, const GateInput& in, const TestOnlyRulesD
     std::optional<MonoTime> since = p.lost_since;
     if (drop.g5_watchdog_last && p.status.hearing == ipc::Hearing::kSilent) since = p.status.since;
     if (since && in.witness_vote) since = std::max(*since, *in.witness_vote);
-    // Its own deadtime decides when its device fires; in.watchdog goes by the deadtime of this
-    // node.
-    const Duration longer = std::max<Duration>(
-        watchdog_surely_fired(p.status.deadtime) - watchdog_surely_fired(in.deadtime), 0ns);
-    return since && in.now - *since >= p.status.deadtime + in.handover + *in.watchdog + longer;
+    return since && in.now - *since >= time_to_reset(p, in);
+}
+
+bool is_off(const GatePeer& p, const GateInput& in, const TestOnlyRulesDropped& drop) {
+    return p.fenced_generation == p.status.generation || watchdog_fired(p, in, drop);
 }
 
 // L4: a node that has to let go of the group (L2, L3) may need the handover time beyond a quarter
@@ -113,7 +120,8 @@ GateVerdict ask_for_proof(const GatePeer& p, const GateInput& in,
     if (!in.watchdog) return {};
     if (in.quorum_applies || watchdog_counts(in, drop))
         return closed(in.quorum_applies ? "G5" : "G13",
-                      fmt::format("waiting for the watchdog to reset {}", p.name));
+                      fmt::format("waiting for the watchdog to reset {} (this takes up to {})",
+                                  p.name, hb::to_string(time_to_reset(p, in))));
     const bool awaits_vote = !in.witness_allows && !in.quorum_ignored;  // Q6 says so
     if (awaits_vote || config::suffice({.address = true, .majority = in.is_peer_outvoted}, in.kind))
         return {};
@@ -154,7 +162,7 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
         return closed("G10", fmt::format("{} left the cluster while it was running the group in "
                                          "maintenance mode, and has not come back",
                                          p.name));
-    const bool off = p.fenced_generation == p.status.generation || watchdog_fired(p, in, drop);
+    const bool off = is_off(p, in, drop);
     if (!left && !drop.g5 && !off)
         if (GateVerdict v = ask_for_proof(p, in, drop); !v.open()) return v;
     if (!left && !off && is_still_stopping(p, in, drop))
@@ -246,6 +254,12 @@ GateVerdict ask_strangers(const GateInput& in) {
         return moment;
     }
     return {};
+}
+
+bool are_all_off(const GateInput& in, const TestOnlyRulesDropped& drop) {
+    return std::ranges::all_of(in.peers, [&](const GatePeer& p) {
+        return in.view.contains(p.status.peer) || is_off(p, in, drop);
+    });
 }
 
 // G12. A node that is heard says what it runs, and one that has left or is off runs nothing.
@@ -346,7 +360,7 @@ GateVerdict ask_gate(const GateInput& in, const TestOnlyRulesDropped& drop) {
         if (in.ping_nodes && !asked_enough && !drop.g8_hold) return closed("G8", asking_for(in));
         const GateVerdict v = ask_address(probe, in, drop);
         if (!v.open()) return v;
-        verdict.weak = verdict.weak || v.weak;
+        verdict.weak = verdict.weak || (v.weak && !are_all_off(in, drop));
     }
     if (GateVerdict v = ask_other_groups(in); !v.open() && !drop.g12_alive) return v;
     return verdict;

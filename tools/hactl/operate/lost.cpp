@@ -275,7 +275,7 @@ class LostCommand {
         if (plan_.lacks_quorum || status_.witness || risks_data())
             fmt::print(
                 "Switch {0} on only while it can reach this node. Otherwise it may start "
-                "alone, and serve its old data.\n",
+                "alone, and serve its old data or mount a shared disk.\n",
                 names());
     }
 

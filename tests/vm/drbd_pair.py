@@ -285,7 +285,8 @@ class Pair:
         for name, text in {'/etc/ha.d/authkeys': f'auth 1\n1 sha1 {secrets.token_hex(32)}\n', **files}.items():
             write(root, name, text)
         if witness:
-            self.start_witness(root / 'etc/ha.d')
+            self.start_witness(call(image.hactl, 'witness', 'add', THIS_MACHINE, '--config-dir', root / 'etc/ha.d',
+                                    text=True))
         self.make_disks(pack(root), empty)
         for name in NODES:
             self.mend(name, *CARDS)
@@ -314,10 +315,10 @@ class Pair:
             self.acknowledged.append((name, line[4:], time.monotonic()))
             self.note(name, line)
 
-    def start_witness(self, directory):
+    def start_witness(self, said):
+        """Runs the command that `hactl witness add` has printed, and starts the witness."""
         (self.directory / 'witness').mkdir()
         program = [self.image.witness, '--state-dir', self.directory / 'witness']
-        said = call(self.image.hactl, 'witness', 'add', THIS_MACHINE, '--config-dir', directory, text=True)
         call(*program, *re.search(r'hb-witness (add .*)', said).group(1).split())
         self.witness = subprocess.Popen(program, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         listen(self.witness.stdout, lambda line: self.note('witness', line))

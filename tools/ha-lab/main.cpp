@@ -236,10 +236,12 @@ void add_chaos_command(CLI::App& app, chaos::CampaignOptions& o, Action& chosen)
     option("--seeds", o.seeds, "N[..M]", "one history for each seed, profile and workload")
         ->capture_default_str();
     option("--profile", o.profiles, "NAME",
-           "pair, witness, three, nodes or routed; all if none is named");
-    option("--workload", o.workloads, "NAME", "services or postgresql; both if none is named");
+           "pair, witness, three, nodes, routed, fenced, watchdog or fenced-watchdog; all if none "
+           "is named");
+    option("--workload", o.workloads, "NAME",
+           "services, postgresql or shared-disk; all if none is named");
     option("--theme", o.theme, "NAME",
-           "of every round: plain, cut, rollback, rescue, strain or any")
+           "of every round: plain, cut, rollback, rescue, strain, fencing or any")
         ->capture_default_str();
     option("--rounds", o.rounds, "N", "of each history")
         ->check(CLI::Range(0, 1000))

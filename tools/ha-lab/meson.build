@@ -26,7 +26,7 @@ ha_lab = executable('ha-lab',
   'scenarios/scenarios.cpp',
   'scenarios/scenarios_data.cpp',
   'scenarios/scenarios_rolling.cpp',
-  link_with: chaos_lib, dependencies: [lab_dep, core_dep, cli11_dep], link_depends: [lab_init, slow_shim])
+  link_with: chaos_lib, dependencies: [lab_dep, core_dep, cli11_dep], link_depends: [lab_init, slow_shim, watchdog_shim])
 alias_target('first-story', ha_lab, scenario_programs)
 alias_target('demo', ha_lab, lab_programs)
 

@@ -10,6 +10,7 @@
 #include "tools/ha-lab/chaos/clock.hpp"
 #include "tools/ha-lab/chaos/coverage.hpp"
 #include "tools/ha-lab/chaos/known_faults.hpp"
+#include "tools/ha-lab/chaos/storage.hpp"
 #include "tools/ha-lab/chaos/story.hpp"
 #include "tools/ha-lab/chaos/workers.hpp"
 #include "tools/ha-lab/lab/replicated_postgresql.hpp"
@@ -25,20 +26,26 @@ struct NamedTheme {
     Theme theme;
 };
 constexpr std::array kThemes = {
-    NamedTheme{"any", Theme::kAny},       NamedTheme{"plain", Theme::kPlain},
-    NamedTheme{"cut", Theme::kCut},       NamedTheme{"rollback", Theme::kRollback},
-    NamedTheme{"rescue", Theme::kRescue}, NamedTheme{"strain", Theme::kStrain}};
+    NamedTheme{"any", Theme::kAny},        NamedTheme{"plain", Theme::kPlain},
+    NamedTheme{"cut", Theme::kCut},        NamedTheme{"rollback", Theme::kRollback},
+    NamedTheme{"rescue", Theme::kRescue},  NamedTheme{"strain", Theme::kStrain},
+    NamedTheme{"fencing", Theme::kFencing}};
 
 // Returns why the workload cannot run here, or nothing.
 std::string cannot_run(const Workload& workload, const CampaignOptions& options,
                        const Programs& programs) {
+    if (workload.has_disk && !programs.are_at_least(kVersionWithSelfTests))
+        return options.programs + " is too old for it";
     if (!workload.has_database || options.only_plan) return {};
     if (!programs.are_at_least(kVersionWithData)) return options.programs + " has no hb-postgresql";
     return lab::ReplicatedPostgresql::cannot_run(lab::Arbiter::kNone);
 }
 
 std::string_view workload_of(const Profile& profile) {
-    return std::ranges::find(kWorkloads, profile.has_database, &Workload::has_database)->name;
+    const auto is_its = [&](const Workload& workload) {
+        return workload.suits(profile) && workload.has_database == profile.has_database;
+    };
+    return std::ranges::find_if(kWorkloads, is_its)->name;
 }
 
 // The plans that the options ask for: each seed with each profile and each workload.
@@ -58,7 +65,9 @@ class Agenda {
         for (const std::string& name : options.first)
             named(kinds(), name, "kind of step");
         for (const Kind& kind : kinds())
-            if (!programs_.are_at_least(kind.since)) left_out_.emplace_back(kind.name);
+            if (!programs_.are_at_least(kind.since) ||
+                (kind.has(kHangsPath) && !options.only_plan && !Storage::can_hang()))
+                left_out_.emplace_back(kind.name);
         for (const Workload& workload : chosen(kWorkloads, options.workloads, "workload")) {
             if (const std::string why = cannot_run(workload, options, programs_); !why.empty()) {
                 if (!options.workloads.empty()) throw std::invalid_argument(why);
@@ -66,10 +75,12 @@ class Agenda {
                 continue;
             }
             for (const Profile& profile : chosen(kProfiles, options.profiles, "profile"))
-                if (!options.profiles.empty() || programs_.are_at_least(kVersionWithData) ||
-                    !(profile.changes_nodes || profile.is_routed))
+                if (workload.suits(profile) &&
+                    (!options.profiles.empty() || programs_.are_at_least(kVersionWithData) ||
+                     !(profile.changes_nodes || profile.is_routed)))
                     profiles_.push_back(profile.with_database(workload.has_database));
         }
+        if (profiles_.empty()) throw std::invalid_argument("no workload suits these profiles");
     }
 
     [[nodiscard]] bool is_done() const { return seed_ > last_; }

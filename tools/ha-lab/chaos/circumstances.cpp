@@ -14,6 +14,11 @@ Circumstances::Circumstances(const Record& record, Time at)
         acts_.push_back(&act);
         effects_ |= act.step.kind->effects;
     }
+    for (const Outage& outage : record.outages) {
+        if (outage.at < round_->span.from || outage.at > at) continue;
+        switched_off_.insert(outage.node);
+        effects_ |= kOfOutage;
+    }
     // The cluster may answer a stall at the end of one round in the next.
     stalled_ = stalled_during(record, {round_->span.from - 2 * kDeadtime, at});
 }
@@ -23,6 +28,7 @@ bool stalled_during(const Record& record, Span span) {
 }
 
 bool Circumstances::has_on(unsigned node, Effects any) const {
+    if ((any & kOfOutage) != 0 && switched_off_.contains(node)) return true;
     return std::ranges::any_of(
         acts_, [&](const Act* act) { return act->step.node == node && act->step.kind->has(any); });
 }

@@ -2,6 +2,7 @@
 // earlier rounds excuse nothing. Pure.
 #pragma once
 
+#include <set>
 #include <vector>
 
 #include "tools/ha-lab/chaos/record.hpp"
@@ -35,9 +36,12 @@ class Circumstances {
     [[nodiscard]] bool machine_stalled() const { return stalled_; }
 
   private:
+    static constexpr Effects kOfOutage = kEndsSuite | kLosesMemory;
+
     const Record& record_;
     const Round* round_;
     std::vector<const Act*> acts_;
+    std::set<unsigned> switched_off_;  // or reset, by the cluster
     Effects effects_ = 0;
     bool stalled_ = false;
 };

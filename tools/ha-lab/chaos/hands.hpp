@@ -27,6 +27,18 @@ struct Hosts {
     [[nodiscard]] bool include(unsigned one) const { return one == node ? itself : others; }
 };
 
+// How the fence device of a node behaves.
+struct Controller {
+    enum class Manner {
+        kHonest,
+        kDead,
+        kSaysOff,     // always, as the controller of another machine would
+        kPlaysAlong,  // it says "off" once it was told so, and switches nothing
+    };
+    Manner manner = Manner::kHonest;
+    int seconds = 0;  // until an order takes effect
+};
+
 class Hands {
   public:
     enum class Wire { kService, kHeartbeat };
@@ -44,12 +56,16 @@ class Hands {
     virtual void boot(unsigned node) = 0;
     // Stops or continues all its processes. A loss of power ends that.
     virtual void freeze(unsigned node, bool frozen) = 0;
+    virtual void pause_watchdog(unsigned node, bool paused) = 0;
+    virtual void set_controller(unsigned node, Controller behaviour) = 0;
     // The suite is stopped in order, and a host with empty disks takes the name and the cables.
     virtual void replace_host(unsigned node) = 0;
 
     // These are for kState, kVolume and kBallots. A disk hangs only as long as its node has power.
     virtual void fill_disk(unsigned node, Parts part, bool full) = 0;
     virtual void hang_disk(unsigned node, Parts part, bool hangs) = 0;
+    // A path to the shared disk hangs after a boot too.
+    virtual void hang_path(unsigned node, bool hangs) = 0;
 
     virtual void back_up(unsigned node, Parts parts, const std::string& backup) = 0;
     // The machine is off. A backup that was never made is empty.
@@ -92,6 +108,7 @@ class Hands {
     // The script of the services (service.hpp) reads such a condition. An empty value ends it.
     virtual void set_condition(unsigned node, const std::string& name,
                                const std::string& value) = 0;
+    virtual void hang_stops(unsigned node, bool hang) = 0;
     // Calls that script behind the suite's back.
     virtual void call_service(unsigned node, const std::string& group, const std::string& verb) = 0;
     // Adds or removes the address of a group behind the suite's back.

@@ -197,7 +197,7 @@ Violations judge_exit_codes(const Record& record) {
     for (const Command& command : record.commands) {
         const std::string what = fmt::format("'hactl {}' on node{}", command.words, command.node);
         if (!command.exit_code) {
-            found.push_back({command.span.from, what + " did not end"});
+            if (!record.second_mount) found.push_back({command.span.from, what + " did not end"});
             continue;
         }
         const std::string why = doubt(record, command, *command.exit_code);

@@ -46,6 +46,7 @@ bool lasted_for_freeze(const Record& record, const Run& first, const Run& second
 // The tables of docs/reference/promises.md, for a group that one node has when a second one begins
 // it. Returns nothing where they say "safe".
 std::string_view limit_of_overlap(const Record& record, const Run& first, const Run& second) {
+    if (record.profile.has_disk()) return limit_of_proof(record, first.node, second.span.from);
     const Circumstances so_far(record, second.span.from);
     if (so_far.has_copy_of(first.group)) return limit::kStrayCopy;
     const bool is_cut = so_far.heartbeats_were_cut();
@@ -95,6 +96,19 @@ bool data_waits_for(const Record& record, const Act& loss, const Circumstances& 
                        {loss.span.from - kClockTick, loss.span.from});
 }
 
+// Fencing and watchdogs also get rid of a host that is half alive.
+Effects losses_in(const Profile& profile) {
+    return kIsTakenOver | (profile.has_disk() ? kFreezes | kAbandonsGroups | kHangsPath : 0);
+}
+
+// A host that its watchdog has reset boots at once, and may start the group itself.
+bool runs_after_reset(const Record& record, const Group& group, Span span) {
+    return record.profile.has_watchdogs && std::ranges::any_of(record.runs, [&](const Run& run) {
+               return !run.is_address && run.group == group.name && run.span.from > span.from &&
+                      run.span.from <= span.until;
+           });
+}
+
 }  // namespace
 
 Violations judge_two_runs(const Record& record) {
@@ -123,10 +137,11 @@ Violations judge_two_runs(const Record& record) {
 
 Violations judge_takeovers(const Record& record) {
     Violations found;
-    const Time limit = takeover_limit(record.profile);
     for (const Act& act : record.acts) {
+        const bool is_path = act.step.kind->has(kHangsPath);
+        const Time limit = takeover_limit(record.profile) + (is_path ? kSickTimeout : 0s);
         const Time due = act.span.from + limit;
-        if (!act.step.kind->has(kIsTakenOver) || act.span.until < due) continue;
+        if (!act.step.kind->has(losses_in(record.profile)) || act.span.until < due) continue;
         const Circumstances so_far(record, due);
         if (so_far.acts().size() > 1 || so_far.machine_stalled()) continue;
         const bool waits = data_waits_for(record, act, so_far);
@@ -147,7 +162,8 @@ Violations judge_takeovers(const Record& record) {
                 (look.next_hop == 0U || look.next_hop == act.step.node))
                 found.push_back({look.span.from, "the router does not use the new owner's route"});
         for (const Group& group : kGroups) {
-            bool runs = false;
+            if (is_path && group.name != kDataGroup) continue;
+            bool runs = !is_path && runs_after_reset(record, group, {act.span.from, due});
             for (unsigned node = 1; node <= record.profile.nodes; ++node)
                 runs |= node != act.step.node && had_service(record, group.name, node, {due, due});
             if (runs || (waits && group.name == kDataGroup)) continue;

@@ -14,10 +14,11 @@ namespace {
 // machine.
 constexpr Time kLongestLag = 3 * kDeadtime;
 
-// The manual says that a whole cluster may have these: the first two as long as it has no witness,
-// the others for minutes after a repair.
+// The manual says that a whole cluster may have these: the first three as long as no witness
+// counts, the others for minutes after a repair.
 bool is_advice(const Look& look, const std::string& problem) {
     if (problem == "data-no-failover") return look.configured == 2 && !look.witness_counts;
+    if (problem == "no-proof") return !look.witness_counts;
     return problem == "may-run-twice" || problem == "link-flaps" || problem == "link-loses" ||
            problem == "witness-aside";
 }
@@ -181,7 +182,7 @@ std::vector<std::string> what_is_amiss(const Scene& scene) {
     }
     for (const Group& group : kGroups)
         look_at_group(scene, group, amiss);
-    if (scene.writes_wait) amiss.emplace_back("the clients get no commit through");
+    if (scene.writes_wait) amiss.emplace_back("the clients get no write through");
     if (!scene.keys_agree) amiss.emplace_back("the nodes have different keys");
     for (const unsigned node : scene.without_last_edit)
         amiss.push_back(fmt::format("haresources of node{} lacks the last edit", node));

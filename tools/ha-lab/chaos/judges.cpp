@@ -22,11 +22,15 @@ Violations all_findings(const Record& record) {
         Judge{"no way out", judge_way_out},      Judge{"crash", judge_crashes},
         Judge{"growth", judge_growth},           Judge{"lost commit", judge_commits},
         Judge{"two primaries", judge_primaries}, Judge{"bare mount point", judge_mount_points},
-        Judge{"witness aside", judge_witness}};
+        Judge{"witness aside", judge_witness},   Judge{"two writers", judge_writers},
+        Judge{"lost write", judge_writes},       Judge{"both off", judge_races},
+        Judge{"wrong victim", judge_outages}};
     Violations all;
     for (const Judge& one : kJudges)
         for (const Violation& found : one.look_at(record))
-            all.push_back({found.at, found.text, one.name, found.limit});
+            // A history that has ended with a second mount has had no repairs.
+            if (!record.second_mount || found.at <= record.second_mount->at)
+                all.push_back({found.at, found.text, one.name, found.limit});
     std::ranges::stable_sort(all, {}, &Violation::at);
     return all;
 }

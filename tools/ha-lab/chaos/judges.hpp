@@ -79,6 +79,17 @@ struct Tally {
 // With nothing else amiss, DROP TABLE gets through while data volumes are full, and writes follow.
 [[nodiscard]] Violations judge_way_out(const Record& record);
 
+// Two nodes never have the shared disk mounted at once.
+[[nodiscard]] Violations judge_writers(const Record& record);
+// Each acknowledged write is on the shared disk.
+[[nodiscard]] Violations judge_writes(const Record& record);
+// Two hosts never switch each other off.
+[[nodiscard]] Violations judge_races(const Record& record);
+// No host is switched off or reset without a cause, and no serving one by a newcomer.
+[[nodiscard]] Violations judge_outages(const Record& record);
+// The limit by which fencing or a watchdog may have failed to prove that the owner is off, if any.
+[[nodiscard]] std::string_view limit_of_proof(const Record& record, unsigned owner, Time at);
+
 // The node has answered, and names no problem but those that a whole cluster may have.
 [[nodiscard]] bool says_all_well(const Look& look);
 // In what the scene differs from a whole cluster at rest; empty: in nothing.

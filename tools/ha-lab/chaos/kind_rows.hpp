@@ -1,4 +1,4 @@
-// What the two files with the rows of the table of kinds share.
+// What the files with the rows of the table of kinds share.
 #pragma once
 
 #include <vector>
@@ -23,5 +23,6 @@ inline const std::vector<Remedy> kCleanUp = {{"no-takeover", kCleanup}, {"group-
 
 // What is done to the database itself, and not to its host.
 [[nodiscard]] std::vector<Kind> database_kinds();
+[[nodiscard]] std::vector<Kind> fencing_kinds();
 
 }  // namespace hb::chaos

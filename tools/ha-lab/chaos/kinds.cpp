@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "tools/ha-lab/chaos/kind_rows.hpp"
 
@@ -118,7 +119,7 @@ const std::vector<Kind> kKinds = {
      .effects = kMovesAny | kCutsHeartbeats | kIsProblem,
      .length = Length::kAny,
      .occupies = "the firewall of {node}",
-     .choices = {"inbound", "outbound", "all"},
+     .choices = {"inbound", "outbound", kBothWays},
      .told = "the firewall of {node} drops {choice} heartbeats",
      .begin =
          [](Hands& h, const Step& s) {
@@ -157,13 +158,15 @@ const std::vector<Kind> kKinds = {
      .repair = boot},
     {.name = "pause",
      .weight = 4,
-     .effects = kMovesAny | kFreezes | kCutsHeartbeats | kHidesAddress | kIsTakenOver | kIsProblem,
+     .effects = kMovesAny | kFreezes | kPausesWatchdog | kCutsHeartbeats | kHidesAddress |
+                kIsTakenOver | kIsProblem,
      .length = Length::kAny,
      .occupies = "the cables of {node}",
      .told = "{node} is paused like a virtual machine",
      .begin =
          [](Hands& h, const Step& s) {
              h.freeze(s.node, true);
+             h.pause_watchdog(s.node, true);
              h.pull(s.node, Wire::kHeartbeat, true);
              h.pull(s.node, Wire::kService, true);
          },
@@ -173,6 +176,7 @@ const std::vector<Kind> kKinds = {
              h.plug(s.node, Wire::kService);
              h.plug(s.node, Wire::kHeartbeat);
              h.freeze(s.node, false);
+             h.pause_watchdog(s.node, false);
          }},
     // It occupies the same as a pause, whose repair would end it.
     {.name = "freeze",
@@ -699,6 +703,7 @@ const std::vector<Kind>& kinds() {
     static const std::vector<Kind> all = [] {
         std::vector<Kind> rows = database_kinds();
         rows.insert(rows.begin(), kKinds.begin(), kKinds.end());
+        std::ranges::copy(fencing_kinds(), std::back_inserter(rows));
         return rows;
     }();
     return all;

@@ -61,6 +61,15 @@ inline constexpr Effects kOutgrowsVolume = 1ULL << 36;
 inline constexpr Effects kIsStrain = kSlowsData | kOutgrowsVolume;
 inline constexpr Effects kNeedsBlackout = 1ULL << 37;  // it shows when all nodes have lost power
 inline constexpr Effects kOnlyFollows = 1ULL << 38;    // it is brought, and never drawn
+inline constexpr Effects kHarmsDevice = 1ULL << 39;    // the fence device of the step's node
+inline constexpr Effects kSlowsDevice = 1ULL << 40;
+inline constexpr Effects kAlwaysLies = 1ULL << 41;  // so the regular check can find it out
+inline constexpr Effects kPausesWatchdog = 1ULL << 42;
+inline constexpr Effects kHangsStop = 1ULL << 43;
+inline constexpr Effects kHangsPath = 1ULL << 44;  // to the shared disk
+// The judges do not know what fencing and watchdogs make of these steps.
+inline constexpr Effects kNotWithSharedDisk =
+    kTouchesDisk | kIsRescue | kChangesFiles | kKillsOwnDaemons | kStartsCopy | kHarmsDisk;
 
 // The choices of a step that restores: the backup from before the first round, or before its own.
 inline constexpr std::string_view kFirstBackup = "first";
@@ -68,6 +77,8 @@ inline constexpr std::string_view kLatestBackup = "latest";
 
 // The choice of a step that pulls a cable so that the interface notices.
 inline constexpr std::string_view kCarrierLost = "lost";
+// That of a firewall that drops the heartbeats of both directions.
+inline constexpr std::string_view kBothWays = "all";
 
 // What the exit code 0 of a command says.
 enum class Claim {
@@ -160,6 +171,7 @@ struct Kind {
     std::string_view taken_back_by;
 
     [[nodiscard]] bool suits(const Profile& profile) const {
+        if (profile.has_disk() && has(kNotWithSharedDisk)) return false;
         return fits == nullptr || fits(profile);
     }
     [[nodiscard]] bool has(Effects any) const { return (effects & any) != 0; }

@@ -17,5 +17,8 @@ inline constexpr std::string_view kLastCopy = "commits: last copy erased or give
 inline constexpr std::string_view kUnsaved = "commits: rewound after a rollback";
 inline constexpr std::string_view kPairWaits = "writes wait: pair without a witness";
 inline constexpr std::string_view kFullVolume = "writes fail: full volume of the primary";
+inline constexpr std::string_view kHiddenLie = "two owners: lie that nothing could reveal";
+inline constexpr std::string_view kPausedWatchdog = "two owners: paused guest and watchdog";
+inline constexpr std::string_view kSilentRival = "both off: slow device and silent rival";
 
 }  // namespace hb::chaos::limit

@@ -29,6 +29,10 @@ class RoundPlanner {
         : profile_(profile), prng_(seed), theme_(theme == Theme::kAny ? draw_theme(seed) : theme) {
         const std::uint64_t lot = prng_.below(100);
         style_ = lot < 12 ? Style::kSingle : lot < 28 ? Style::kGentle : Style::kMixed;
+        if (profile.has_disk() && theme == Theme::kAny && theme_ != Theme::kCut)
+            theme_ = prng_.chance(850) ? Theme::kFencing : Theme::kPlain;
+        if (theme_ != Theme::kCut && (theme_ == Theme::kFencing) != profile.has_disk())
+            theme_ = Theme::kPlain;
         if (theme_ == Theme::kRescue && profile.changes_nodes) theme_ = Theme::kPlain;
         if (theme_ == Theme::kStrain && (profile.changes_nodes || !profile.has_database))
             theme_ = Theme::kPlain;
@@ -62,8 +66,7 @@ class RoundPlanner {
         }
         Step step = make_step(kind, 0s);
         step.aim = kind.aim;
-        if (kind.has(kIsTakenOver)) step.lasts = takeover_limit(profile_) + 500ms;
-        if (kind.has(kHarmsDisk)) step.lasts = kSickTimeout + takeover_limit(profile_) + 500ms;
+        if (kind.has(kIsTakenOver | kHarmsDisk | kHangsPath)) step.lasts = until_judged(kind);
         if (!kind.undo.empty()) step.lasts = draw_length(Length::kLong);
         if (kind.has(kTouchesDisk)) spare_guest(step);
         add_with_followers(step);
@@ -72,7 +75,8 @@ class RoundPlanner {
 
     std::vector<Step> plan() {
         if (style_ == Style::kSingle)
-            return plan_alone(draw_kind(prng_.chance(600) ? kIsTakenOver : kHarmsDisk));
+            return plan_alone(
+                draw_kind(prng_.chance(600) || profile_.has_disk() ? kIsTakenOver : kHarmsDisk));
         if (theme_ == Theme::kRescue) {
             const Kind& kind = draw_kind(0, kIsRescue);
             add_rescue(kind, prng_.between(1, 3));
@@ -84,12 +88,18 @@ class RoundPlanner {
         }
         if (theme_ == Theme::kCut) add_cut_and_fault();
         if (theme_ == Theme::kRollback) add_rollback();
+        if (theme_ == Theme::kFencing) add_fencing();
         if (theme_ == Theme::kPlain) add_at_random(prng_.between(3, 6));
         std::ranges::stable_sort(steps_, {}, &Step::at);
         return steps_;
     }
 
   private:
+    [[nodiscard]] Time until_judged(const Kind& kind) const {
+        return (kind.has(kHarmsDisk | kHangsPath) ? kSickTimeout : 0s) + takeover_limit(profile_) +
+               500ms;
+    }
+
     void add_at_random(std::int64_t count, Time at = 0s) {
         for (auto left = count; left > 0; --left) {
             const Step step = make_step(draw_kind(), at);
@@ -170,6 +180,67 @@ class RoundPlanner {
         steps_.front().lasts = repaired + kDeadtime - fails;
     }
 
+    // Behind a firewall both nodes live and reach the fence devices, so they race.
+    Step make_firewall() {
+        Step step = make_step(draw_kind(kCutsHeartbeats, 0, kHidesAddress | kFreezes), 0s);
+        if (prng_.chance(700)) step.choice = kBothWays;
+        return step;
+    }
+
+    // The peer has fenced the host by the time that it boots, and so leaves it alone.
+    void add_boot_behind_firewall() {
+        Step firewall = make_firewall();
+        const Time boots = between(3 * kDeadtime, 5 * kDeadtime);
+        firewall.choice = kBothWays;
+        firewall.lasts = boots + (prng_.chance(500) ? kWaitForBoot : 0s) + 6 * kDeadtime;
+        add(firewall);
+        add_outage(firewall.node, 10ms, boots);
+    }
+
+    void add_cause_of_fencing() {
+        const std::uint64_t lot = prng_.below(100);
+        if (lot < 12) return add_boot_behind_firewall();
+        const Effects subject = lot < 24   ? kHangsPath
+                                : lot < 38 ? kHangsStop
+                                : lot < 58 ? kFreezes | kAbandonsGroups | kLosesMemory
+                                           : 0;
+        // A witness hears both nodes through such a firewall, and then votes for neither.
+        const bool races = lot >= (profile_.witness ? 95U : 75U);
+        Step step = races ? make_firewall()
+                          : make_step(draw_kind(subject == 0 ? kCutsHeartbeats : 0, subject), 0s);
+        const Time whole = until_judged(*step.kind);
+        step.lasts = prng_.chance(700) ? whole : between(kDeadtime, whole);
+        if (!step.kind->has(kHangsStop) || prng_.chance(500)) return add_with_followers(step);
+        // The node has to let go of its groups, and cannot.
+        add(step);
+        step.kind = &draw_kind(kCutsHeartbeats, 0, kFreezes);
+        step.choice = make_step(*step.kind, 0s).choice;
+        step.at = 100ms;
+        add(step);
+    }
+
+    // What could give the proof fails first. The regular check has time to notice that, or has not.
+    void add_fencing() {
+        if (prng_.chance(500)) focus_ = kGroups.front().preferred;
+        add_cause_of_fencing();
+        const Step cause = steps_.front();
+        if (prng_.chance(400)) add_at_random(prng_.between(1, 2), between(0s, kLastBeginning));
+        if (!prng_.chance(profile_.has_devices ? 650 : 250)) return;
+        const Kind& kind = profile_.has_devices ? draw_kind(0, kHarmsDevice)
+                                                : draw_kind(kLosesWitness, 0, kMovesAny);
+        const bool waits = kind.has(kAlwaysLies | kLosesWitness) && prng_.chance(600);
+        const Time lead = waits ? kFenceCheck + 2 * kDeadtime : between(10ms, kDeadtime);
+        for (Step& step : steps_)
+            step.at += lead;
+        Step fault = make_step(kind, 0s);
+        fault.lasts = lead + cause.lasts;
+        fault.node = cause.node;
+        fault.other = cause.other;
+        add(fault);
+        std::swap(fault.node, fault.other);
+        if (prng_.chance(650)) add(fault);
+    }
+
     // The guest's disks are wiped when it leaves, and older files name other nodes.
     void spare_guest(Step& step) const {
         if (!profile_.changes_nodes) return;
@@ -244,13 +315,14 @@ class RoundPlanner {
     // Each kind draws as many lots as its weight, by its name, and the highest lot wins. So a new
     // row of the table changes only the rounds in which it wins, and most seeds keep their meaning.
     // The kinds around which a theme is built are drawn only as its `subject`.
-    const Kind& draw_kind(Effects needed = 0, Effects subject = 0) {
+    const Kind& draw_kind(Effects needed = 0, Effects subject = 0, Effects unwanted = 0) {
         const std::uint64_t salt = prng_.next();
         const Kind* winner = &kinds().front();
         std::uint64_t highest = 0;
         for (const Kind& kind : kinds()) {
-            if (!allows(kind) || (kind.effects & needed) != needed) continue;
-            if (subject == 0 ? kind.has(kTouchesDisk | kIsRescue | kIsStrain) : !kind.has(subject))
+            if (!allows(kind) || kind.has(unwanted) || (kind.effects & needed) != needed) continue;
+            if (subject == 0 ? kind.has(kTouchesDisk | kIsRescue | kIsStrain | kHarmsDevice)
+                             : !kind.has(subject))
                 continue;
             std::uint64_t seed = salt;
             for (const char letter : kind.name)
@@ -352,6 +424,7 @@ class RoundPlanner {
 Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds, Theme theme) {
     std::uint64_t salt = std::uint64_t{profile.nodes} * 2 + (profile.witness ? 1 : 0);
     if (profile.has_database) salt += profile.changes_nodes || profile.is_routed ? 32U : 16U;
+    if (profile.has_disk()) salt += profile.has_devices ? 8U : 48U;
     sim::Prng prng(seed * 64 + salt);
     Plan plan{.profile = profile,
               .seed = seed,

@@ -21,6 +21,7 @@ enum class Theme {
     kRollback,  // a disk goes back or is missing, most often while the other nodes are away too
     kRescue,    // the admin gives a host up, replaces it, or restores the database, among faults
     kStrain,    // the database is large or full, alone or among faults
+    kFencing,   // a node has to be switched off or reset, often while a fence device is faulty
 };
 
 struct Plan {

@@ -65,7 +65,7 @@ class Player {
             for (const std::vector<Step>& steps : plan_.rounds)
                 back_up(steps, kFirstBackup);
             for (std::vector<Step> steps : plan_.rounds) {
-                if (!history_.violations.empty()) break;
+                if (!history_.violations.empty() || record_.second_mount) break;
                 for (Step& step : steps)
                     take_aim(step, record_.rounds.back().last);
                 play_round(steps);
@@ -110,6 +110,7 @@ class Player {
         std::map<const Step*, std::size_t> places;
         for (const Cue& cue : cues) {
             wait_until(cue.at, true);
+            if (record_.second_mount) return;
             const Step& step = *cue.step;
             if (cue.is_repair) {
                 record_.acts[places.at(&step)].span.until = clock_.now();
@@ -159,8 +160,13 @@ class Player {
         }
     }
 
-    // A round with a database is not at rest before its commits have been counted.
+    // A round with data is not at rest before its writes have been counted.
     bool audit(Round& round) {
+        if (stage_.storage() != nullptr) {
+            round.writes = stage_.storage()->audit();
+            round.last.writes_wait = !round.writes;
+            return round.writes.has_value();
+        }
         if (stage_.database() == nullptr) return true;
         round.audit = stage_.database()->audit(round.last.looks.front());
         round.last.writes_wait = !round.audit;
@@ -179,7 +185,9 @@ class Player {
             for (const Death& death : stage_.supervise())
                 record_.deaths.push_back(death);
             const Time now = clock_.now();
-            if (now >= then) return;
+            if (stage_.storage() != nullptr)
+                record_.second_mount = stage_.storage()->second_mount();
+            if (now >= then || record_.second_mount) return;
             // A look takes time, and must not delay a step that is due.
             if (looks && now >= next_look_ && then - now > 4 * kTick) {
                 next_look_ = now + between_looks_;
@@ -206,12 +214,14 @@ class Player {
         Time files_due = kWaitForCopies;
         for (unsigned calm = 0;;) {
             wait_until(clock_.now() + between_looks_, false);
+            if (record_.second_mount) return;
+            stage_.switch_on();
             Scene& scene = round.last = observer_.scene();
             scene.unfinished = admin_.unfinished();
             scene.witness_is_due =
                 plan_.profile.witness && !witness_was_lost_ && stalls_.stalls().empty();
             record_.looks.insert(record_.looks.end(), scene.looks.begin(), scene.looks.end());
-            calm = what_is_amiss(scene).empty() ? calm + 1 : 0;
+            calm = what_is_amiss(scene).empty() && !stage_.awaits_outage() ? calm + 1 : 0;
             for (unsigned node = 1; node <= plan_.profile.nodes; ++node)
                 for (const Sighting& seen : note_processes(node))
                     keep_least(round.at_rest, seen);
@@ -239,12 +249,14 @@ class Player {
 
     void finish_round() {
         wait_for_rest(record_.rounds.back());
-        dismiss_outsider(record_.rounds.back().last);
+        if (!record_.second_mount) dismiss_outsider(record_.rounds.back().last);
         record_.rounds.back().span.until = clock_.now();
         record_.runs = observer_.runs();
         record_.commands = admin_.commands();
         record_.stalls = stalls_.stalls();
         record_.erasures = stage_.erasures();
+        record_.outages = stage_.outages();
+        record_.lies = stage_.lies();
         if (const Database* const database = stage_.database()) {
             record_.commits = database->commits();
             record_.works = database->works();
@@ -281,7 +293,8 @@ class Player {
     Stage stage_;
     Observer observer_{stage_, clock_};
     Admin admin_{stage_, observer_, clock_};
-    const Time between_looks_ = plan_.profile.has_database ? 1000ms : 500ms;
+    const Time between_looks_ =
+        plan_.profile.has_database || plan_.profile.has_disk() ? 1000ms : 500ms;
     Time next_look_{};
     unsigned turns_ = 0;
     bool witness_was_lost_ = false;

@@ -16,6 +16,7 @@ inline constexpr Time kNever = std::chrono::hours(1'000'000);
 // The first versions of the suite that have some of the things that a history uses.
 inline constexpr std::string_view kVersionWithData = "0.2.0";
 inline constexpr std::string_view kVersionWithSelfTests = "0.3.0";
+inline constexpr std::string_view kVersionWithPairWatchdog = "0.4.0";
 
 struct Profile {
     std::string_view name;
@@ -24,7 +25,11 @@ struct Profile {
     bool changes_nodes = false;  // the guest is removed in one round, and added in the next
     bool is_routed = false;      // BIRD announces the address
     bool has_database = false;   // the workload: kDataGroup begins with a replicated PostgreSQL
+    bool has_devices = false;    // for fencing
+    bool has_watchdogs = false;  // and they count as evidence
 
+    // The workload: kDataGroup mounts a shared disk, which needs one of these two proofs.
+    [[nodiscard]] constexpr bool has_disk() const { return has_devices || has_watchdogs; }
     [[nodiscard]] constexpr Profile with_database(bool has = true) const {
         Profile profile = *this;
         profile.has_database = has;
@@ -32,17 +37,29 @@ struct Profile {
     }
 };
 
-// Each profile is played with each of these.
+// Each profile is played with each of these that suits it.
 struct Workload {
     std::string_view name;
     bool has_database = false;
+    bool has_disk = false;
+
+    [[nodiscard]] constexpr bool suits(const Profile& profile) const {
+        return has_disk == profile.has_disk();
+    }
 };
-inline constexpr std::array kWorkloads = {Workload{"services"}, Workload{"postgresql", true}};
+inline constexpr std::array kWorkloads = {Workload{"services"}, Workload{"postgresql", true},
+                                          Workload{.name = "shared-disk", .has_disk = true}};
 
 inline constexpr std::array kProfiles = {
-    Profile{"pair", 2, false}, Profile{"witness", 2, true}, Profile{"three", 3, false},
+    Profile{"pair", 2, false},
+    Profile{"witness", 2, true},
+    Profile{"three", 3, false},
     Profile{.name = "nodes", .nodes = 3, .changes_nodes = true},
-    Profile{.name = "routed", .witness = true, .is_routed = true}};
+    Profile{.name = "routed", .witness = true, .is_routed = true},
+    Profile{.name = "fenced", .has_devices = true},
+    Profile{.name = "watchdog", .witness = true, .has_watchdogs = true},
+    Profile{
+        .name = "fenced-watchdog", .witness = true, .has_devices = true, .has_watchdogs = true}};
 inline constexpr unsigned kGuest = 3;
 
 // Each group has a service. The manual promises less for a group that has no address.
@@ -75,10 +92,21 @@ inline constexpr Time kStrainTime = kDataTimeout + 12s;
 inline constexpr Time kLongestPause = 10s;
 // The longest stop for which docs/reference/promises.md says "never" of a node that is cut off.
 inline constexpr Time kLongestSafeStop = kDeadtime / 4 + kHandover;
+inline constexpr Time kFenceDelay = 2s;
+inline constexpr Time kFenceTimeout = 6s;
+inline constexpr Time kFenceCheck = 10s;
+// With a shared disk, a stop of a service has this time.
+inline constexpr Time kStopTimeout = 6s;
+// These three follow from the others, by docs/reference/fence-devices.md. The wait for a watchdog
+// is longer than that for a rival's attempt at fencing.
+inline constexpr Time kWatchdogTimeout = kDeadtime + 1s;
+inline constexpr Time kWaitForProof = kDeadtime + kHandover + 5s + 2 * kWatchdogTimeout + 1s;
+inline constexpr Time kWaitForBoot = 10 * 2 * kDeadtime;
 // The groups of a lost node run elsewhere after this time. Half of it is for a busy machine. A
 // database has to be promoted besides, and to be found by its clients.
 [[nodiscard]] constexpr Time takeover_limit(const Profile& profile) {
-    return 2 * (kDeadtime + kLongestSafeStop) + (profile.has_database ? 6s : 0s);
+    return 2 * (kDeadtime + kLongestSafeStop) + (profile.has_database ? 6s : 0s) +
+           (profile.has_disk() ? kWaitForProof : 0s);
 }
 
 }  // namespace hb::chaos

@@ -74,6 +74,32 @@ struct Audit {
     Numbers kept;  // in the newer data that restores have put aside
 };
 
+// A host lost its power by the order of a node, or was reset by its watchdog.
+struct Outage {
+    unsigned node = 0;
+    unsigned by = 0;  // 0: the watchdog
+    Time asked{};
+    Time at{};
+};
+
+// A fence device said "off" of a host that had power.
+struct Lie {
+    unsigned node = 0;
+    Time at{};
+};
+
+// Another node mounted the shared disk while the owner had it. The history ends with that.
+struct SecondMount {
+    unsigned owner = 0;
+    Time at{};
+};
+
+// The writes to the shared disk when a round has come to rest.
+struct Writes {
+    std::set<std::string> acknowledged;
+    std::set<std::string> found;
+};
+
 struct Command {
     Step step;             // the one that it belongs to
     bool is_undo = false;  // or a remedy: it claims nothing
@@ -128,7 +154,7 @@ struct Scene {
     bool witness_is_due = false;  // there is one, and it was never lost
     std::set<unsigned> without_last_edit;
     std::vector<std::string> unfinished;  // commands that the admin has not got through
-    bool writes_wait = false;  // there is a database, and its clients get no commit through
+    bool writes_wait = false;  // no write gets through to the database or to the shared disk
     std::set<unsigned> with_other_site;  // their files of kFilesGroup are not as last edited
 };
 
@@ -158,6 +184,7 @@ struct Round {
     std::vector<Sighting> at_rest;  // each with the least figures that were seen at its end
     std::optional<Audit> audit;
     Time backed_up{};  // its latest backups have all that was acknowledged by then
+    std::optional<Writes> writes = {};
 };
 
 struct Record {
@@ -175,6 +202,9 @@ struct Record {
     std::vector<Erasure> erasures;
     std::vector<Work> works;
     std::vector<Span> drops;  // of the large table, from the first try until the acknowledgement
+    std::vector<Outage> outages;
+    std::vector<Lie> lies;
+    std::optional<SecondMount> second_mount;
 };
 
 }  // namespace hb::chaos

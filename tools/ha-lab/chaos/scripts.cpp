@@ -7,6 +7,8 @@ using Steps = std::vector<Step>;
 
 constexpr Profile kWitnessed = kProfiles[1];
 constexpr Profile kThreeNodes = kProfiles[2];
+constexpr Profile kWithDevices = kProfiles[5];
+constexpr Profile kWithWatchdogs = kProfiles[6];
 
 Step scripted(std::string_view kind, unsigned node, Time from, Time until,
               std::string_view choice = {}) {
@@ -72,6 +74,25 @@ Plan strain(std::string_view kind, std::string_view choice, Steps then) {
     return plan_of(kWitnessed.with_database(), {then});
 }
 
+// The nodes lose each other behind a firewall, some time after both devices have become faulty.
+Plan faulty_devices(std::string_view kind, std::string_view choice, Time cut) {
+    return plan_of(kWithDevices, {{scripted(kind, 1, 0s, cut + 25s, choice),
+                                   scripted(kind, 2, 0s, cut + 25s, choice),
+                                   scripted("firewall", 2, cut, cut + 25s, kBothWays)}});
+}
+
+// The standby waits longer than a peer may take to boot, and has to leave the owner alone.
+Plan boot_behind_firewall() {
+    return plan_of(kWithDevices, {{scripted("power-off", 2, 0s, 8s),
+                                   scripted("firewall", 2, 1s, 20s + kWaitForBoot, kBothWays)}});
+}
+
+// The owner is cut off and cannot stop, so only its reset frees the disk.
+Plan hanging_stop() {
+    return plan_of(kWithWatchdogs, {{scripted("stop-hangs", 1, 0s, 25s),
+                                     scripted("all-cables", 1, 1s, 25s, "kept")}});
+}
+
 }  // namespace
 
 const std::vector<Script>& scripts() {
@@ -90,7 +111,13 @@ const std::vector<Script>& scripts() {
         {"killed-backend", "942283ed", "long pause",
          strain("slow-crash", {}, {scripted("kill-backend", 1, 2s, 2s)})},
         {"full-volumes", "942283ed", "no way out",
-         strain("table-fills-volume", "all nodes", {scripted("drop-table", 1, 5s, 5s)})}};
+         strain("table-fills-volume", "all nodes", {scripted("drop-table", 1, 5s, 5s)})},
+        {"slow-devices", "942283ed", "both off", faulty_devices("device-slow", "4", 1s)},
+        {"false-devices", "942283ed", "two writers", faulty_devices("device-says-off", {}, 14s)},
+        {"pretending-devices", "942283ed", "two writers",
+         faulty_devices("device-plays-along", {}, 1s)},
+        {"boot-behind-firewall", "942283ed", "wrong victim", boot_behind_firewall()},
+        {"hanging-stop", "942283ed", "two writers", hanging_stop()}};
     return all;
 }
 

@@ -29,6 +29,7 @@ runs() {
     [ "$last" = started ] || [ "$last" = stopping ]
 }
 pause() { [ ! -s "$1" ] || { read -r seconds <"$1"; sleep "${seconds:-0}"; }; }
+hang() { while [ -s stop-hangs ]; do sleep 0.5; done; }
 case $2 in
     start)
         [ ! -s start-fails ] || exit 1
@@ -36,7 +37,7 @@ case $2 in
         pause slow-start
         if [ -s dies-after-start ]; then { sleep 0.4; ! runs || note lost; } >/dev/null 2>&1 & fi
         ;;
-    stop) ! runs || { note stopping; pause slow-stop; note stopped; } ;;
+    stop) ! runs || { note stopping; pause slow-stop; hang; note stopped; } ;;
     status) if runs; then echo running; else echo stopped; exit 3; fi ;;
     die) runs && note lost ;;
     stray) ! runs && note started ;;

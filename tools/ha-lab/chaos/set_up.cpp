@@ -5,8 +5,11 @@
 #include <map>
 #include <sstream>
 
+#include "tools/ha-lab/chaos/controllers.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
+#include "tools/ha-lab/chaos/storage.hpp"
 #include "tools/ha-lab/lab/replicated_postgresql.hpp"
+#include "tools/ha-lab/lab/watchdog_stand_in.hpp"
 
 namespace hb::chaos {
 namespace {
@@ -49,6 +52,15 @@ std::map<std::string, std::string> changed_settings(const Plan& plan, const Prog
         settings["sick_timeout"] = text(kSickTimeout);
         settings["failback_delay"] = text(kFailbackDelay);
     }
+    if (plan.profile.has_devices) {
+        settings["fence_delay"] = text(kFenceDelay);
+        settings["fence_timeout"] = text(kFenceTimeout);
+        settings["fence_check"] = text(kFenceCheck);
+    }
+    if (plan.profile.has_watchdogs) {
+        settings["watchdog"] = lab::WatchdogStandIn::kPath;
+        if (programs.are_at_least(kVersionWithPairWatchdog)) settings["watchdog_evidence"] = "on";
+    }
     return settings;
 }
 
@@ -67,6 +79,9 @@ std::string edited_ha_cf(lab::Cluster& cluster, const Plan& plan, const Programs
     if (plan.profile.has_database && programs.are_at_least(kVersionWithSelfTests))
         for (const char* action : {"start", "stop"})
             text += fmt::format("agent_timeout {} {}ms Replicated\n", action, kDataTimeout.count());
+    if (plan.profile.has_devices) text += Controllers::line_for(1) + Controllers::line_for(2);
+    if (plan.profile.has_disk())
+        text += fmt::format("agent_timeout stop {}ms service\n", kStopTimeout.count());
     if (programs.are_at_least(kVersionWithSelfTests))
         text += fmt::format("files {} {} test='test ! -e {}' reload=true\n", kFilesGroup,
                             kSiteDirectory, kSiteMistake);
@@ -79,6 +94,8 @@ std::string edited_groups(std::string text, const Profile& profile) {
         text.replace(at, text.find_first_of(" \n", at) - at,
                      fmt::format("RoutedAddress::{}", address_of(kFirstGroup, profile)));
     }
+    if (profile.has_disk())
+        text.insert(text.rfind("service::"), fmt::format("{} ", Storage::kResources));
     return text + fmt::format("node{0} {1} = service::{1}\n", kGroups.back().preferred,
                               kGroups.back().name);
 }

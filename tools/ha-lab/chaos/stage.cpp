@@ -31,6 +31,14 @@ constexpr const char* kSystemctl = R"(#!/bin/sh
 while [ -e /run/restart-wanted ]; do sleep 0.2; done
 )";
 
+// The lab goes by this when it starts a suite. set_up() writes the real files.
+lab::ClusterConfig outline_of(const Profile& profile) {
+    lab::ClusterConfig config{.nodes = profile.nodes};
+    if (profile.has_watchdogs)
+        config.more = {fmt::format("watchdog {}", lab::WatchdogStandIn::kPath)};
+    return config;
+}
+
 }  // namespace
 
 std::string diary_path(std::string_view group) {
@@ -42,7 +50,7 @@ Stage::Stage(const Plan& plan, const Clock& clock, const Programs& programs)
       profile_(plan.profile),
       lab_({.nodes = plan.profile.nodes, .programs = programs.directory()}),
       disks_(lab_, plan.profile),
-      cluster_(lab_, {.nodes = plan.profile.nodes}) {
+      cluster_(lab_, outline_of(plan.profile)) {
     if (plan.profile.witness) {
         witness_ = std::make_unique<lab::WitnessHost>(lab_);
         // Its state moves to a drive, which can be full.
@@ -52,15 +60,26 @@ Stage::Stage(const Plan& plan, const Clock& clock, const Programs& programs)
         witness_->start();
     }
     cluster_.write_script(kScriptPath, std::string(kServiceScript));
+    if (profile_.has_disk()) storage_ = std::make_unique<Storage>(cluster_, clock_);
+    if (profile_.has_devices) controllers_ = std::make_unique<Controllers>(cluster_, clock_);
     for (unsigned n = 1; n <= lab_.size(); ++n) {
         hosts_[n] = {};
-        disks_.mount(node(n), kState, kStatePath);
+        equip(n);
         node(n).write_file(kSitePage, last_page_);
         for (const Group& group : kGroups)
             node(n).write_file(diary_path(group.name), "");
     }
     if (plan.profile.has_database)
         database_ = std::make_unique<Database>(cluster_, disks_, clock_, address(kGroups.front()));
+}
+
+// A host needs this after each boot.
+void Stage::equip(unsigned n) {
+    disks_.mount(node(n), kState, kStatePath);
+    if (storage_) storage_->connect(n);
+    if (hosts_.at(n).path_hangs) storage_->hang(n, true);
+    if (profile_.has_watchdogs)
+        hosts_.at(n).watchdog = std::make_unique<lab::WatchdogStandIn>(lab_, n, kWatchdogTimeout);
 }
 
 void Stage::start_routing() {
@@ -115,11 +134,13 @@ void Stage::start(unsigned n) {
     node(n).remove_file(kRestartWish);
     host.is_started = true;
     host.is_stopping = false;
+    host.may_fail_to_stop = host.stops_hang;
     ++host.starts;
 }
 
 std::vector<Death> Stage::supervise() {
     disks_.keep_full();
+    cut_power();
     std::vector<Death> deaths;
     for (unsigned n = 1; n <= lab_.size(); ++n)
         if (is_awake(n)) supervise(n, deaths);
@@ -144,6 +165,7 @@ void Stage::supervise(unsigned n, std::vector<Death>& deaths) {
         host.is_started = false;
         // A signal may reach hb-master before it has begun to handle signals.
         const bool was_asked = (host.is_stopping && (*code == 0 || *code == 128 + SIGTERM)) ||
+                               (host.is_stopping && host.may_fail_to_stop && *code < 128) ||
                                (host.needs_cleaning && *code == kKilled) ||
                                (n == kGuest && *code < 128 && !is_configured(n));
         if (!was_asked)
@@ -154,7 +176,7 @@ void Stage::supervise(unsigned n, std::vector<Death>& deaths) {
         if (!code) return;
         host.cleaning.reset();
         host.needs_cleaning = *code == kKilled;
-        if (*code != 0 && *code != kKilled)
+        if (*code != 0 && *code != kKilled && !(host.may_fail_to_stop && *code < 128))
             deaths.push_back({clock_.now(), fmt::format("the clean-up of node{}", n), *code});
     }
     if (!host.is_wanted || !is_configured(n)) return;
@@ -286,6 +308,11 @@ void Stage::power_off(unsigned n) {
         node(n).freeze();
         disks_.drive(n, part).hang(false);
     }
+    if (storage_ && storage_->hangs(n)) {
+        node(n).freeze();
+        storage_->hang(n, false);
+    }
+    hosts_.at(n).watchdog.reset();
     node(n).power_off();
     const std::string loss = line_of_loss(clock_.uptime_at_beginning() + clock_.now());
     for (const Group& group : kGroups) {
@@ -300,7 +327,7 @@ void Stage::power_off(unsigned n) {
 void Stage::boot(unsigned n) {
     if (node(n).is_on()) return;
     node(n).boot();
-    disks_.mount(node(n), kState, kStatePath);
+    equip(n);
     Host& host = hosts_.at(n);
     host.bird_due = clock_.now();
     if (bgp_) bgp_->reconnect(n);
@@ -310,6 +337,31 @@ void Stage::boot(unsigned n) {
     if (host.dropped) node(n).block_heartbeats(*host.dropped);
     if (database_) database_->boot(n, host.has_volume);
     if (!host.replicates) database_->block_replication(n, true);
+}
+
+void Stage::cut_power() {
+    std::vector<Outage> due = controllers_ ? controllers_->serve() : std::vector<Outage>();
+    for (const auto& [n, host] : hosts_)
+        if (host.watchdog && host.watchdog->expired())
+            due.push_back({.node = n, .asked = clock_.now()});
+    for (Outage& outage : due) {
+        if (!node(outage.node).is_on()) continue;
+        outage.at = clock_.now();
+        outages_.push_back(outage);
+        power_off(outage.node);
+        if (outage.by == 0) boot(outage.node);
+    }
+}
+
+void Stage::switch_on() {
+    if (outages_.empty() || awaits_outage() || clock_.now() < outages_.back().at + kDeadtime)
+        return;
+    for (unsigned n = 1; n <= lab_.size(); ++n)
+        boot(n);
+}
+
+void Stage::pause_watchdog(unsigned n, bool paused) {
+    if (const auto& watchdog = hosts_.at(n).watchdog) watchdog->pause(paused);
 }
 
 void Stage::freeze(unsigned n, bool frozen) {
@@ -355,6 +407,11 @@ void Stage::run_witness(bool runs) {
 
 void Stage::hang_disk(unsigned n, Parts part, bool hangs) {
     disks_.drive(n, part).hang(hangs && node(n).is_on());
+}
+
+void Stage::hang_path(unsigned n, bool hangs) {
+    hosts_.at(n).path_hangs = hangs;
+    storage_->hang(n, hangs && node(n).is_on());
 }
 
 // The server stands still meanwhile, so the backup is what a snapshot of the volume would be.
@@ -421,6 +478,12 @@ void Stage::drop_table() {
 void Stage::set_condition(unsigned n, const std::string& name, const std::string& value) {
     node(n).write_file(fmt::format("{}/{}", kServiceDirectory, name),
                        value.empty() ? "" : value + "\n");
+}
+
+void Stage::hang_stops(unsigned n, bool hang) {
+    hosts_.at(n).stops_hang = hang;
+    hosts_.at(n).may_fail_to_stop |= hang;
+    set_condition(n, "stop-hangs", hang ? "yes" : "");
 }
 
 void Stage::call_service(unsigned n, const std::string& group, const std::string& verb) {

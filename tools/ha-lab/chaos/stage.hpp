@@ -11,12 +11,15 @@
 #include <utility>
 
 #include "tools/ha-lab/chaos/clock.hpp"
+#include "tools/ha-lab/chaos/controllers.hpp"
 #include "tools/ha-lab/chaos/database.hpp"
 #include "tools/ha-lab/chaos/plan.hpp"
 #include "tools/ha-lab/chaos/record.hpp"
 #include "tools/ha-lab/chaos/set_up.hpp"
+#include "tools/ha-lab/chaos/storage.hpp"
 #include "tools/ha-lab/lab/bgp_network.hpp"
 #include "tools/ha-lab/lab/cluster.hpp"
+#include "tools/ha-lab/lab/watchdog_stand_in.hpp"
 #include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::chaos {
@@ -61,6 +64,15 @@ class Stage final : public Hands {
     // Null if the workload has none.
     [[nodiscard]] Database* database() { return database_.get(); }
     [[nodiscard]] const std::vector<Erasure>& erasures() const { return erasures_; }
+    [[nodiscard]] Storage* storage() { return storage_.get(); }
+    [[nodiscard]] const std::vector<Outage>& outages() const { return outages_; }
+    [[nodiscard]] std::vector<Lie> lies() const {
+        return controllers_ ? controllers_->lies() : std::vector<Lie>();
+    }
+    // A fence device has yet to carry out an order.
+    [[nodiscard]] bool awaits_outage() const { return controllers_ && controllers_->have_orders(); }
+    // Boots the hosts that were switched off some time ago, as an admin would.
+    void switch_on();
 
     void pull(unsigned node, Wire wire, bool keeps_carrier) override;
     void plug(unsigned node, Wire wire) override;
@@ -70,11 +82,16 @@ class Stage final : public Hands {
     void power_off(unsigned node) override;
     void boot(unsigned node) override;
     void freeze(unsigned node, bool frozen) override;
+    void pause_watchdog(unsigned node, bool paused) override;
+    void set_controller(unsigned node, Controller behaviour) override {
+        controllers_->set(node, behaviour);
+    }
     void replace_host(unsigned node) override;
     void fill_disk(unsigned node, Parts part, bool full) override {
         disks_.drive(node, part).fill(full);
     }
     void hang_disk(unsigned node, Parts part, bool hangs) override;
+    void hang_path(unsigned node, bool hangs) override;
     void back_up(unsigned node, Parts parts, const std::string& backup) override;
     void restore(unsigned node, Parts parts, const std::string& backup) override;
     void attach_volume(unsigned node, bool attached) override {
@@ -98,6 +115,7 @@ class Stage final : public Hands {
     void run_bird(unsigned node, bool runs) override;
     void remove_routes(unsigned node) override;
     void set_condition(unsigned node, const std::string& name, const std::string& value) override;
+    void hang_stops(unsigned node, bool hang) override;
     void call_service(unsigned node, const std::string& group, const std::string& verb) override;
     void set_address(unsigned node, const std::string& group, bool present) override;
     void edit_files(unsigned node) override;
@@ -124,10 +142,16 @@ class Stage final : public Hands {
         bool has_sessions = true;
         bool wants_bird = true;
         std::optional<Time> bird_due;  // it does not run, and may be started then
+        std::unique_ptr<lab::WatchdogStandIn> watchdog;
+        bool path_hangs = false;
+        bool stops_hang = false;
+        bool may_fail_to_stop = false;  // they have hung since the suite started
     };
 
     void supervise(unsigned node, std::vector<Death>& deaths);
     void start(unsigned node);
+    void equip(unsigned node);
+    void cut_power();
     void start_routing();
     void fill_volumes(Hosts hosts, bool full);
     [[nodiscard]] bool is_configured(unsigned node);
@@ -140,6 +164,9 @@ class Stage final : public Hands {
     std::unique_ptr<lab::WitnessHost> witness_;
     std::unique_ptr<lab::BgpNetwork> bgp_;
     std::unique_ptr<Database> database_;
+    std::unique_ptr<Storage> storage_;
+    std::unique_ptr<Controllers> controllers_;
+    std::vector<Outage> outages_;
     std::vector<Erasure> erasures_;
     std::map<unsigned, Host> hosts_;
     std::size_t invitations_from_ = 0;  // a mark of the log

@@ -97,6 +97,19 @@ std::string tell_history(const Record& record, const Violations& violations) {
     tell_primaries(record, lines);
     for (const Work& work : record.works)
         tell_work(work, lines);
+    for (const Outage& outage : record.outages) {
+        if (outage.by != 0)
+            lines.push_back(
+                {outage.asked, fmt::format("    node{} fences node{}", outage.by, outage.node)});
+        lines.push_back(
+            {outage.at, fmt::format("    node{} is {}", outage.node,
+                                    outage.by == 0 ? "reset by its watchdog" : "switched off")});
+    }
+    for (const Lie& lie : record.lies)
+        lines.push_back(
+            {lie.at, fmt::format("    the running node{} is called \"off\"", lie.node)});
+    if (record.second_mount)
+        lines.push_back({record.second_mount->at, "    the disk is mounted twice"});
     for (const Span& drop : record.drops)
         lines.push_back({drop.until, "    DROP TABLE is acknowledged"});
     for (const Command& command : record.commands) {

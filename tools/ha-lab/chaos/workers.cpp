@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -27,14 +28,23 @@ namespace {
 constexpr Time kBetweenBeginnings = 500ms;
 constexpr Time kBetweenDatabases = 2s;
 
+std::string figures_of(const Record& record) {
+    if (record.profile.has_database) return fmt::format("{} commits, ", record.commits.size());
+    if (!record.profile.has_disk()) return {};
+    const std::optional<Writes>& writes = record.rounds.back().writes;
+    const auto resets = std::ranges::count(record.outages, 0U, &Outage::by);
+    return fmt::format(
+        "{} switched off, {} reset, {}, ", std::ssize(record.outages) - resets, resets,
+        writes ? fmt::format("{} writes", writes->acknowledged.size()) : "mounted twice");
+}
+
 std::string summary_of(const History& history, const Tally& rounds) {
     if (!history.violations.empty())
         return fmt::format("{}: {}", history.violations.front().judge,
                            history.violations.front().text);
     const Record& record = history.record;
     return fmt::format(
-        "{} steps, {}{} s{}", record.acts.size(),
-        record.profile.has_database ? fmt::format("{} commits, ", record.commits.size()) : "",
+        "{} steps, {}{} s{}", record.acts.size(), figures_of(record),
         record.rounds.back().span.until / 1s,
         rounds.not_judged == 0
             ? ""

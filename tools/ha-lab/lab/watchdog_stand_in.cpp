@@ -57,6 +57,7 @@ void WatchdogStandIn::loop() {
             armed_ = false;
             lab_.log().write("lab", fmt::format("the watchdog of node{} is disarmed", node_));
         }
+        if (paused_) fed_ = LabClock::now();
         if (armed_ && !expired_ && LabClock::now() >= fed_ + timeout_) {
             expired_ = true;
             lab_.log().write("lab", fmt::format("the watchdog of node{} RUNS OFF", node_));

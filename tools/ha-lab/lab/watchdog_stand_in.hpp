@@ -27,6 +27,8 @@ class WatchdogStandIn {
 
     [[nodiscard]] bool armed() const { return armed_; }
     [[nodiscard]] bool expired() const { return expired_; }
+    // It stands still with its virtual machine.
+    void pause(bool paused) { paused_ = paused; }
 
     // For the environment of hb-master.
     [[nodiscard]] static std::map<std::string, std::string> environment();
@@ -44,6 +46,7 @@ class WatchdogStandIn {
     LabTime fed_{};
     std::atomic<bool> armed_ = false;
     std::atomic<bool> expired_ = false;
+    std::atomic<bool> paused_ = false;
     std::thread thread_;
 };
 

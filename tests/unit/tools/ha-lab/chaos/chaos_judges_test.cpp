@@ -14,6 +14,8 @@ namespace {
 constexpr Profile kPair = kProfiles[0];
 constexpr Profile kWithWitness = kProfiles[1];
 constexpr Profile kThree = kProfiles[2];
+constexpr Profile kFencedPair = kProfiles[5];
+constexpr Profile kWatchedPair = kProfiles[6];
 
 Scene scene_at_rest(unsigned nodes) {
     Scene scene;
@@ -601,6 +603,80 @@ TEST(ChaosJudges, a_leak_rises_round_after_round) {
     EXPECT_FALSE(grows(&Sighting::kilobytes, {2000, 3000, 3004, 3008}));
     EXPECT_FALSE(grows(&Sighting::kilobytes, {2000, 2600, 3200, 3800}, true));
     EXPECT_TRUE(grows(&Sighting::descriptors, {10, 11, 13, 14}, true));
+}
+
+// node2 mounts the disk at 31 s, after a fault of node1 that began at 28 s.
+Case mounted_twice(const Profile& profile, const char* fault) {
+    Case c(profile);
+    c.did(fault, 1, {28s, 35s}).record.second_mount = {1, 31s};
+    return c;
+}
+
+TEST(ChaosJudges, nothing_but_a_paused_watchdog_excuses_two_writers_with_honest_devices) {
+    for (const char* fault : {"all-cables", "freeze", "kill-all", "pause"})
+        EXPECT_EQ(mounted_twice(kFencedPair, fault).verdict(), "two writers") << fault;
+    EXPECT_EQ(web_twice(kFencedPair, "all-cables").verdict(), "two runs");
+    EXPECT_EQ(mounted_twice(kWatchedPair, "freeze").did("kill-witness", 1, {12s, 35s}).verdict(),
+              "two writers");
+    EXPECT_EQ(mounted_twice(kProfiles.back(), "pause").verdict(), "two writers");
+    const Case paused = mounted_twice(kWatchedPair, "pause");
+    EXPECT_EQ(paused.verdict(), "");
+    EXPECT_THAT(limits_met(paused.record), ::testing::ElementsAre(limit::kPausedWatchdog));
+}
+
+TEST(ChaosJudges, a_lie_is_a_limit_only_if_nothing_could_reveal_it) {
+    const auto verdict = [](const char* device, Time since, const char* fault, unsigned about = 1) {
+        Case c = mounted_twice(kFencedPair, fault);
+        c.did(device, about, {since, 35s}).record.lies = {{about, 30s}};
+        return limits_met(c.record).contains(std::string(limit::kHiddenLie)) ? "limit"
+                                                                             : c.verdict();
+    };
+    EXPECT_EQ(verdict("device-says-off", 27s, "all-cables"), "limit");
+    EXPECT_EQ(verdict("device-plays-along", 12s, "freeze"), "limit");
+    EXPECT_EQ(verdict("device-says-off", 12s, "all-cables"), "two writers");
+    EXPECT_EQ(verdict("device-plays-along", 27s, "firewall"), "two writers");
+    EXPECT_EQ(verdict("device-plays-along", 27s, "all-cables", 2), "two writers");
+}
+
+TEST(ChaosJudges, an_acknowledged_write_has_to_be_on_the_shared_disk) {
+    Case c(kFencedPair);
+    c.record.rounds[1].writes = {.acknowledged = {"1", "2"}, .found = {"1", "2", "3"}};
+    EXPECT_EQ(c.verdict(), "");
+    c.record.rounds[1].writes->found.erase("2");
+    EXPECT_EQ(c.verdict(), "lost write");
+}
+
+TEST(ChaosJudges, two_hosts_never_switch_each_other_off_while_one_can_see_the_other) {
+    const auto verdict = [](const char* cut, bool is_slow, Time second_order) {
+        Case c(kFencedPair);
+        if (is_slow) c.did("device-slow", 2, {11s, 30s});
+        c.did(cut, 1, {12s, 30s});
+        c.record.outages = {{2, 1, 14s, 18s}, {1, 2, second_order, second_order + 4s}};
+        return c.verdict();
+    };
+    EXPECT_EQ(verdict("firewall", true, 16s), "both off");
+    EXPECT_EQ(verdict("split", false, 16s), "both off");
+    EXPECT_EQ(verdict("split", true, 16s), "");
+    EXPECT_EQ(verdict("firewall", true, 25s), "");
+}
+
+TEST(ChaosJudges, no_host_loses_power_without_a_cause_or_to_a_newcomer) {
+    Case c(kFencedPair);
+    c.record.runs.push_back({"web", true, 1, {1s}});
+    c.record.outages = {{1, 2, 25s, 25s}};
+    EXPECT_EQ(c.verdict(), "wrong victim");
+    c.did("firewall", 2, {12s, 30s}).record.acts.back().step.choice = kBothWays;
+    EXPECT_EQ(c.verdict(), "");
+    EXPECT_EQ(c.did("power-off", 2, {13s, 19s}).verdict(), "wrong victim");
+    EXPECT_EQ(c.did("service-cable", 1, {20s, 30s}).verdict(), "");
+}
+
+TEST(ChaosJudges, an_owner_that_is_half_alive_has_to_lose_the_shared_disk) {
+    for (const char* fault : {"path-hangs", "freeze", "kill-all"}) {
+        Case c(kFencedPair);
+        EXPECT_EQ(c.did(fault, 1, {12s, 55s}).verdict(), "no takeover") << fault;
+        EXPECT_EQ(c.stopped_web({20s, 20s}).ran("web", 2, {21s}).verdict(), "") << fault;
+    }
 }
 
 TEST(ChaosStory, tells_faults_runs_and_violations_in_the_order_of_time) {

@@ -47,7 +47,8 @@ TEST(ChaosPlan, uses_every_kind_that_fits_and_no_other) {
     std::vector<Profile> profiles;
     for (const Profile& profile : kProfiles)
         for (const Workload& workload : kWorkloads)
-            profiles.push_back(profile.with_database(workload.has_database));
+            if (workload.suits(profile))
+                profiles.push_back(profile.with_database(workload.has_database));
     for (const Profile& profile : profiles) {
         std::set<const Kind*> used;
         for (const std::vector<Step>& round : make_plan(profile, 1, 2 * kRounds).rounds)
@@ -58,7 +59,7 @@ TEST(ChaosPlan, uses_every_kind_that_fits_and_no_other) {
                 ASSERT_NE(step.node, step.other);
             }
         for (const Kind& kind : kinds())
-            EXPECT_EQ(used.contains(&kind), kind.fits == nullptr || kind.fits(profile))
+            EXPECT_EQ(used.contains(&kind), kind.suits(profile))
                 << kind.name << " in " << profile.name;
     }
 }
@@ -98,9 +99,25 @@ TEST(ChaosPlan, a_cut_has_any_length_and_a_fault_follows_at_once) {
 
 TEST(ChaosPlan, a_round_of_rollbacks_has_exactly_one) {
     const auto touches_disk = [](const Step& step) { return step.kind->has(kTouchesDisk); };
-    for (const Profile& profile : kProfiles)
+    for (const Profile& profile : kProfiles) {
+        if (profile.has_disk()) continue;
         for (const auto& round : make_plan(profile.with_database(), 1, 50, Theme::kRollback).rounds)
             EXPECT_EQ(std::ranges::count_if(round, touches_disk), 1);
+    }
+}
+
+TEST(ChaosPlan, a_faulty_device_is_there_before_a_node_has_to_be_fenced) {
+    const auto harms_device = [](const Step& step) { return step.kind->has(kHarmsDevice); };
+    unsigned faulty = 0;
+    for (const auto& round : make_plan(kProfiles[5], 1, kRounds, Theme::kFencing).rounds) {
+        const auto cause = std::ranges::find_if_not(round, harms_device);
+        ASSERT_TRUE(cause != round.end() && cause->kind->has(kMovesAny));
+        if (std::ranges::none_of(round, harms_device)) continue;
+        ++faulty;
+        EXPECT_TRUE(harms_device(round.front()) && round.front().lasts > cause->at);
+    }
+    EXPECT_GT(faulty, kRounds / 2);
+    EXPECT_LT(faulty, kRounds);
 }
 
 TEST(ChaosPlan, a_lost_host_is_off_and_returns_after_all_other_repairs) {
@@ -127,13 +144,13 @@ TEST(ChaosPlan, a_strain_meets_a_cluster_at_rest_and_no_other_sick_disk_if_it_fi
 }
 
 TEST(ChaosPlan, any_kind_can_come_first) {
-    const Plan plan = make_plan(kProfiles.back().with_database(), 1, 1);
-    for (const Kind& kind : kinds()) {
-        if (!kind.suits(plan.profile)) continue;
-        const Plan longer = beginning_with(plan, {std::string(kind.name)});
-        ASSERT_EQ(longer.rounds.size(), 2U);
-        EXPECT_EQ(std::ranges::count(longer.rounds[0], &kind, &Step::kind), 1) << kind.name;
-    }
+    for (const Profile& profile : {kProfiles[4].with_database(), kProfiles.back()})
+        for (const Kind& kind : kinds()) {
+            if (!kind.suits(profile)) continue;
+            const Plan longer = beginning_with(make_plan(profile, 1, 1), {std::string(kind.name)});
+            ASSERT_EQ(longer.rounds.size(), 2U);
+            EXPECT_EQ(std::ranges::count(longer.rounds[0], &kind, &Step::kind), 1) << kind.name;
+        }
 }
 
 TEST(ChaosScripts, use_kinds_that_suit_their_clusters) {

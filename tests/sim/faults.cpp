@@ -557,7 +557,11 @@ void Faults::end(bool keep_start_failures) {
         somebody = somebody || n.suite_wanted();
     }
     if (!cluster_.stores().empty()) decide_for_data();
-    if (has_changed_) settle_change();
+    if (has_changed_) {
+        settle_change();
+        // A change that has waited for the repair opens only now.
+        cluster_.world().after(cluster_.config().deadtime * 2, [this] { settle_change(); });
+    }
     end_maintenance();
     for (const Duration later : {cluster_.config().deadtime * 3, cluster_.config().deadtime * 12})
         cluster_.world().after(later, [this] { end_maintenance(); });

@@ -68,8 +68,14 @@ void LostChecker::follow(NodeId node, Loss& loss) {
 
 bool LostChecker::is_unwarned(NodeId node) const {
     const auto loss = losses_.find(node);
+    // promises.md: a restored witness "may have forgotten its vote", and grant that round again.
+    const auto is_round_granted_twice = [&](const SimWitness& witness) {
+        const WitnessWord word = cluster_.node(node).witness_word();
+        return word < witness.promised_from() && word.round() >= witness.ballot().round.round();
+    };
     return loss != losses_.end() &&
            (cluster_.witness() == nullptr || loss->second.has_missed_witness ||
+            is_round_granted_twice(*cluster_.witness()) ||
             !cluster_.node(node).written().witness_line ||
             loss->second.known_in_boot != cluster_.witness()->boots());
 }

@@ -19,7 +19,7 @@ def on_hosts(test: str, suites: str = '', packages: str = 'debs') -> Program:
 
 def in_vm(name: str, minutes: int, about: str) -> Row:
     return Row(f'vm-{name}', minutes, about, [*HOSTS, b.kernel],
-               [Program(f'python3 tests/vm/{name}_vm.py {BUILD} {BUILD}/vm/kernel')])
+               [Program(f'python3 tests/vm/{name.replace("-", "_")}_vm.py {BUILD} {BUILD}/vm/kernel')])
 
 
 def port(name: str, minutes: int, about: str) -> Row:
@@ -78,6 +78,7 @@ JOBS = [
     in_vm('interfaces', 3, 'bonds, VLANs and dummy interfaces'),
     in_vm('disk', 3, 'a file system that becomes read-only'),
     in_vm('nfs', 5, 'the recipe for NFS'),
+    in_vm('shared-disk', 15, 'a shared disk with a witness and watchdogs'),
     in_vm('lvs', 5, 'a pair of LVS directors'),
     in_vm('postgresql', 10, 'power failures of PostgreSQL'),
     in_vm('sick', 5, 'sick hosts'),

@@ -308,7 +308,8 @@ void Stage::power_off(unsigned n) {
         node(n).freeze();
         disks_.drive(n, part).hang(false);
     }
-    if (storage_ && storage_->hangs(n)) {
+    // A write that meets the shutdown of its file system may report success, and be lost.
+    if (storage_) {
         node(n).freeze();
         storage_->hang(n, false);
     }

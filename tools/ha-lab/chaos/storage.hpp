@@ -31,7 +31,6 @@ class Storage {
     // For a node that has just booted.
     void connect(unsigned node);
     void hang(unsigned node, bool hangs);
-    [[nodiscard]] bool hangs(unsigned node) const { return hanging_.contains(node); }
 
     // The first time that two nodes had the disk mounted. To be called often.
     [[nodiscard]] std::optional<SecondMount> second_mount();

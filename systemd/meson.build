@@ -22,5 +22,8 @@ install_data('ha-suite.tmpfiles', rename: 'ha-suite.conf',
   install_dir: get_option('prefix') / 'lib/tmpfiles.d')
 install_data('postgresql.conf', rename: 'ha-suite.conf', install_dir: unit_dir / 'postgresql.service.d')
 install_data('docker.conf', rename: 'ha-suite-policies.conf', install_dir: unit_dir / 'docker.service.d')
-install_data('load-watchdog', 'reload-databases', 'restart-after-upgrade',
+install_data('ha-suite-containers.service', install_dir: unit_dir)
+install_symlink('ha-suite-containers.service', pointing_to: '../ha-suite-containers.service',
+  install_dir: unit_dir / 'sysinit.target.wants')
+install_data('hold-docker', 'load-watchdog', 'reload-databases', 'restart-after-upgrade',
   install_dir: libexec_dir, install_mode: 'rwxr-xr-x')

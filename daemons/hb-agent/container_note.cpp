@@ -46,10 +46,25 @@ std::filesystem::path started_directory() {
     return policies_directory() + "/started";
 }
 
-std::string started_path(const Call& call) {
-    std::string name = call.instance;
+std::filesystem::path guarded_directory() {
+    return policies_directory() + "/guarded";
+}
+
+std::string file_name_for(std::string name) {
     std::ranges::replace(name, '/', '_');
-    return started_directory() / name;
+    return name;
+}
+
+GuardedResource read_guarded(const std::string& instance) {
+    GuardedResource resource{.instance = instance};
+    const std::string text = kept_text(guarded_directory() / instance);
+    for (std::string_view line : split(text, '\n')) {
+        const std::string_view key = take_until(line, ' ');
+        if (key == "container") resource.container = line;
+        if (key == "path") resource.path = line;
+        if (key == "project" && !line.empty()) resource.projects.emplace(line);
+    }
+    return resource;
 }
 
 void keep_text(const std::string& path, const std::string& text) {
@@ -60,9 +75,7 @@ void keep_text(const std::string& path, const std::string& text) {
 
 // There is one file for each service, so deployments leave nothing behind.
 std::string policy_path(const EngineContainer& container) {
-    std::string name = container.project + "@" + container.service;
-    std::ranges::replace(name, '/', '_');
-    return policies_directory() + "/" + name;
+    return policies_directory() + "/" + file_name_for(container.project + "@" + container.service);
 }
 
 }  // namespace
@@ -111,15 +124,44 @@ bool has_kept_policy(const EngineContainer& container) {
     return !kept_text(policy_path(container)).empty();
 }
 
+GuardedResource kept_as_guarded(const Call& call) {
+    GuardedResource resource = read_guarded(file_name_for(call.instance));
+    resource.container = call["name"];
+    resource.path = call["path"];
+    return resource;
+}
+
+void keep_as_guarded(const GuardedResource& resource) {
+    std::string text = resource.container.empty()
+                           ? fmt::format("path {}\n", resource.path)
+                           : fmt::format("container {}\n", resource.container);
+    for (const std::string& project : resource.projects)
+        text += fmt::format("project {}\n", project);
+    const std::string path = guarded_directory() / resource.instance;
+    if (text != kept_text(path)) keep_text(path, text);
+}
+
+void forget_as_guarded(const GuardedResource& resource) {
+    std::error_code none;
+    std::filesystem::remove(guarded_directory() / resource.instance, none);
+}
+
+std::vector<GuardedResource> all_guarded() {
+    std::vector<GuardedResource> all;
+    std::error_code none;
+    for (const auto& entry : std::filesystem::directory_iterator(guarded_directory(), none))
+        all.push_back(read_guarded(entry.path().filename()));
+    return all;
+}
+
 void keep_as_started(const Call& call) {
-    const std::string text = nlohmann::json(call.parameters)
-                                 .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-    if (text != kept_text(started_path(call))) keep_text(started_path(call), text);
+    const std::string path = started_directory() / file_name_for(call.instance);
+    if (std::error_code none; !std::filesystem::exists(path, none)) keep_text(path, "");
 }
 
 void forget_as_started(const Call& call) {
     std::error_code none;
-    std::filesystem::remove(started_path(call), none);
+    std::filesystem::remove(started_directory() / file_name_for(call.instance), none);
 }
 
 void forget_all_started() {
@@ -127,17 +169,9 @@ void forget_all_started() {
     std::filesystem::remove_all(started_directory(), none);
 }
 
-std::vector<config::Parameters> kept_as_started() {
-    std::vector<config::Parameters> all;
+bool is_kept_as_started(const GuardedResource& resource) {
     std::error_code none;
-    for (const auto& entry : std::filesystem::directory_iterator(started_directory(), none)) {
-        const auto kept = nlohmann::json::parse(kept_text(entry.path()), nullptr, false);
-        if (!kept.is_object() || kept.empty()) continue;
-        config::Parameters& given = all.emplace_back();
-        for (const auto& [name, value] : kept.items())
-            if (value.is_string()) given[name] = value.get<std::string>();
-    }
-    return all;
+    return std::filesystem::exists(started_directory() / resource.instance, none);
 }
 
 void keep_docker_root(const std::string& directory) {

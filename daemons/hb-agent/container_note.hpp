@@ -2,6 +2,7 @@
 // empty, because the engine and compose can tell most of it again.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,11 +21,28 @@ void keep_restart_policy(const EngineContainer& container);
 // Whether that has been done for any version of the container's service.
 [[nodiscard]] bool has_kept_policy(const EngineContainer& container);
 
-// The parameters of the resources that have been started here and not stopped. They outlive a boot.
+// What the guard knows of a resource without compose and without haresources. It outlives a boot.
+// systemd/hold-docker reads these files too.
+struct GuardedResource {
+    std::string instance;
+    std::string container;  // its name; empty for a stack
+    std::string path;       // of a stack, as haresources has it
+    std::set<std::string> projects;
+
+    [[nodiscard]] bool has(const EngineContainer& other) const {
+        return (!container.empty() && other.name == container) || projects.contains(other.project);
+    }
+};
+[[nodiscard]] GuardedResource kept_as_guarded(const Call& call);  // without projects if it is new
+void keep_as_guarded(const GuardedResource& resource);
+void forget_as_guarded(const GuardedResource& resource);
+[[nodiscard]] std::vector<GuardedResource> all_guarded();
+
+// These resources have been started here and not stopped. That outlives a boot too.
 void keep_as_started(const Call& call);
 void forget_as_started(const Call& call);
 void forget_all_started();
-[[nodiscard]] std::vector<config::Parameters> kept_as_started();
+[[nodiscard]] bool is_kept_as_started(const GuardedResource& resource);
 
 // The directory of Docker's files. It is empty until Docker has been asked.
 void keep_docker_root(const std::string& directory);

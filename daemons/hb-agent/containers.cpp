@@ -97,8 +97,25 @@ Result<Containers> take_containers(Engine& engine, const ContainerNote& note) {
     return all;
 }
 
+// Docker revives no container that has never run. Where the guard cannot be relied on, a new one
+// therefore loses its policy before its first start. That costs another run of compose.
+CommandResult bring_up(Engine& engine, const ContainerNote& note,
+                       const std::vector<std::string>& options, const Meanwhile& meanwhile = {}) {
+    const auto up = [&](const char* how) {
+        std::vector<std::string> words = {"up", how, "--no-build"};
+        words.insert(words.end(), options.begin(), options.end());
+        return words;
+    };
+    if (engine.can_change_policies() && is_unguarded()) {
+        std::ignore = engine.stack()->run(up("--no-start"));
+        std::ignore = take_containers(engine, note);
+    }
+    return engine.stack()->run(up("-d"), meanwhile);
+}
+
 // These commands have no time limit of their own, which could leave a part of compose running.
-void start_planned(Engine& engine, const CarePlan& plan, const Containers& all) {
+void start_planned(Engine& engine, const CarePlan& plan, const Containers& all,
+                   const ContainerNote& note) {
     const auto start = [&](const auto& is_meant) {
         std::vector<std::string> ids;
         // The engine lists the newest first, and compose makes a service after those that it needs.
@@ -113,9 +130,9 @@ void start_planned(Engine& engine, const CarePlan& plan, const Containers& all) 
     start([&](const EngineContainer& container) { return plan.start.contains(container.id); });
     if (plan.bring_up.empty()) return;
     if (Compose* const stack = engine.stack(); stack != nullptr && stack->services()) {
-        std::vector<std::string> words = {"up", "-d", "--no-build", "--no-recreate", "--no-deps"};
-        words.insert(words.end(), plan.bring_up.begin(), plan.bring_up.end());
-        std::ranges::for_each(stack->run(words).complaints, say);
+        std::vector<std::string> options = {"--no-recreate", "--no-deps"};
+        options.insert(options.end(), plan.bring_up.begin(), plan.bring_up.end());
+        std::ranges::for_each(bring_up(engine, note, options).complaints, say);
         return;
     }
     start([&](const EngineContainer& container) {
@@ -139,7 +156,7 @@ CarePlan care_for(Engine& engine, Containers all, ContainerNote& note, const Car
         ContainerNote during = note;
         during.is_starting = true;
         write_container_note(call, during);
-        start_planned(engine, plan, all);
+        start_planned(engine, plan, all, note);
     }
     write_container_note(call, note);
     return plan;
@@ -149,16 +166,16 @@ Answer start_containers(const Call& call) {
     Engine engine(call);
     const auto before = engine.candidates();
     if (!before) return {Code::kNotInstalled, before.error().text};
-    prepare_guard(engine, call, true);
+    prepare_guard(engine, call, {}, true);
     const ContainerNote former = read_container_note(call);
     ContainerNote note{.is_starting = true};
-    std::vector<std::string> up = {"up", "-d", "--no-build"};
+    std::vector<std::string> options;
     // When a running group is repaired, a changed file must not replace its healthy containers.
     for (const EngineContainer& container : *before)
         if (container.is_alive() &&
             std::ranges::count(former.containers, container.id, &NotedContainer::id) > 0)
             note.containers.push_back({.id = container.id});
-    if (!note.containers.empty()) up.emplace_back("--no-recreate");
+    if (!note.containers.empty()) options.emplace_back("--no-recreate");
     write_container_note(call, note);
 
     const auto look = [&]() -> std::string {
@@ -174,10 +191,11 @@ Answer start_containers(const Call& call) {
         return care_for(engine, *all, note, care_rules(call), call).failure;
     };
     // Compose may wait long for a container, which may need its restart policy to come up.
-    const CommandResult started = engine.stack() == nullptr ? engine.run({"start", call["name"]})
-                                  : engine.can_change_policies()
-                                      ? engine.stack()->run(up, [&] { std::ignore = look(); })
-                                      : engine.stack()->run(up);
+    const CommandResult started =
+        engine.stack() == nullptr ? engine.run({"start", call["name"]})
+        : engine.can_change_policies()
+            ? bring_up(engine, note, options, [&] { std::ignore = look(); })
+            : bring_up(engine, note, options);
     note.is_starting = false;
     const std::string dead = look();
     if (!started.ok()) return started.answer();
@@ -240,9 +258,12 @@ Answer monitor_containers(const Call& call) {
     Engine engine(call);
     ContainerNote note = read_container_note(call);
     const auto all = take_containers(engine, note);
-    if (!all) return judge_by_processes(note, call, all.error().text);
+    if (!all) {
+        report_guard_failure();
+        return judge_by_processes(note, call, all.error().text);
+    }
     const bool is_any_active = std::ranges::any_of(*all, &EngineContainer::is_active);
-    if (call.is_probe) prepare_guard(engine, call, false);
+    if (call.is_probe) prepare_guard(engine, call, *all, false);
     // A probe asks whether anything is here, or else whether it could be.
     if (call.is_probe && is_any_active) return {};
     if (call.is_probe) {
@@ -255,7 +276,7 @@ Answer monitor_containers(const Call& call) {
     note.is_starting = false;
     const CarePlan plan = care_for(engine, *all, note, rules, call);
     // Containers that are down do not wait for this.
-    if (plan.start.empty() && plan.bring_up.empty()) prepare_guard(engine, call, true);
+    if (plan.start.empty() && plan.bring_up.empty()) prepare_guard(engine, call, *all, true);
     // A failure would stop the healthy containers too, only to start them here again.
     if (const std::string& fault = plan.failure.empty() ? plan.repaired : plan.failure;
         !fault.empty() && call.may_repair && is_any_active && has_no_spare())

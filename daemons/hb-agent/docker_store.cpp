@@ -1,6 +1,8 @@
 #include "daemons/hb-agent/docker_store.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -13,8 +15,11 @@
 #include "common/base/version.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/host/script_facts.hpp"
+#include "common/config/ocf_call.hpp"
 #include "common/model/docker_guard.hpp"
+#include "common/runtime/process_stat.hpp"
 #include "common/runtime/state_file.hpp"
+#include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-agent/container_note.hpp"
 #include "daemons/hb-agent/marker.hpp"
 
@@ -23,6 +28,8 @@ namespace {
 
 constexpr const char* kGuardFailureFile = "/run/resource-agents/docker-guard-failure";
 constexpr const char* kAskedDockerFile = "/run/resource-agents/docker-asked";
+constexpr const char* kGuardRanFile = "/run/resource-agents/docker-guard-ran";
+constexpr const char* kHoldScript = "/usr/lib/ha-suite/hold-docker";
 
 std::string noted_in(const char* path) {
     return runtime::read_state_file(path).value_or("").value_or("");
@@ -57,59 +64,136 @@ Containers stored_containers() {
     return all;
 }
 
+// This needs no free block. The spaces leave nothing of the old text, so one write is enough.
+bool overwrite_in_place(const std::string& path, std::string text) {
+    std::error_code missing;
+    const auto size = std::filesystem::file_size(path, missing);
+    const runtime::UniqueFd file(::open(path.c_str(), O_WRONLY | O_NOFOLLOW | O_CLOEXEC));
+    if (missing || !file || text.size() > size) return false;
+    text.resize(size, ' ');
+    return ::write(file.get(), text.data(), text.size()) == std::ssize(text) &&
+           ::fsync(file.get()) == 0;
+}
+
 Result<void> take_stored_policy(const EngineContainer& container) {
-    say(fmt::format(
-        "Docker will not start {} by itself, because haresources gives it to the cluster",
-        container.name));
     keep_restart_policy(container);
     const std::string path = stored_containers_directory() / container.id / "hostconfig.json";
     nlohmann::json stored = stored_json(path);
     if (!stored.is_object()) return failure(path + " cannot be read");
     stored["RestartPolicy"] = {{"Name", "no"}, {"MaximumRetryCount", 0}};
-    return runtime::replace_durably(path, stored.dump());
+    if (auto replaced = runtime::replace_durably(path, stored.dump());
+        !replaced && !overwrite_in_place(path, stored.dump()))
+        return replaced;
+    say(fmt::format(
+        "Docker will not start {} by itself, because haresources gives it to the cluster",
+        container.name));
+    return {};
 }
 
-Containers stored_containers_of(const config::Parameters& resource, const Containers& all) {
-    const Call call{.parameters = resource};
+void take_stored_policies_of(const GuardedResource& resource, Containers& all, Answer& answer) {
+    for (EngineContainer& container : all) {
+        if (container.restart_policy.empty() || !resource.has(container)) continue;
+        if (const auto taken = take_stored_policy(container); !taken)
+            answer = {Code::kGenericError, taken.error().text};
+        container.restart_policy.clear();
+    }
+}
+
+std::set<std::string> projects_of(const Containers& containers) {
+    std::set<std::string> projects;
+    for (const EngineContainer& container : containers)
+        if (!container.project.empty()) projects.insert(container.project);
+    return projects;
+}
+
+// Compose is asked only about a stack that the agent has not seen, or whose project may be new.
+GuardedResource examine_stored(const Call& call, const Containers& all) {
+    GuardedResource resource = kept_as_guarded(call);
     Engine engine(call);
     if (!engine.can_change_policies()) return {};
-    // Compose 1 cannot name its project without the engine, and a directory may have several.
-    ContainerNote known;
-    for (const EngineContainer& container : all)
-        if (engine.is_made_here(container) && has_kept_policy(container))
-            known.containers.push_back({.id = container.id});
-    return engine.own_among(all, known);
+    const auto may_be_own = [&](const EngineContainer& container) {
+        return !container.restart_policy.empty() && !container.project.empty() &&
+               (resource.projects.empty() || engine.is_made_here(container));
+    };
+    if (engine.stack() != nullptr && std::ranges::any_of(all, may_be_own)) {
+        // Compose 1 cannot name its project without the engine, and a directory may have several.
+        ContainerNote known;
+        for (const EngineContainer& container : all)
+            if (engine.is_made_here(container) && has_kept_policy(container))
+                known.containers.push_back({.id = container.id});
+        resource.projects.merge(projects_of(engine.own_among(all, known)));
+    }
+    keep_as_guarded(resource);
+    return resource;
 }
 
-// A configuration with an error may have lost the very line that matters. The suite does not start
-// with it either, so nothing would stop a second copy.
-std::vector<config::Parameters> resources_to_guard() {
-    config::Loaded loaded = config::load_directory(kConfigDir);
-    config::wipe(loaded);
-    if (loaded.ok()) forget_all_started();
-    std::vector<config::Parameters> all = kept_as_started();
-    for (const config::Group& group : loaded.settings.groups)
+std::vector<Call> container_resources(const config::Settings& settings) {
+    std::vector<Call> all;
+    for (const config::Group& group : settings.groups)
         for (const config::Resource& resource : group.resources)
             if (const auto agent =
                     config::find_agent(resource, config::agent_directories(kConfigDir));
                 agent && config::is_container_agent(*agent))
-                all.emplace_back(agent->parameters.begin(), agent->parameters.end());
+                all.push_back({.parameters = {agent->parameters.begin(), agent->parameters.end()},
+                               .instance = config::ocf_instance(group.name, resource.word)});
     return all;
 }
 
-Answer take_stored_policies() {
+// The line may be beyond parsing, so this only looks for the path or the name as a word.
+bool is_mentioned_in_haresources(const GuardedResource& resource) {
+    const std::string& name = resource.container.empty() ? resource.path : resource.container;
+    std::string text = config::script_text(fmt::format("{}/haresources", kConfigDir));
+    std::ranges::replace_if(
+        text, [](char each) { return std::string_view(":=\t\r").contains(each); }, ' ');
+    return !name.empty() && std::ranges::any_of(split(text, '\n'), [&](std::string_view line) {
+        const auto words = split(take_until(line, '#'), ' ');
+        return std::ranges::count(words, name) > 0;
+    });
+}
+
+// A configuration with an error may have lost the very line that matters. The suite does not start
+// with it either, so nothing would stop a second copy. But a stack may also have left the cluster.
+Answer take_stored_policies(bool may_ask_compose) {
+    config::Loaded loaded = config::load_directory(kConfigDir);
+    config::wipe(loaded);
+    if (loaded.ok()) forget_all_started();
+    const std::vector<Call> configured = container_resources(loaded.settings);
     Containers all = stored_containers();
     Answer answer;
-    for (const config::Parameters& resource : resources_to_guard()) {
-        if (std::ranges::all_of(all, &std::string::empty, &EngineContainer::restart_policy)) break;
-        for (const EngineContainer& container : stored_containers_of(resource, all)) {
-            if (container.restart_policy.empty()) continue;
-            if (const auto taken = take_stored_policy(container); !taken)
-                answer = {Code::kGenericError, taken.error().text};
-            std::ranges::find(all, container.id, &EngineContainer::id)->restart_policy.clear();
-        }
-    }
+    for (const GuardedResource& resource : all_guarded())
+        if (std::ranges::count(configured, resource.instance, &Call::instance) > 0 ||
+            (!loaded.ok() &&
+             (is_kept_as_started(resource) || is_mentioned_in_haresources(resource))))
+            take_stored_policies_of(resource, all, answer);
+        else
+            forget_as_guarded(resource);
+    for (const Call& call : configured)
+        if (may_ask_compose &&
+            !std::ranges::all_of(all, &std::string::empty, &EngineContainer::restart_policy))
+            take_stored_policies_of(examine_stored(call, all), all, answer);
     return answer;
+}
+
+Answer guard(bool may_ask_compose) {
+    note_in(kGuardFailureFile, fmt::format("'{}' has not finished in time", kDockerGuard));
+    Answer answer = take_stored_policies(may_ask_compose);
+    note_in(kGuardFailureFile, answer.reason.empty() ? ""
+                                                     : fmt::format("'{}' has failed: {}",
+                                                                   kDockerGuard, answer.reason));
+    return answer;
+}
+
+std::uint64_t start_tick_of(long pid) {
+    return runtime::read_process_stat(pid).value_or(runtime::ProcessStat{}).started;
+}
+
+// Without a service, only the times show that whatever has started Docker has run the guard first.
+bool has_followed_guard(const std::string& pid) {
+    constexpr std::uint64_t kMostSeconds = 90;
+    const auto ran = whole_number<std::uint64_t>(noted_in(kGuardRanFile));
+    const std::uint64_t started = start_tick_of(whole_number<long>(pid).value_or(0));
+    return ran && started >= *ran &&
+           started <= *ran + (kMostSeconds * static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK)));
 }
 
 // Returns the number of each dockerd of this host, and its system service if it has one.
@@ -137,22 +221,40 @@ std::string why_unguarded(const std::map<std::string, std::string>& daemons) {
     std::string why = noted_in(kGuardFailureFile);
     if (!why.empty()) return why;
     for (const auto& [pid, unit] : daemons) {
-        if (unit.empty()) continue;
+        if (unit.empty()) {
+            if (has_followed_guard(pid)) return {};
+            if (why.empty())
+                why = fmt::format(
+                    "it runs under no service, and '{}' was not run just before its start",
+                    kDockerGuard);
+            continue;
+        }
         const CommandResult said = run_command(
             {"timeout", "--foreground", "2", "systemctl", "show", "-pExecStartPre", "--", unit});
         if (!said.ok()) return noted_in(kUnguardedFile);
-        if (said.text().contains(kDockerGuard)) return {};
-        why = fmt::format("its unit {} does not run '{}'", unit, kDockerGuard);
+        const bool has_guard = said.text().contains(kDockerGuard);
+        if (has_guard && said.text().contains(kHoldScript)) return {};
+        why = fmt::format("its unit {} does not run '{}'", unit,
+                          has_guard ? kHoldScript : kDockerGuard);
     }
     return why;
 }
 
 }  // namespace
 
-void prepare_guard(const Engine& engine, const Call& call, bool is_started) {
+void prepare_guard(Engine& engine, const Call& call, const Containers& own, bool is_started) {
     if (!engine.can_change_policies()) return;
     const auto daemons = docker_daemons();
     if (daemons.empty()) return;
+    GuardedResource resource = kept_as_guarded(call);
+    if (Compose* const stack = engine.stack()) {
+        if (!own.empty()) resource.projects = projects_of(own);
+        // Compose 1 is slow, and the suite's start waits for the first probe.
+        const bool has_time = is_started || !kept_docker_root().empty();
+        if (resource.projects.empty() && has_time && !stack->project().empty())
+            resource.projects = {stack->project()};
+    }
+    keep_as_guarded(resource);
     if (is_started) keep_as_started(call);
     note_in(kUnguardedFile, why_unguarded(daemons));
     // Docker may have another directory after each start, and the old one is often left in place.
@@ -166,16 +268,28 @@ void prepare_guard(const Engine& engine, const Call& call, bool is_started) {
     note_in(kAskedDockerFile, pids);
 }
 
-// Docker starts even if this fails, because its other containers must not depend on the suite.
+void report_guard_failure() {
+    if (const std::string why = noted_in(kGuardFailureFile); !why.empty())
+        note_in(kUnguardedFile, why);
+}
+
+bool is_unguarded() {
+    return !noted_in(kUnguardedFile).empty();
+}
+
+// If this fails, systemd/hold-docker decides whether Docker may start all the same.
 Answer before_docker_starts() {
-    note_in(kGuardFailureFile, fmt::format("'{}' has not finished in time", kDockerGuard));
+    // A run by hand beside a Docker without a service must not change what is known of its start.
+    if (std::ranges::none_of(docker_daemons(),
+                             [](const auto& daemon) { return daemon.second.empty(); }))
+        note_in(kGuardRanFile, std::to_string(start_tick_of(::getpid())));
     // On Docker's socket, compose would wait for the engine, which waits for us.
     ::setenv("DOCKER_HOST", "unix:///dev/null", 1);
-    Answer answer = take_stored_policies();
-    note_in(kGuardFailureFile, answer.reason.empty() ? ""
-                                                     : fmt::format("'{}' has failed: {}",
-                                                                   kDockerGuard, answer.reason));
-    return answer;
+    return guard(true);
+}
+
+Answer guard_at_boot() {
+    return guard(false);
 }
 
 }  // namespace hb::agent

@@ -8,10 +8,16 @@
 namespace hb::agent {
 
 // Notes what the guard will need at the next boot, and whether it can be relied on. Call it after
-// the engine has answered. `is_started` says that the resource is meant to run here.
-void prepare_guard(const Engine& engine, const Call& call, bool is_started);
+// the engine has answered. `own` has the containers of the resource, as far as they are known.
+// `is_started` says that the resource is meant to run here.
+void prepare_guard(Engine& engine, const Call& call, const Containers& own, bool is_started);
+// For an engine that does not answer, perhaps because the guard has failed.
+void report_guard_failure();
+[[nodiscard]] bool is_unguarded();
 
 // The guard: it takes over the policies that the containers of haresources still have.
 [[nodiscard]] Answer before_docker_starts();
+// The same before any service has started, whatever is going to start Docker. It runs no compose.
+[[nodiscard]] Answer guard_at_boot();
 
 }  // namespace hb::agent

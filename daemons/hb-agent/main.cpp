@@ -1,5 +1,6 @@
 // hb-agent: the agents whose system calls may hang, as OCF agents. `hb-agent TYPE ACTION`, or by a
-// link that is named like the type: `TYPE ACTION`. docker.service runs `hb-agent --before-docker`.
+// link that is named like the type: `TYPE ACTION`. docker.service runs `hb-agent --before-docker`,
+// and ha-suite-containers.service runs `hb-agent --at-boot`.
 #include <cstdio>
 #include <cstdlib>
 #include <string>
@@ -55,11 +56,14 @@ int hb::agent_main(int argc, char** argv) {
     }
     if (is_named) words.insert(words.begin(), program);
     const bool is_for_docker = words.size() == 1 && words[0] == "--before-docker";
-    if (words.size() != 2 && !is_for_docker) {
+    const bool is_for_boot = words.size() == 1 && words[0] == "--at-boot";
+    if (words.size() != 2 && !is_for_docker && !is_for_boot) {
         std::fputs(help(program, is_named).c_str(), stderr);
         return static_cast<int>(Code::kWrongArguments);
     }
-    const Answer answer = is_for_docker ? before_docker_starts() : answer_to(words[0], words[1]);
+    const Answer answer = is_for_docker ? before_docker_starts()
+                          : is_for_boot ? guard_at_boot()
+                                        : answer_to(words[0], words[1]);
     if (!answer.reason.empty()) say("ocf-exit-reason:" + answer.reason);
     return static_cast<int>(answer.code);
 }

@@ -79,8 +79,9 @@ class DockerGuard : public ComposeStack {
   protected:
     static constexpr const char* kStored = "/usr/local/bin/data/containers/new/hostconfig.json";
 
-    void start_dockerd(unsigned n) {
+    void start_dockerd(unsigned n, bool after_guard = true) {
         put(n, "dockerd", "#!/bin/sh\nsleep infinity\n");
+        if (after_guard) run_guard(n, "--before-docker");
         node(n).spawn({"/usr/local/bin/dockerd"}, "dockerd");
         cluster().wait("the agent has asked for Docker's directory",
                        [&] { return node(n).has_file("/var/lib/ha-suite/restart-policies/root"); });
@@ -88,38 +89,53 @@ class DockerGuard : public ComposeStack {
         put(n, "data/containers/new/config.v2.json",
             R"({"Name": "/app", "Config": {"Labels": {"com.docker.compose.project": "app"}}})");
     }
-    bool guard_takes_policy(unsigned n) {
-        put(n, kStored, R"({"RestartPolicy": {"Name": "always"}})");
-        node(n).run(
-            {"env", "PATH=/usr/local/bin:/usr/bin", "/media/libexec/hb-agent", "--before-docker"});
+    void run_guard(unsigned n, const char* option) {
+        node(n).run({"env", "PATH=/usr/local/bin:/usr/bin", "/media/libexec/hb-agent", option});
+    }
+    bool guard_takes_policy(unsigned n, const char* option = "--before-docker") {
+        put(n, kStored, R"({"RestartPolicy": {"Name": "always", "MaximumRetryCount": 0}})");
+        run_guard(n, option);
         return !node(n).read_file(kStored).contains("always");
+    }
+    bool takes_it_with(unsigned n, const std::string& haresources) {
+        const std::string lines = node(n).read_file("/etc/ha.d/haresources");
+        node(n).write_file("/etc/ha.d/haresources", haresources);
+        const bool is_taken = guard_takes_policy(n, "--at-boot");
+        node(n).write_file("/etc/ha.d/haresources", lines);
+        return is_taken;
     }
 };
 
 TEST_F(DockerGuard, is_a_problem_from_its_failure_until_it_has_passed) {
     start_dockerd(2);
-    const std::string obstacle = std::string(kStored) + ".new";
-    node(2).run({"mkdir", obstacle});
-    EXPECT_FALSE(guard_takes_policy(2));
+    // The file cannot be replaced now, but it can still be overwritten.
+    node(2).run({"mkdir", std::string(kStored) + ".new"});
+    EXPECT_TRUE(guard_takes_policy(2));
+    put(2, kStored, R"({"RestartPolicy": {"Name": "always"}})");
+    ASSERT_EQ(node(2).run({"mount", "--bind", "-oro", kStored, kStored}).exit_code, 0);
+    run_guard(2, "--before-docker");
     wait_problem(1, "program-fails");
-    node(2).run({"rmdir", obstacle});
+    node(2).run({"umount", kStored});
     EXPECT_TRUE(guard_takes_policy(2));
     cluster().wait("the problem is gone", [&] { return lacks_problem(1, "program-fails"); });
     nothing_moved();
 }
 
-TEST_F(DockerGuard, goes_by_what_was_started_here_while_the_configuration_is_broken) {
+TEST_F(DockerGuard, goes_by_what_the_agent_has_seen_while_the_configuration_is_broken) {
     start_dockerd(1);
-    const std::string lines = node(1).read_file("/etc/ha.d/haresources");
-    const auto takes_it_with_broken_files = [&] {
-        node(1).write_file("/etc/ha.d/haresources", "no-such-" + lines);
-        const bool is_taken = guard_takes_policy(1);
-        node(1).write_file("/etc/ha.d/haresources", lines);
-        return is_taken;
-    };
-    EXPECT_TRUE(takes_it_with_broken_files());
+    start_dockerd(2);
+    EXPECT_TRUE(takes_it_with(1, "no-such-node\n"));
+    EXPECT_TRUE(takes_it_with(2, "no-such-node Compose:/etc/app\n"));
     hactl(1, {"move", "app", "node2"});
-    EXPECT_FALSE(takes_it_with_broken_files());
+    EXPECT_FALSE(takes_it_with(1, "no-such-node # Compose::/etc/app\n"));
+}
+
+TEST_F(DockerGuard, is_missed_and_a_new_container_then_loses_its_policy_before_its_start) {
+    start_dockerd(2, false);
+    wait_problem(1, "program-fails");
+    hactl(1, {"move", "app", "node2"});
+    wait_state(2, "running");
+    EXPECT_EQ(node(2).read_file("/usr/local/bin/created"), "created\n");
 }
 
 }  // namespace

@@ -14,6 +14,7 @@ ps* | "compose ps"*) echo 0123456789abcdef;;
 container*) echo '[{"Id": "0123456789abcdef", "Name": "/app",
                     "Config": {"Labels": {"com.docker.compose.project": "app"}},
                     "State": {"Status": "'$(cat state)'", "StartedAt": "'$(cat run)'"}}]';;
+"compose up --no-start"*) cp state created;;
 start* | "compose up"*) echo $$ >run; echo running >state;;
 events*--until*) echo die;;
 events*changed*) [ ! -e event ] || { rm event; echo $$ >told; echo changed; exec sleep infinity; }

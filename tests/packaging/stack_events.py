@@ -170,3 +170,12 @@ def nor_does_it_with_another_data_root_and_a_broken_configuration(site):
     time.sleep(AFTERMATH)
     shell(site.owner, 'sed -i s/Compose::/Compose:/ /etc/ha.d/haresources; sync')
     cut_power_after_a_deployment(site)
+
+
+@Stack.ending
+def nor_does_it_if_docker_has_lost_its_guard(site):
+    site.owner.write('/etc/systemd/system/docker.service.d/ha-suite-policies.conf', '')
+    shell(site.owner, 'systemctl daemon-reload')
+    site.hosts.wait(lambda: any(problem['id'] == 'program-fails' for problem in status(site.owner)['problems']),
+                    'the status says that Docker has no guard')
+    cut_power_after_a_deployment(site)

@@ -20,6 +20,7 @@
 #include "daemons/hb-postgresql/release.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
 #include "daemons/hb-postgresql/restore.hpp"
+#include "daemons/hb-postgresql/room.hpp"
 #include "daemons/hb-postgresql/server_proof.hpp"
 #include "daemons/hb-postgresql/stamp.hpp"
 #include "daemons/hb-postgresql/status.hpp"
@@ -204,8 +205,15 @@ void change(const Call& call, const Instance& instance) {
     }
 }
 
+// The suite takes these steps on the way to a primary. Without one, nobody can delete data.
+bool leads_to_primary(const Call& call) {
+    return call.action == "promote" || call.action == "restart" || call.action == "stamp" ||
+           (call.action == "follow" && call.arguments.empty());
+}
+
 // A lost connection says nothing, so the log of a replica that has ended is asked for the reason.
 void change_or_explain(const Call& call, const Instance& instance) {
+    if (leads_to_primary(call) && !Server(instance).is_primary()) draw_on_reserve(instance);
     if (const auto* const plain = plain_action(call.action)) return plain->run(instance);
     if (call.action == "tend") return tend(instance, read_password());
     if (call.action == "restore") {

@@ -219,13 +219,17 @@ void require_copy_fits(const Instance& instance, const Upstream& primary, Connec
             primary.host(), source[0]);
     const auto needed = whole_number<std::uint64_t>(source[1]).value_or(0);
     const auto room = free_bytes(spare);
-    const bool fits_alone = room + bytes_below(instance.data) >= needed;
+    const auto without_old = room + bytes_below(instance.data);
+    const bool fits_alone = without_old >= needed;
+    note_whether_copy_fits(instance, fits_alone);
     if (room < needed && !(fits_alone && instance.options.deletes_first))
         fail(
             "not enough disk space in {} to copy the database from {}: {} MB are needed, but only "
             "{} MB are free{}",
             spare.string(), primary.host(), needed >> 20U, room >> 20U,
-            fits_alone ? ". Make room, or run 'hactl data rebuild --delete-first'" : "");
+            fits_alone ? ". Make room, or run 'hactl data rebuild --delete-first'"
+                       : fmt::format(", and only {} MB would be without the old copy",
+                                     without_old >> 20U));
     for (const auto& name : instance.data_entries()) {
         const auto entry = instance.data / name;
         if (!std::filesystem::is_symlink(entry) && !on_one_mount(entry, instance.data))

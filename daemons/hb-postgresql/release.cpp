@@ -6,6 +6,7 @@
 #include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/roles.hpp"
+#include "daemons/hb-postgresql/room.hpp"
 #include "daemons/hb-postgresql/slots.hpp"
 
 namespace hb::postgresql {
@@ -34,6 +35,7 @@ void release(const Instance& instance) {
             instance.data.string());
     return_unarchived(instance);
     remove_own_slots(instance);
+    drop_reserve(instance);
     remove_own_lines(instance.config / "postgresql.conf");
     if (const auto start = instance.config / "start.conf"; !instance.cluster.empty())
         write_text(start, with_start_mode(read_text(start).value_or(""), "manual", "auto"));

@@ -17,6 +17,16 @@ enum class Room : std::uint8_t { kEnough, kLow, kNone };
 // The value for wal_keep_size.
 [[nodiscard]] std::string wal_to_keep(const Instance& instance);
 
+// A start needs new files, both PostgreSQL's and ours, and a new timeline needs a segment of WAL. A
+// file holds the room for a few starts, and is made only while the volume can spare it.
+void keep_reserve(const Instance& instance);
+// Frees as much of it as one start lacks. Do not call this while clients could take that room.
+void draw_on_reserve(const Instance& instance);
+void drop_reserve(const Instance& instance);
+
+// The status does not advise a rebuild that is known to fail.
+void note_whether_copy_fits(const Instance& instance, bool fits);
+
 struct RoomTrouble {
     std::string problem;  // empty: there is enough room
     std::string remedy;

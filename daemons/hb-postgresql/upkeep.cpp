@@ -8,6 +8,7 @@
 #include "daemons/hb-postgresql/examination.hpp"
 #include "daemons/hb-postgresql/installation.hpp"
 #include "daemons/hb-postgresql/restore.hpp"
+#include "daemons/hb-postgresql/room.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -107,6 +108,7 @@ void tend(const Instance& instance, const std::string& password) {
         if (is_own_and_open() && refresh_configuration(instance)) server.signal(SIGHUP);
     };
     refresh();  // also because the room for the WAL changes
+    if (is_own_and_open()) keep_reserve(instance);
     try {
         if (is_own_and_open()) examine(instance, server.note().value_or(ServerNote{}), password);
     } catch (const Failure& trouble) {

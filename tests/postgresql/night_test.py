@@ -91,6 +91,11 @@ def a_full_volume_keeps_nobody_from_deleting_data():
         fill(host, '/srv/db')
         has(host.status()['problem'], 'is full')
     has(b.status()['remedy'], 'hactl data rebuild --delete-first')
+    b.told['DELETE_FIRST'] = 'yes'
+    a.sh('truncate -s 200M /srv/db/main/base/1/grown', as_postgres=True)
+    b.refuses('rejoin', a.address, 'full')
+    same('--delete-first' in b.shows(data='good')['remedy'], False)
+    a.sh('rm /srv/db/main/base/1/grown')
     commit = a.waiting_commit('drop table big')
     # The reserve is not used up.
     for name in 'nobody', 'b_t1', 'none':
@@ -98,10 +103,27 @@ def a_full_volume_keeps_nobody_from_deleting_data():
         a.do('wait', name)
     same((commit.communicate()[0], commit.returncode), ('', 0))
     a.shows(waits='none', remedy=None)
-    b.told['DELETE_FIRST'] = 'yes'
     add(a, b, 'b_t1', ['full'])
     a.sql('insert into t values (1)')
     b.shows(receiving='yes', problem=None)
+
+
+@case
+def a_primary_that_was_stopped_on_a_full_volume_starts_again():
+    give_database(a)
+    a.sh('mv /srv/db /srv/main')
+    mount_volume(a, '/srv/db', '300M')
+    a.instance = a.data = '/srv/db/main'
+    a.sh('mv /srv/main /srv/db')
+    a.do('promote', 't1', 'none')
+    a.sql('create table t as select 1 n', 'create table big as select generate_series(1, 50000)')
+    a.do('tend')
+    for token, how in ('t2', 'clean'), ('t3', 'now'):
+        a.do('demote', how)
+        fill(a, '/srv/db')
+        a.do('promote', token, 'none')
+    a.sql('drop table big')
+    same(a.sql(ROWS), '1')
 
 
 @case

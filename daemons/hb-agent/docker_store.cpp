@@ -249,7 +249,9 @@ void prepare_guard(Engine& engine, const Call& call, const Containers& own, bool
     GuardedResource resource = kept_as_guarded(call);
     if (Compose* const stack = engine.stack()) {
         if (!own.empty()) resource.projects = projects_of(own);
-        if (resource.projects.empty() && !stack->project().empty())
+        // Compose 1 is slow, and the suite's start waits for the first probe.
+        const bool has_time = is_started || !kept_docker_root().empty();
+        if (resource.projects.empty() && has_time && !stack->project().empty())
             resource.projects = {stack->project()};
     }
     keep_as_guarded(resource);

@@ -189,11 +189,11 @@ std::uint64_t start_tick_of(long pid) {
 
 // Without a service, only the times show that whatever has started Docker has run the guard first.
 bool has_followed_guard(const std::string& pid) {
-    constexpr std::uint64_t kMostSeconds = 90;
+    constexpr std::uint64_t kSecondsToStart = 90;
     const auto ran = whole_number<std::uint64_t>(noted_in(kGuardRanFile));
     const std::uint64_t started = start_tick_of(whole_number<long>(pid).value_or(0));
     return ran && started >= *ran &&
-           started <= *ran + (kMostSeconds * static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK)));
+           started <= *ran + (kSecondsToStart * static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK)));
 }
 
 // Returns the number of each dockerd of this host, and its system service if it has one.

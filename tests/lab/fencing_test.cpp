@@ -187,6 +187,8 @@ class WrongDevice : public Fencing, public ::testing::WithParamInterface<const c
 
 TEST_P(WrongDevice, proves_nothing_until_it_passes_again) {
     ClusterConfig config;
+    config.deadtime = "3s";  // the owner has half of it to show that it lives
+    config.initdead = "6s";
     config.groups = {{1, GetParam()}, {1, "thing"}};
     config.more = {"stonith_host node2 fence_dummy nodes=node1 status_file=/tmp/power"};
     prepare_cluster(config);

@@ -176,10 +176,13 @@ TEST_F(Watchdog, is_evidence_in_a_pair_while_the_witness_votes) {
     ClusterConfig config;
     config.keepalive = "200ms";
     config.groups = {{1, "thing"}, {2, "10.77.0.100/24/eth0"}};
-    config.more = {"watchdog_evidence on"};
     run_with_watchdogs(config);
     WitnessHost witness(lab());
     witness.serve(cluster(), WitnessHost::address());
+    for (const unsigned n : {1U, 2U}) {
+        node(n).run({"sh", "-c", "echo watchdog_evidence on >>/etc/ha.d/ha.cf"});
+        hactl(n, {"reload"});
+    }
     WitnessHost::wait_counts(cluster(), true);
     witness.kill();
     wait_problem(2, "no-proof");

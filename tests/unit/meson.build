@@ -140,6 +140,7 @@ pure_tests = files(
   'daemons/hb-resource/known_groups_test.cpp',
   'daemons/hb-resource/data/database_set_test.cpp',
   'daemons/hb-resource/data/first_record_test.cpp',
+  'daemons/hb-resource/data/local_copy_test.cpp',
   'daemons/hb-resource/data/mirror_rules_test.cpp',
   'daemons/hb-resource/data/peer_ends_test.cpp',
   'daemons/hb-resource/data/preparation_test.cpp',

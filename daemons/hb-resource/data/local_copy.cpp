@@ -90,6 +90,9 @@ std::optional<LocalCopy::Ended> LocalCopy::take_status(const DriverDone& done, M
         return ended;
     }
     status_problem_.clear();
+    // Without a primary, no new attempt would show that the cause has been repaired.
+    if (has_failed(Verb::kFollow) && !status_.remedy.empty() && status->remedy.empty())
+        failure_.reset();
     status_ = std::move(*status);
     // A busy server must not make its replicas lower their demands.
     ends_ = {done.ends.hosts, done.ends.sources, status_.has_tls.value_or(ends_.has_tls)};

@@ -79,8 +79,9 @@ static_assert(std::size(kHostWordings) ==
 constexpr HostWording kGuardWording = {
     HostTrouble::Kind::kProgramFails, "program-fails",
     "after a power failure, Docker on {node} could start a second copy of a container",
-    "see that Docker's unit has the line 'ExecStartPre=-timeout 60 /usr/lib/ha-suite/hb-agent "
-    "--before-docker'. If it has, repair the cause, and run that command by hand"};
+    "see that whatever starts Docker first runs 'hb-agent --before-docker' and 'hold-docker' of "
+    "/usr/lib/ha-suite, as 'systemctl cat docker' shows. If it does, repair the cause, run the "
+    "first command by hand, and start Docker if it is down"};
 
 }  // namespace
 

@@ -333,7 +333,7 @@ GateVerdict ask_gate(const GateInput& in, const TestOnlyRulesDropped& drop) {
     }
     if (!outside)
         return in.first_owner && !drop.g8 && !drop.g8_strangers ? ask_strangers(in) : GateVerdict{};
-    const GateVerdict majority = ask_majority(in, drop);
+    GateVerdict majority = ask_majority(in, drop);
     if (!unfenced.open()) {
         if (!majority.open()) {
             unfenced.reason += fmt::format(", but {}", majority.reason);

@@ -134,7 +134,7 @@ Profile data_cut_without_witness() {
 Profile data_stale_node_boots_alone() {
     return scripted_data(Arbiter::kFencing, [](Cluster& cluster) {
         lose_replica(cluster);
-        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        cluster.node(kPrimaryNode).power_off();  // or its address would keep the peer from fencing
         cluster.node(kReplicaNode).boot();
         pass(cluster, 15);
     });
@@ -369,12 +369,18 @@ Profile drbd_crossover_cable_breaks() {
 }
 
 Profile drbd_primary_loses_all_cables() {
-    return with_mirrors(scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+    Profile p = with_mirrors(scripted_data(Arbiter::kVote, [](Cluster& cluster) {
         cluster.network().cut_both(kPrimaryNode, kReplicaNode);
         cut_witness_off(cluster, kPrimaryNode);
         store_of(cluster).cut(true);
         expect_writes(cluster, kReplicaNode);
     }));
+    // As with the shipped limit, DRBD gives its peer up before the time for the stop is over.
+    p.adjust = [before = p.adjust](ClusterConfig& c) {
+        before(c);
+        c.agents.timeout = std::max(c.agents.timeout, 10 * c.deadtime);
+    };
+    return p;
 }
 
 // The standby has lost its records, and takes over from a primary whose suite is stopped. The link

@@ -573,7 +573,7 @@ const std::vector<Rule>& data_rules() {
              p::data_log_is_damaged),
         rule("d12-effect", "a copy that never served deposes the primary", kLost, &D::d12_effect,
              p::data_is_forced_without_vote),
-        rule("d12-start", "a copy whose start has failed deposes the primary", kLost,
+        rule("d12-start", "a copy whose start has failed deposes the primary", kLacks,
              &D::d12_effect, p::forced_data_fails_to_start),
         rule("d28", "a long recovery is begun again and again",
              "D28 work that advances is not killed", &D::d28_advances, p::data_recovery_is_long),

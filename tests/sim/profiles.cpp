@@ -1,5 +1,8 @@
 #include "tests/sim/profiles.hpp"
 
+#include <utility>
+
+#include "tests/sim/profiles_sick.hpp"
 #include "tests/sim/scripts.hpp"
 
 namespace hb::sim::profiles {
@@ -206,6 +209,25 @@ Profile orders() {
                       {F::kKillTwo, 1}});
     p.max_groups = 2;
     return p;
+}
+
+// The request stays in the report. StopChecker cannot tell a second restart that follows at once
+// from an aborted start, so this script counts for itself.
+Profile restart_is_not_answered() {
+    return plain_service(Arbiter::kNone, [](Cluster& cluster) {
+        World& world = cluster.world();
+        const WorldTime end = world.now() + cluster.config().deadtime / 2;
+        cluster.network().cut(kPrimaryNode, kReplicaNode);
+        cluster.wish(kReplicaNode, ipc::RequestKind::kRestart, ipc::Scope::kGroup,
+                     cluster.config().groups.front().name);
+        int stops = 0;
+        for (bool was_up = true; world.now() < end; world.run_until(world.now() + 1ms)) {
+            const bool is_up = cluster.node(kPrimaryNode).kernel().all_up(0);
+            if (std::exchange(was_up, is_up) && !is_up) stops++;
+        }
+        if (stops > 1) cluster.violated("O4 at most once", "the group is restarted twice");
+        cluster.network().heal(kPrimaryNode, kReplicaNode);
+    });
 }
 
 Profile maintenance_and_islands() {
@@ -415,18 +437,6 @@ void watchdogs(ClusterConfig& c) {
 }
 
 }  // namespace
-
-Profile watchdogs_without_quorum() {
-    Profile p = base(2, 2, {{F::kCutPair, 8}, {F::kCutOneWay, 3}, {F::kStandby, 1}});
-    p.ping_nodes = true;
-    p.faults_low = 4;
-    p.adjust = [](ClusterConfig& c) {
-        watchdogs(c);
-        c.groups[0].has_address = false;
-        c.groups[0].disk = 0;
-    };
-    return p;
-}
 
 Profile left_and_came_back() {
     return scripted(scripts::left_and_came_back);

@@ -65,9 +65,9 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile fenced();
 [[nodiscard]] Profile fencing_in_trouble();
 [[nodiscard]] Profile paused_while_fencing();
-[[nodiscard]] Profile watchdogs_without_quorum();
 [[nodiscard]] Profile maintenance();
 [[nodiscard]] Profile orders();
+[[nodiscard]] Profile restart_is_not_answered();
 [[nodiscard]] Profile maintenance_and_islands();
 [[nodiscard]] Profile upgrades();
 Profile regroupings();

@@ -4,6 +4,7 @@
 
 #include "common/config/directive_rows.hpp"
 #include "common/config/idle_directives.hpp"
+#include "common/model/drain.hpp"
 
 namespace hb::config {
 namespace rows {
@@ -577,6 +578,17 @@ constexpr auto kInEffect = std::to_array<Directive>({
          "Whether the nodes share the list of TCP connections to the groups' addresses, so that "
          "a new owner can tell waiting clients at once that their connection is gone. This "
          "directive is new in ha-suite."},
+    {.name = "drain",
+     .syntax = "TIME|off",
+     .form = value<&Settings::drain>(),
+     .shortest = 1s,
+     .longest = kLongestDrain,
+     .none = "off",
+     .fallback = "off",
+     .on_reload = takes_effect(),
+     .help = "How long open TCP connections may go on with the old host after a planned move of a "
+             "group that has only addresses (docs/reference/draining.md). Use it only if the "
+             "service may run on both hosts at once. This directive is new in ha-suite."},
     {.name = "failback_delay",
      .syntax = "TIME",
      .form = value<&Settings::failback_delay>(),

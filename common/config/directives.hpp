@@ -62,6 +62,7 @@ struct Directive {
     std::int64_t least = 0;  // of a number
     std::int64_t most = 0;
     Duration shortest{};
+    Duration longest{};        // zero: any time will do
     std::string_view choices;  // with '|' between them, where the syntax does not name them
     std::string_view none;     // a word for no value
     std::string_view refusal;  // Heartbeat's words for a bad value: {} is the value, then a hint

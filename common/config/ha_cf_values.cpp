@@ -54,7 +54,10 @@ void HaCfParser::read(const Statement& s, Duration& to) {
     if (s.words.size() == 2 && !is_decimal) text += " " + std::string(s.words[1].text);
     const Result<Duration> value = parse_time(text);
     if (!value) return bad_value(s, s.words[0].at, value.error().text);
-    if (*value >= d.shortest)
+    if (d.longest != Duration{} && *value > d.longest)
+        bad_value(s, s.words[0].at,
+                  fmt::format("the time must be at most {}", hb::to_string(d.longest)));
+    else if (*value >= d.shortest)
         to = *value;
     else if (!d.refusal.empty())
         broken(s, s.words[0].at, std::string(d.refusal));

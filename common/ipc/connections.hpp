@@ -42,7 +42,9 @@ struct ConnectionsSetup {
 struct GroupHolder {
     GroupName group;
     NodeId node{};
-    HB_FIELDS(GroupHolder, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(node))
+    bool is_draining = false;  // the connections of its former holder are still alive
+    HB_FIELDS(GroupHolder, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(node),
+              HB_F(is_draining))
 };
 
 // The groups that run, as far as this node knows. A group that starts or stops is not listed.

@@ -23,6 +23,7 @@
 #include "common/model/cluster_files.hpp"
 #include "common/model/condition.hpp"
 #include "common/model/data_record.hpp"
+#include "common/model/drain.hpp"
 #include "common/model/group_map.hpp"
 #include "common/model/ids.hpp"
 #include "common/model/passed_request.hpp"
@@ -222,6 +223,7 @@ struct GroupReport {
     bool is_restarting = false;  // O3
     bool has_recovered = false;  // T10: a failure has ended by itself, so nothing fails back
     bool reads_disks = false;    // H9: the last read of each shared disk has succeeded
+    std::optional<DrainReport> drain;
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(conditions, Translated{}), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -230,7 +232,7 @@ struct GroupReport {
               HB_F(transition, OrNone{}), HB_F(gate_rule, Shared{}),
               HB_F(resources, Most{limits::kResourcesPerGroup}), HB_F(no_arp), HB_F(longest_stop),
               HB_F(is_unsteady), HB_F(ports, OrNone{}), HB_F(order, OrNone{}), HB_F(is_restarting),
-              HB_F(has_recovered), HB_F(reads_disks))
+              HB_F(has_recovered), HB_F(reads_disks), HB_F(drain))
 };
 
 // G13: what a node of a pair says about the watchdogs.
@@ -274,13 +276,14 @@ struct Report {
     std::optional<std::uint32_t> working_routes;  // H6; the releases before 0.4.0 do not tell
     bool has_false_device = false;                // G14: `fence_trouble` is about a lie
     PairWatchdogReport watchdog;
+    bool drains = false;  // K4: it has a `drain` line
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
               HB_F(macs, Most{limits::kMacs}), HB_F(is_removing), HB_F(leftover, Shared{}),
               HB_F(no_ping_answers), HB_F(data, Most{limits::kDataSets}), HB_F(routing, OrNone{}),
               HB_F(tests_itself), HB_F(lost_routes), HB_F(takes_orders), HB_F(has_unsaved_orders),
               HB_F(standby_persists), HB_F(lost), HB_F(asks), HB_F(answers, Most{limits::kNodes}),
-              HB_F(working_routes), HB_F(has_false_device), HB_F(watchdog, OrNone{}),
+              HB_F(working_routes), HB_F(has_false_device), HB_F(watchdog, OrNone{}), HB_F(drains),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

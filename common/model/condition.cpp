@@ -65,6 +65,8 @@ constexpr auto kConditionTable = [] {
         {kPortBlocked,   {kWorks}},
         {kRestarted,     {kWorks}},
         {kRemark,        {kWorks}},
+        {kDraining,      {kWorks}},
+        {kNotDrained,    {kWorks}},
     });
 }();
 // clang-format on

@@ -59,8 +59,10 @@ enum class ConditionKind : std::uint8_t {
     kNotRouted,      // the provider's address does not point here
     kCrashed,        // the primary has crashed, and its replica serves sooner (D30)
     kNoDisk,         // a shared disk of the group is missing, or cannot be read (H9)
+    kDraining,       // the group has left, and its connections finish on the node (K4)
+    kNotDrained,     // its last planned move from the node had to do without that
 };
-HB_VALUES(ConditionKind, kUnknown, kNoDisk)
+HB_VALUES(ConditionKind, kUnknown, kNotDrained)
 
 [[nodiscard]] inline bool is_of_provider(ConditionKind kind) {
     return kind == ConditionKind::kProviderFails || kind == ConditionKind::kNotRouted;

@@ -44,12 +44,14 @@ bool ConnectionsCore::holds(NodeId node, const IpAddress& address) const {
 void ConnectionsCore::follow_holders(MonoTime now, Out& out) {
     std::map<IpAddress, NodeId> holders;
     std::set<IpAddress> own;
-    for (const auto& [group, node] : told_.holders) {
+    draining_.clear();
+    for (const auto& [group, node, is_draining] : told_.holders) {
         const auto addresses = addresses_.find(group);
         if (addresses == addresses_.end()) continue;
         for (const IpAddress& address : addresses->second) {
             holders[address] = node;
             if (node == self_) own.insert(address);
+            if (is_draining) draining_.insert(address);
             // This node has dropped whatever the holder said before now.
             if (node != self_ && !holds(node, address))
                 ask_at_ = std::min(ask_at_, now + kGathering);
@@ -75,7 +77,8 @@ void ConnectionsCore::look_at_what_is_left(Out& out) {
     last_held_here_.insert(own_addresses_.begin(), own_addresses_.end());
     LastLook look;
     for (const auto& [address, node] : holders_)
-        if (node != self_ && last_held_here_.erase(address) > 0) look.addresses.insert(address);
+        if (node != self_ && !draining_.contains(address) && last_held_here_.erase(address) > 0)
+            look.addresses.insert(address);
     if (!look.addresses.empty()) out.emplace_back(std::move(look));
 }
 
@@ -105,6 +108,7 @@ void ConnectionsCore::place_orphans(MonoTime now) {
     std::vector<TcpConnection> ours;
     std::erase_if(orphans_, [&](const auto& each) {
         const auto& [address, orphans] = each;
+        if (draining_.contains(address)) return false;
         const auto add_to = [&](std::vector<TcpConnection>& to) {
             to.insert(to.end(), each.second.clients.begin(), each.second.clients.end());
         };

@@ -83,6 +83,7 @@ class ConnectionsCore {
     std::map<IpAddress, NodeId> holders_;
     std::set<IpAddress> own_addresses_;
     std::set<IpAddress> last_held_here_;
+    std::set<IpAddress> draining_;  // their orphans wait until that is over
     OwnList own_;
     std::map<NodeId, PeerList> peers_;
     std::map<IpAddress, Orphans> orphans_;

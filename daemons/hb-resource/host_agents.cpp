@@ -66,6 +66,7 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
       faults_timer_(loop, [this]() noexcept { tell_places(); }),
       bgp_(loop, sink_),
       connections_(loop, sink_),
+      drains_(loop, sink_),
       kill_timer_(loop, [this]() noexcept { go_on_killing(); }),
       routes_timer_(loop, [this]() noexcept { look_at_routes(); }) {
     if (spec_.has_core) bgp_.configure(settings);
@@ -174,6 +175,8 @@ void HostAgents::act(const HostAction& action) {
             pace_ = plan.pace;
             if (tests_) tests_->plan(plan);
         },
+        [&](const StartDrain& m) { drains_.start(m); },
+        [&](const EndDrain& m) { drains_.end(m); },
         [&](const ipc::ConnectionsSetup& m) { connections_.configure(m); },
         [&](const ipc::GroupHolders& m) { connections_.holders_are(m); },
         [&](const ipc::ConnectionPages& m) { connections_.pages_arrived(m); }};

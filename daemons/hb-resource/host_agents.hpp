@@ -16,6 +16,7 @@
 #include "common/runtime/event_loop.hpp"
 #include "daemons/hb-resource/group_agents.hpp"
 #include "daemons/hb-resource/host/connections_link.hpp"
+#include "daemons/hb-resource/host/drain_link.hpp"
 #include "daemons/hb-resource/kinds/resource_kind.hpp"
 #include "daemons/hb-resource/observers/bgp_watch.hpp"
 #include "daemons/hb-resource/observers/host_tests.hpp"
@@ -101,6 +102,7 @@ class HostAgents final : public GroupAgents {
     runtime::Timer faults_timer_;  // runs only while the agent of a resource has a fault
     BgpWatch bgp_;
     ConnectionsLink connections_;
+    DrainLink drains_;
     std::optional<HostTests> tests_;
     std::optional<std::uint32_t> default_routes_;  // as told
     std::map<std::uint64_t, std::string> kills_;   // by call, the control group

@@ -27,6 +27,12 @@ std::string retired_label(const config::Group& group) {
 
 constexpr Duration kClockPause = 10s;  // a window opens that much late at most
 
+bool has_only_addresses(const config::Group& group) {
+    return std::ranges::all_of(group.resources, [](const config::Resource& resource) {
+        return config::address_of(resource).has_value();
+    });
+}
+
 OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings result) {
     const config::Settings& settings = setup.settings;
     result.self = setup.self;
@@ -36,7 +42,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings 
         result.groups.push_back({group.name, group.preferred, group.label,
                                  config::resource_fingerprints(group),
                                  config::routed_addresses(group), config::holds_storage(group),
-                                 config::shared_disks(group)});
+                                 config::shared_disks(group), has_only_addresses(group)});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);

@@ -57,6 +57,7 @@ enum class Role : std::uint8_t {
     kSelfTest,
     kGroupFiles,
     kConnections,
+    kDrain,
 };
 
 enum class RunsAs : std::uint8_t {
@@ -131,6 +132,8 @@ inline constexpr auto kProgramTable = [] {
         {Role::kGroupFiles, "hb-files", kRoot, kAll, false, kOpen, kAdmin},
         {Role::kConnections, "hb-connections", kHacluster,
          capabilities({CAP_NET_ADMIN, CAP_NET_RAW}), true, Filter::kNetwork, kRead},
+        {Role::kDrain, "hb-drain", kHacluster, capabilities({CAP_NET_ADMIN, CAP_NET_RAW}), true,
+         Filter::kNetwork, kRead},
     });
 }();
 

@@ -14,6 +14,7 @@
 #include "tests/sim/node.hpp"
 #include "tests/sim/service_net.hpp"
 #include "tests/sim/sim_data.hpp"
+#include "tests/sim/sim_drains.hpp"
 #include "tests/sim/sim_mirror.hpp"
 #include "tests/sim/sim_network.hpp"
 #include "tests/sim/sim_provider.hpp"
@@ -44,6 +45,7 @@ class Cluster {
     [[nodiscard]] ServiceNet& service() { return service_; }
     [[nodiscard]] FenceDevice& fence() { return fence_; }
     [[nodiscard]] SimProvider& provider() { return provider_; }
+    [[nodiscard]] SimDrains& drains() { return drains_; }
     [[nodiscard]] SimWitness* witness() { return witness_.get(); }  // null: none
     [[nodiscard]] std::deque<SimData>& data() { return data_; }
     [[nodiscard]] std::deque<SimMirror>& mirrors() { return mirrors_; }
@@ -79,6 +81,7 @@ class Cluster {
     template <typename Function>
     void tell(Function function) {
         function(provider_);
+        function(drains_);
         for (const auto& checker : checkers_)
             function(*checker);
     }
@@ -101,6 +104,7 @@ class Cluster {
   private:
     World& world_;
     ClusterConfig config_;
+    SimDrains drains_{*this};
     SimNetwork network_;
     ServiceNet service_;
     FenceDevice fence_;

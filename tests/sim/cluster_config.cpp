@@ -70,6 +70,7 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
     s.watchdog_evidence = c.watchdog && c.watchdog_evidence;
     s.sick_timeout = c.sick_timeout.value_or(s.sick_timeout);
     s.failback_delay = c.failback_delay;
+    s.drain = c.drain;
     if (c.ping_nodes) s.respawn.push_back({.is_ipfail = true});
     if (c.health)
         s.health.push_back({.kind = config::CheckKind::kTcp,

@@ -60,6 +60,12 @@ void KernelAgents::act(const resource::HostAction& action) {
                           [&](const resource::UseRouteMetric& m) { metric_ = m.metric; },
                           [&](const resource::TestPlan& m) { follow(m); },
                           [&](const resource::EndDriverCall& m) { end_driver_call(m.id); },
+                          [&](const resource::StartDrain& m) {
+                              if (acts()) node_.cluster().drains().start(node_.id(), m, sink_);
+                          },
+                          [&](const resource::EndDrain& m) {
+                              if (acts()) node_.cluster().drains().end(node_.id(), m.group);
+                          },
                           [](const auto&) {}},
                action);
 }

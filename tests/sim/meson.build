@@ -13,7 +13,7 @@ sim_lib = static_library(
   'cluster.cpp', 'cluster_config.cpp', 'comm_process.cpp', 'fence_agents.cpp', 'fence_device.cpp',
   'health_checks.cpp', 'kernel_agents.cpp', 'master_files.cpp', 'master_process.cpp',
   'membership_process.cpp', 'node.cpp', 'node_suite.cpp', 'old_heartbeat.cpp', 'process.cpp',
-  'resource_process.cpp', 'service_net.cpp', 'sim_data.cpp', 'sim_kernel.cpp', 'sim_mirror.cpp',
+  'resource_process.cpp', 'service_net.cpp', 'sim_data.cpp', 'sim_drains.cpp', 'sim_kernel.cpp', 'sim_mirror.cpp',
   'sim_network.cpp', 'sim_provider.cpp', 'sim_store.cpp', 'sim_witness.cpp', 'world.cpp',
   'data_scripts.cpp', 'matrix.cpp', 'profiles.cpp', 'profiles_changes.cpp', 'profiles_data.cpp',
   'profiles_disks.cpp', 'profiles_large.cpp',

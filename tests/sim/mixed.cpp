@@ -113,6 +113,8 @@ ClusterConfig mixed_config(Prng& prng, const Profile& profile, std::size_t nodes
     choose_addresses(c, prng);
     choose_disks(c, prng);
     choose_checks(c, prng);
+    // `hactl init` writes it for some pairs. It is not drawn, so that the other runs stay the same.
+    if (rank(c.groups.back().preferred) == 0) c.drain = 3 * c.deadtime;
     if (profile.adjust) profile.adjust(c);
     return c;
 }
@@ -174,6 +176,7 @@ std::string features_of(const ClusterConfig& c) {
     add(!c.driver_tells_history, "old-driver");
     add(c.groups.front().is_routed, "routed");
     add(c.provider_interval.has_value(), "provider");
+    add(c.drain != Duration{}, "drain");
     add(c.health, "health");
     add(c.owner_check, "owner-check");
     add(c.longest_start() >= c.deadtime, "slow-agents");

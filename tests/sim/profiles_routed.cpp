@@ -10,6 +10,32 @@ void wait_for_witness(Cluster& cluster, Faults& /*faults*/) {
 
 }  // namespace
 
+Profile draining() {
+    using enum FaultKind;
+    Profile p;
+    p.nodes_low = 2;
+    p.nodes_high = 3;
+    p.max_groups = 2;
+    p.faults = weights({{kMove, 8},
+                        {kStandby, 6},
+                        {kStopStart, 6},
+                        {kPowerOff, 2},
+                        {kCutPair, 1},
+                        {kFreezeProcesses, 1},
+                        {kKillResource, 1},
+                        {kKillMembership, 1},
+                        {kKillAtAction, 2},
+                        {kStartFails, 1}});
+    p.adjust = [](ClusterConfig& c) {
+        c.drain = 5 * c.deadtime;
+        for (GroupSpec& g : c.groups) {
+            g.has_address = true;
+            g.resources = 1;
+        }
+    };
+    return p;
+}
+
 Profile routed() {
     using enum FaultKind;
     Profile p;

@@ -6,6 +6,7 @@
 
 namespace hb::sim::profiles {
 
+[[nodiscard]] Profile draining();
 [[nodiscard]] Profile routed();
 [[nodiscard]] Profile routed_and_power_failures();
 [[nodiscard]] Profile routed_and_one_way_cuts();

@@ -426,6 +426,12 @@ const std::vector<Rule>& route_rules() {
          [](C& c) { c.drop_resource.p3_take_back = true; }, p::provider_and_split_brains},
         {"p4", "after a split brain, the address stays with the node that has stopped", "rest",
          [](C& c) { c.drop_resource.p4_again = true; }, p::provider_that_is_not_asked},
+        {"k4", "old connections hang behind a switch that filters addresses", kDrainIsTried,
+         [](C& c) { c.drop_resource.k4_trial = true; }, p::draining},
+        {"k5", "a node that has the group again sends new clients to its peer", kOwnerAccepts,
+         [](C& c) { c.drop_resource.k5_start = true; }, p::draining},
+        {"k6", "a shutdown breaks the connections that were to finish", kLeavesAfterDrain,
+         [](C& c) { c.drop_resource.k6_leave = true; }, p::draining},
     };
     return all;
 }

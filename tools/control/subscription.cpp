@@ -1,5 +1,6 @@
 #include "tools/control/subscription.hpp"
 
+#include <algorithm>
 #include <thread>
 
 #include "common/runtime/system_clock.hpp"
@@ -50,8 +51,11 @@ Outcome<Waited> wait_for(const std::string& run_dir, const Wish& wish, Duration 
                 if (const auto* status = std::get_if<ipc::Status>(&*message)) {
                     waited = {wish.missing(status->status), wish.failed(status->status)};
                     done = waited.missing.empty() || !waited.failed.empty();
+                    const bool drains = std::ranges::any_of(
+                        status->status.groups,
+                        [&](const GroupSummary& group) { return wish.awaits_drain(group); });
                     if (has_advanced && has_advanced(status->status))
-                        deadline = runtime::now() + timeout;
+                        deadline = runtime::now() + timeout + (drains ? kLongestDrain : 0s);
                 }
             }
             return !done && runtime::now() < deadline;

@@ -116,6 +116,12 @@ bool Wish::is_open(const GroupSummary& group, NodeId self) const {
     return is_meant && !is_fulfilled(group, self);
 }
 
+bool Wish::awaits_drain(const GroupSummary& group) const {
+    return request_.kind == ipc::RequestKind::kStandby &&
+           in_scope(group, node_, request_.scope, request_.group) &&
+           group.on(node_).has(ConditionKind::kDraining);
+}
+
 bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
     const GroupState here = state_here(group, self);
     switch (request_.kind) {
@@ -124,7 +130,8 @@ bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
             const bool was_here = meant != groups_.end() && meant->second.was_here;
             const bool runs_elsewhere =
                 group.owner && *group.owner != self && group.state == GroupState::kRunning;
-            return here == GroupState::kStopped && (runs_elsewhere || !was_here);
+            return here == GroupState::kStopped && (runs_elsewhere || !was_here) &&
+                   !awaits_drain(group);
         }
         case ipc::RequestKind::kTakeover:
             return here == GroupState::kRunning && group.owner == self;
@@ -269,7 +276,7 @@ std::string Wish::failed(const ClusterStatus& now) const {
     if (std::string gone = removed(now); !gone.empty()) return gone;
     if (std::string doubt = who_may_miss(request_, now); !doubt.empty()) return doubt;
     for (const GroupSummary& g : now.groups) {
-        if (!is_open(g, node_)) continue;
+        if (!is_open(g, node_) || awaits_drain(g)) continue;
         if (request_.kind == ipc::RequestKind::kCleanup &&
             state_here(g, node_) == GroupState::kFailed)
             return fmt::format(

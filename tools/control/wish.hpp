@@ -24,6 +24,9 @@ class Wish {
     // removed. Empty: it may.
     [[nodiscard]] std::string failed(const ClusterStatus& now) const;
 
+    // A standby is complete only when the connections of its groups have finished (K6).
+    [[nodiscard]] bool awaits_drain(const GroupSummary& group) const;
+
   private:
     struct Meant {
         std::string shown;

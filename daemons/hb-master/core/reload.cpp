@@ -162,7 +162,7 @@ void Reload::act(const std::vector<ReloadAction>& actions) {
 
 void Reload::put_in_force() {
     settings_.put_fresh_in_force();
-    supervisor_.set_deadtime(fresh_.supervised.deadtime);
+    supervisor_.set_times(fresh_.supervised);
     std::vector<SupervisorAction> out;
     supervisor_.want_health(fresh_.supervised.health, clock_.now(), out);
     carry_out_(out);

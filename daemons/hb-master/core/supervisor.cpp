@@ -57,7 +57,8 @@ SupervisorSettings supervised_by(const config::Settings& settings, NodeId self) 
             .fence = settings.fencing.is_used_by(self),
             .health = !settings.health.empty(),
             .clients = {},
-            .deadtime = settings.deadtime};
+            .deadtime = settings.deadtime,
+            .drain = settings.drain};
 }
 
 Supervisor::Supervisor(runtime::Clock& clock, MasterHost& host, SettingsHost& settings,

@@ -226,7 +226,8 @@ void SupervisorCore::on(const CallFinished& in, MonoTime now, Out&) {
 
 void SupervisorCore::resource_works(MonoTime now) {
     Daemon& resource = daemons_.at(Program::kResource);
-    if (resource.alive && resource.told_to_stop) resource.give_up_at = now + kLeaveStepWithin;
+    if (resource.alive && resource.told_to_stop)
+        resource.give_up_at = now + kLeaveStepWithin + settings_.drain;
 }
 
 void SupervisorCore::on(const GroupGone& in, MonoTime, Out&) {
@@ -432,7 +433,7 @@ void SupervisorCore::go_on_ending(MonoTime now, Out& out) {
         Daemon& resource = daemons_.at(Program::kResource);
         if (resource.alive && !resource.told_to_stop) {
             resource.told_to_stop = true;
-            resource.give_up_at = now + kLeaveStepWithin;
+            resource.give_up_at = now + kLeaveStepWithin + settings_.drain;
             out.emplace_back(TellStop{Program::kResource});
         }
         if (left_ && !resource.alive) phase_ = Phase::kEndingClients;

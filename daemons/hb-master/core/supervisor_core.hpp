@@ -37,6 +37,7 @@ struct SupervisorSettings {
     bool health = false;              // there are health lines
     std::vector<ClientLine> clients;  // other respawn lines, in file order
     Duration deadtime{};
+    Duration drain{};  // hb-resource may take this much longer to leave
 };
 
 // ---- inputs
@@ -145,7 +146,10 @@ class SupervisorCore {
     [[nodiscard]] bool misses(std::size_t client) const;
 
     // The configuration was read again.
-    void set_deadtime(Duration deadtime) { settings_.deadtime = deadtime; }
+    void set_times(const SupervisorSettings& fresh) {
+        settings_.deadtime = fresh.deadtime;
+        settings_.drain = fresh.drain;
+    }
     // Programs of lines that are gone are ended, those of new lines are started. Where each line is
     // from now on: a new one behind all that there ever were, in the order given.
     std::vector<std::size_t> set_clients(const std::vector<ClientLine>& lines, MonoTime now,

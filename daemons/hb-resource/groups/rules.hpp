@@ -96,6 +96,9 @@ struct TestOnlyRulesDropped {
     bool o2_disk = false;       // a boot ends the stop
     bool o4_once = false;       // a passed request is carried out with each report that has it
     bool o5_witness = false;    // a node stays lost although the witness hears it
+    bool k4_trial = false;      // the old host steps back before the trial has passed
+    bool k5_start = false;      // a drain goes on although its group starts here again
+    bool k6_leave = false;      // a node leaves while connections drain
     DataRulesDropped data;
 };
 

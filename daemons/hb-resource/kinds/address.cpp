@@ -62,6 +62,7 @@ class AddressKind final : public ResourceKind {
         const KernelTable& kernel = host_.addresses().kernel();
         return std::ranges::any_of(kernel.find(spec_.address), [&](const KernelAddress& found) {
             const KernelLink* const link = kernel.link(found.link);
+            if (link != nullptr && link->name.starts_with(kDrainInterface)) return false;
             const bool is_hidden = link != nullptr && !link->can_arp && link->name != "lo";
             return found.valid.has_value() || (is_hidden && spec_.interface.empty());
         });

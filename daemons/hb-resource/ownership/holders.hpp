@@ -7,6 +7,7 @@
 
 #include "common/ipc/connections.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
+#include "daemons/hb-resource/ownership/drains.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
@@ -15,8 +16,9 @@ namespace hb::resource {
 
 class Holders {
   public:
-    Holders(const Situation& known, Outbox& outbox, const Contact& contact, const Fencing& fencing)
-        : known_(known), outbox_(outbox), contact_(contact), fencing_(fencing) {}
+    Holders(const Situation& known, Outbox& outbox, const Contact& contact, const Fencing& fencing,
+            const Drains& drains)
+        : known_(known), outbox_(outbox), contact_(contact), fencing_(fencing), drains_(drains) {}
 
     void tell();
 
@@ -28,6 +30,7 @@ class Holders {
     Outbox& outbox_;
     const Contact& contact_;
     const Fencing& fencing_;
+    const Drains& drains_;
     ipc::GroupHolders told_;
     std::set<GroupName> held_twice_;  // here, and by a member that has not stopped them yet
     bool told_take_back_ = false;

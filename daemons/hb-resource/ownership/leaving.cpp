@@ -70,7 +70,7 @@ bool Leaving::is_known_to_peers() const {
 void Leaving::go_on(MonoTime now) {
     if (!departure_.is_asked() || departure_.is_over() || !is_all_down()) return;
     if (!departure_.is_said()) {
-        if (!replicas_.have_left(now)) return;
+        if (!replicas_.have_left(now) || drains_.hold_departure()) return;
         departure_.say_goodbye(now);
         say_left();
         return;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "daemons/hb-resource/ownership/contact.hpp"
+#include "daemons/hb-resource/ownership/drains.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/replicas.hpp"
@@ -13,13 +14,14 @@ namespace hb::resource {
 class Leaving {
   public:
     Leaving(const Situation& known, Departure& departure, Outbox& outbox, const Contact& contact,
-            const MaintenanceRules& maintenance, const Replicas& replicas)
+            const MaintenanceRules& maintenance, const Replicas& replicas, const Drains& drains)
         : known_(known),
           departure_(departure),
           outbox_(outbox),
           contact_(contact),
           maintenance_(maintenance),
-          replicas_(replicas) {}
+          replicas_(replicas),
+          drains_(drains) {}
 
     void ask(MonoTime now);
     // An earlier life of this process was leaving, and has logged that.
@@ -38,6 +40,7 @@ class Leaving {
     const Contact& contact_;
     const MaintenanceRules& maintenance_;
     const Replicas& replicas_;
+    const Drains& drains_;
     bool master_gone_ = false;
 };
 

@@ -168,6 +168,7 @@ Report Impl::conclude(MonoTime now) {
         stopping.stop_what_must(now);
         // A start rests on the row that is published with it.
         if (table.times_written() == written_before) starting.start_what_may(now);
+        drains.follow(now);
         regrouping.stop_what_is_retired();
         regrouping.complete_what_may(now);
         replicas.act(now);
@@ -248,6 +249,7 @@ MonoTime Impl::next_deadline() const {
     next.at(replicas.next_deadline(settled_at));
     next.at(groups_due);
     next.at(passed.next_deadline());
+    next.at(drains.next_deadline(settled_at));
     next.at(routes.next_deadline(settled_at));
     return next.get();
 }

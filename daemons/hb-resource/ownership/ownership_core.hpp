@@ -48,6 +48,7 @@ struct GroupSettings {
     std::vector<IpAddress> routed = {};
     bool holds_storage = false;
     std::vector<config::SharedDisk> disks = {};
+    bool has_only_addresses = false;
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
@@ -147,6 +148,12 @@ struct MasterGone {};  // the same, and this process will not be respawned
 // hb-fence is there, and knows nothing of this process; or is gone.
 struct FenceHere {};
 struct FenceGone {};
+// Of the process that StartDrain has asked for. None comes after EndDrain.
+struct DrainNews {
+    GroupName group;
+    DrainWord word{};
+    std::string why = {};  // of a failure
+};
 
 using OwnershipInput =
     std::variant<ipc::MembershipReady, ipc::ViewChanged, ipc::PeerStatus, ipc::PeerReport,
@@ -159,7 +166,7 @@ using OwnershipInput =
                  ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
                  DataOperation, DataOperationCancelled, DriverDone, DriverAdvanced, BgpState,
                  HostTested, GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding,
-                 ipc::Stored, ipc::SuiteSeen, ipc::DeviceAnswer>;
+                 ipc::Stored, ipc::SuiteSeen, ipc::DeviceAnswer, DrainNews>;
 
 // ---- actions
 
@@ -214,6 +221,16 @@ struct KeepAnnouncing {  // all addresses of this node, every few seconds (L7)
 struct UseRouteMetric {  // for every routed address that is started from now on
     std::uint32_t metric = 0;
 };
+struct StartDrain {  // K4; a group has one at a time
+    GroupName group;
+    DrainSide side{};
+    std::vector<PlacedAddress> places;  // all on one interface
+    MacAddress peer;
+};
+struct EndDrain {  // K5: its rules and addresses go at once
+    GroupName group;
+    bool resets_clients = false;
+};
 // Nothing more will be stopped, every heard peer knows: the process may exit.
 struct LeaveDone {
     bool all_stopped = true;  // false: a stop failed
@@ -226,7 +243,7 @@ using OwnershipAction =
                  LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryChanged,
                  UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses, KillGroup,
                  ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
-                 ipc::Store, TestPlan, Event>;
+                 ipc::Store, TestPlan, StartDrain, EndDrain, Event>;
 
 class OwnershipCore {
   public:

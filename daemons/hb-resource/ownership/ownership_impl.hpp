@@ -16,6 +16,7 @@
 #include "daemons/hb-resource/ownership/admin_wishes.hpp"
 #include "daemons/hb-resource/ownership/connectivity.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
+#include "daemons/hb-resource/ownership/drains.hpp"
 #include "daemons/hb-resource/ownership/failed_starts.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/holders.hpp"
@@ -96,6 +97,7 @@ struct OwnershipCore::Impl {
     void on(const PortsSeen& m, MonoTime) { ports.heard(m); }
     void on(const PortsTaken& m, MonoTime) { failed_starts.heard(m); }
     void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
+    void on(const DrainNews& m, MonoTime) { drains.heard(m); }
     void on(const BgpState& m, MonoTime) { conditions.bgp_is(m); }
     void on(const ipc::FilesStanding& m, MonoTime) { known.files = m; }
     void on(const ipc::Stored& m, MonoTime) {
@@ -157,20 +159,21 @@ struct OwnershipCore::Impl {
     WatchdogRules watchdog{known, contact, maintenance};
     PairWatchdog pair_watchdog{known, outbox, contact};
     FailedStarts failed_starts{known, outbox};
-    Stopping stopping{known, groups, outbox, contact, maintenance, table};
+    Drains drains{known, outbox, contact, conditions};
+    Stopping stopping{known, groups, outbox, contact, maintenance, table, drains};
     StopTimes stop_times{known, contact};
     Sickness sickness{known, outbox, connectivity, stopping};
     ServicePorts ports{known, conditions};
     RouteSerials serials{known, outbox};
-    Holders holders{known, outbox, contact, fencing};
+    Holders holders{known, outbox, contact, fencing, drains};
     Starting starting{known,  groups,   outbox,        contact, fencing,
                       claims, watchdog, pair_watchdog, serials};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims,      orders};
-    Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas};
-    Publication publication{known,       contact, connectivity, conditions,   routes,
-                            maintenance, fencing, replicas,     table,        serials,
-                            stop_times,  orders,  passed,       pair_watchdog};
+    Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas, drains};
+    Publication publication{known,       contact, connectivity, conditions,    routes,
+                            maintenance, fencing, replicas,     table,         serials,
+                            stop_times,  orders,  passed,       pair_watchdog, drains};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

@@ -167,6 +167,7 @@ void Impl::on(const CommGone&, MonoTime) {
     for (auto& [id, peer] : known.peers)
         peer.old_heartbeat.before = peer.old_heartbeat.runs;
     claims.comm_is_gone();
+    drains.end_all("hb-comm has ended");
 }
 
 void Impl::on(const ipc::OldHeartbeatHeard& m, MonoTime) {

@@ -73,6 +73,7 @@ Report Publication::make(MonoTime now) const {
     r.data = replicas_.reports(now);
     r.routing = serials_.report();
     r.tests_itself = true;
+    r.drains = drains_.are_on();
     fencing_.describe(r);
     pair_watchdog_.describe(r);
     orders_.describe(r);
@@ -118,6 +119,7 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.port_silent = connectivity_.port_is_silent(g, now);
     r.transition = g.transition;
     r.longest_stop = stop_times_.longest(g);
+    drains_.describe(g, r);
     return r;
 }
 

@@ -8,6 +8,7 @@
 
 #include "daemons/hb-resource/ownership/connectivity.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
+#include "daemons/hb-resource/ownership/drains.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/owner_table.hpp"
@@ -28,7 +29,8 @@ class Publication {
                 const MaintenanceRules& maintenance, const Fencing& fencing,
                 const Replicas& replicas, OwnerTable& table, const RouteSerials& serials,
                 const StopTimes& stop_times, const StandingOrders& orders,
-                const PassedRequests& passed, const PairWatchdog& pair_watchdog)
+                const PassedRequests& passed, const PairWatchdog& pair_watchdog,
+                const Drains& drains)
         : known_(known),
           contact_(contact),
           connectivity_(connectivity),
@@ -42,7 +44,8 @@ class Publication {
           stop_times_(stop_times),
           orders_(orders),
           passed_(passed),
-          pair_watchdog_(pair_watchdog) {}
+          pair_watchdog_(pair_watchdog),
+          drains_(drains) {}
 
     // An hb-membership is there that may know nothing of this process.
     [[nodiscard]] ipc::ResourceHello hello() const;
@@ -81,6 +84,7 @@ class Publication {
     const StandingOrders& orders_;
     const PassedRequests& passed_;
     const PairWatchdog& pair_watchdog_;
+    const Drains& drains_;
     Report last_;
     bool published_ = false;
     bool adopted_ = false;

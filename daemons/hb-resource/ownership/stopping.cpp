@@ -61,24 +61,27 @@ void Stopping::stop(const Group& g, StateCause why, const std::string& reason) {
     waits_ = true;
 }
 
-// D29. The group serves meanwhile, and the next call decides again.
-void Stopping::stop_as_planned(const Group& g, StateCause why, const std::string& reason) {
+// D29, K4. The group serves meanwhile, and the next call decides again.
+void Stopping::stop_as_planned(const Group& g, StateCause why, const std::string& reason,
+                               std::optional<NodeId> to, MonoTime now) {
     const auto has_it_too = [&](const auto& peer) {
         const GroupReport* const said = known_.said_by(peer.first, g.settings.name);
         return said != nullptr && said->state != GroupState::kStopped &&
                said->state != GroupState::kUnknown;
     };
-    if (g.copies.is_unprepared && g.state() == GroupState::kRunning && !g.maintenance.on &&
-        !known_.departure.is_hurried() && g.copies.must_stop.empty() &&
-        std::ranges::none_of(known_.peers, has_it_too))
-        return groups_.edit(g).await_preparation(true);
+    const bool may_wait = g.state() == GroupState::kRunning && !g.maintenance.on &&
+                          !known_.departure.is_hurried() && g.copies.must_stop.empty() &&
+                          std::ranges::none_of(known_.peers, has_it_too);
+    if (may_wait && g.copies.is_unprepared) return groups_.edit(g).await_preparation(true);
+    if (may_wait && drains_.prepare(g, to, now)) return;
     stop(g, why, reason);
 }
 
-void Stopping::stop_for_row(const Group& g, const Row& row) {
+void Stopping::stop_for_row(const Group& g, const Row& row, MonoTime now) {
     const std::string reason =
         fmt::format("the group is now assigned to {} ({})", known_.name_of(row.owner), row.reason);
-    if (is_planned(row.cause.kind)) return stop_as_planned(g, StateCause::kMustStop, reason);
+    if (is_planned(row.cause.kind))
+        return stop_as_planned(g, StateCause::kMustStop, reason, row.owner, now);
     stop(g, StateCause::kMustStop, reason);
 }
 
@@ -111,6 +114,7 @@ bool Stopping::may_go_on(const Group& g) const {
 
 void Stopping::stop_what_must(MonoTime now) {
     std::optional<OwnerTable::Loads> counts;
+    drains_.begin_pass();
     for (const auto& [name, g] : known_.groups) {
         if (g.status().awaits_preparation) groups_.edit(g).await_preparation(false);
         if (g.state() == GroupState::kRunning || g.state() == GroupState::kStarting)
@@ -142,12 +146,14 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     }
     if (is_leaving && !maintenance_.stays_on_leaving(g, now)) {
         const auto unaware = g.maintenance.on ? maintenance_.unaware_peer(g) : std::nullopt;
+        const bool is_assigned = g.row() && g.row()->owner != known_.s.self;
         return stop_as_planned(
             g, StateCause::kLeave,
             unaware ? fmt::format("this node is leaving the cluster, and {} has not yet "
                                   "learned that the group is in maintenance",
                                   known_.name_of(*unaware))
-                    : "this node is leaving the cluster");
+                    : "this node is leaving the cluster",
+            is_assigned ? std::optional(g.row()->owner) : std::nullopt, now);
     }
     // Also while this node leaves and waits until the others know: they rely on it no less.
     if (relies_on_contact && contact_.has_no_majority() && !maintenance_.may_keep(g))
@@ -162,7 +168,7 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     // M2, M3
     if (is_leaving || (g.maintenance.on && !maintenance_.another_has_it(g))) return;
     if (g.order.is_stopped) return stop(g, StateCause::kMustStop, "an admin has stopped the group");
-    if (g.row() && g.row()->owner != known_.s.self) return stop_for_row(g, *g.row());
+    if (g.row() && g.row()->owner != known_.s.self) return stop_for_row(g, *g.row(), now);
     const bool is_unwanted = known_.standby || g.wishes.move_away ||
                              (g.wishes.move_to && *g.wishes.move_to != known_.s.self);
     if (!is_unwanted || !known_.membership_there || !known_.view || known_.i_coordinate()) return;
@@ -176,10 +182,10 @@ void Stopping::give_away(const Group& g, const OwnerTable::Loads& counts, MonoTi
     // A move is to the node that was asked for, or not yet: else no node would take the group.
     const bool as_asked = known_.standby || g.wishes.move_away || next == g.wishes.move_to;
     if (next && as_asked && *next == known_.view->id.coordinator)
-        stop_as_planned(
-            g, StateCause::kGiveAway,
-            fmt::format("an admin requested {}; {} takes over",
-                        g.wishes.move_to ? "a move" : "standby", known_.name_of(*next)));
+        stop_as_planned(g, StateCause::kGiveAway,
+                        fmt::format("an admin requested {}; {} takes over",
+                                    g.wishes.move_to ? "a move" : "standby", known_.name_of(*next)),
+                        next, now);
 }
 
 }  // namespace hb::resource

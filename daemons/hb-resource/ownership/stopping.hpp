@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemons/hb-resource/ownership/contact.hpp"
+#include "daemons/hb-resource/ownership/drains.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/owner_table.hpp"
@@ -15,13 +16,14 @@ namespace hb::resource {
 class Stopping {
   public:
     Stopping(const Situation& known, GroupList& groups, Outbox& outbox, const Contact& contact,
-             const MaintenanceRules& maintenance, OwnerTable& table)
+             const MaintenanceRules& maintenance, OwnerTable& table, Drains& drains)
         : known_(known),
           groups_(groups),
           outbox_(outbox),
           contact_(contact),
           maintenance_(maintenance),
-          table_(table) {}
+          table_(table),
+          drains_(drains) {}
 
     // L5. The whole host paused, or all of the suite: what was held may have been taken meanwhile.
     // If only hb-comm did (`all_held` is false), the kernel went on answering for what ran; nothing
@@ -38,8 +40,10 @@ class Stopping {
 
   private:
     void stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>& counts, MonoTime now);
-    void stop_as_planned(const Group& g, StateCause why, const std::string& reason);
-    void stop_for_row(const Group& g, const Row& row);
+    // `to` is the next owner, if that is known.
+    void stop_as_planned(const Group& g, StateCause why, const std::string& reason,
+                         std::optional<NodeId> to, MonoTime now);
+    void stop_for_row(const Group& g, const Row& row, MonoTime now);
     void end_start(const Group& g);
     void remove_addresses(const Group& g);
     void give_away(const Group& g, const OwnerTable::Loads& counts, MonoTime now);
@@ -50,6 +54,7 @@ class Stopping {
     const Contact& contact_;
     const MaintenanceRules& maintenance_;
     OwnerTable& table_;
+    Drains& drains_;
     bool waits_ = false;
 };
 

@@ -10,6 +10,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/base/text.hpp"
+#include "common/model/drain.hpp"
 #include "daemons/shared/addresses/address_words.hpp"
 
 namespace hb::resource {
@@ -393,7 +394,9 @@ const AddressAgent::Request* AddressAgent::newest_under_way(const KernelAddress:
 }
 
 bool AddressAgent::is_meant(const config::AddressSpec& spec, const KernelAddress& address) const {
-    if (spec.interface.empty()) return link_name(address.link) != "lo";
+    const std::string link = link_name(address.link);
+    if (link.starts_with(kDrainInterface)) return false;
+    if (spec.interface.empty()) return link != "lo";
     const KernelLink* wanted = kernel_.link(spec.interface);
     return wanted == nullptr || wanted->index == address.link;  // it may have been renamed
 }

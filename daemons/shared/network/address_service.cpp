@@ -169,12 +169,7 @@ void AddressService::send(const std::vector<AddressRequest>& batch) {
         if (change < 0 && std::ssize(agent_.kernel().find(address)) + change <= 0)
             leaving.insert(address);
     for (const auto& [address, count] : clients_.reset(leaving, runtime::now(), send_all))
-        callbacks_.on_event({"clients-reset",
-                             Level::kInfo,
-                             fmt::format("Closed {} TCP connection{} on {} before releasing the "
-                                         "address, so that clients need not wait for a timeout",
-                                         count, count == 1 ? "" : "s", address.to_string()),
-                             {{"HB_ADDRESS", address.to_string()}}});
+        callbacks_.on_event(clients_reset_event(address, count));
 }
 
 void AddressService::end_turn() noexcept {

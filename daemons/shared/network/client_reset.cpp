@@ -1,5 +1,6 @@
 #include "daemons/shared/network/client_reset.hpp"
 
+#include <fmt/format.h>
 #include <linux/sock_diag.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
@@ -30,6 +31,15 @@ bool close_connection(const inet_diag_msg& connection, int kernel) {
 }
 
 }  // namespace
+
+Event clients_reset_event(const IpAddress& address, std::size_t count) {
+    return {"clients-reset",
+            Level::kInfo,
+            fmt::format("Closed {} TCP connection{} on {} before releasing the address, so that "
+                        "clients need not wait for a timeout",
+                        count, count == 1 ? "" : "s", address.to_string()),
+            {{"HB_ADDRESS", address.to_string()}}};
+}
 
 std::map<IpAddress, std::size_t> ClientReset::reset(const std::set<IpAddress>& leaving,
                                                     MonoTime now,

@@ -13,6 +13,7 @@
 #include <map>
 #include <set>
 
+#include "common/base/event.hpp"
 #include "common/base/ip_address.hpp"
 #include "common/base/time.hpp"
 
@@ -33,5 +34,7 @@ class ClientReset {
     MonoTime looked_ = kNever;
     std::set<IpAddress> connected_;  // then
 };
+
+[[nodiscard]] Event clients_reset_event(const IpAddress& address, std::size_t count);
 
 }  // namespace hb::resource

@@ -11,14 +11,14 @@ namespace hb::resource {
 
 // Returns whether the kernel has done it.
 template <typename Request>
-bool order_kernel(int socket, std::uint16_t type, const Request& request) {
+bool order_kernel(int socket, std::uint16_t type, const Request& request, std::uint16_t flags = 0) {
     struct {
         nlmsghdr header;
         Request body;
     } order{};
     order.header.nlmsg_len = sizeof order;
     order.header.nlmsg_type = type;
-    order.header.nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
+    order.header.nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK | flags;
     std::memcpy(&order.body, &request, sizeof request);
     struct {
         nlmsghdr header;

@@ -107,6 +107,7 @@ std::optional<std::string> not_at_rest(Cluster& cluster) {
         if (auto problem = group_at_rest(cluster, standing, g)) return problem;
     for (const SimStore* const store : cluster.stores())
         if (auto problem = store->not_at_rest()) return problem;
+    if (!cluster.drains().are_over()) return "a process of a drain is left";
     return cluster.provider().not_at_rest();
 }
 

@@ -187,12 +187,19 @@ void AddressWatch::take_address(const void* message, bool added, Life& life) {
                        added ? AddressEvent::What::kAdded : AddressEvent::What::kRemoved,
                        {},
                        {}};
+    std::uint32_t flags = 0;
     for_attributes(header, sizeof *info, [&](const rtattr& a, const char* data) {
+        if (a.rta_type == IFA_FLAGS) std::memcpy(&flags, data, sizeof flags);
         if (a.rta_type == IFA_LABEL) event.interface = data;
         if (a.rta_type == IFA_LOCAL) event.address = address_text(data, info->ifa_family);
         if (a.rta_type == IFA_ADDRESS && event.address.empty())
             event.address = address_text(data, info->ifa_family);
     });
+    // What hb-drain keeps makes no owner. ArpWatch would see it if the node answered for it.
+    constexpr std::uint32_t kOfDrain = IFA_F_NOPREFIXROUTE | IFA_F_DEPRECATED;
+    if ((flags & kOfDrain) == kOfDrain &&
+        info->ifa_prefixlen == (info->ifa_family == AF_INET ? 32 : 128))
+        return;
     auto& places = life.places[event.address];
     const std::size_t before = places.size();
     if (added)

@@ -55,6 +55,21 @@ control::HasAdvanced watch_databases(const Options& options) {
     };
 }
 
+// A drain has a deadline of its own, so its beginning and its end count as progress too.
+control::HasAdvanced watch_progress(const Options& options, const control::Wish& wish) {
+    return [&options, &wish, databases = watch_databases(options),
+            seen = std::string()](const ClusterStatus& now) mutable {
+        std::string lines;
+        for (const GroupSummary& group : now.groups)
+            if (wish.awaits_drain(group))
+                lines += fmt::format("Waiting until the open connections of {} have finished.\n",
+                                     group.shown());
+        const bool is_news = std::exchange(seen, lines) != lines;
+        if (is_news && !options.json) std::fputs(lines.c_str(), stderr);
+        return databases(now) || (is_news && !options.is_timeout_given);
+    };
+}
+
 }  // namespace
 
 bool Session::decide(const std::function<Plan()>& make_plan) const {
@@ -150,8 +165,9 @@ bool Session::await_database(const Goal& goal) const {
 void Session::await_wish(const ipc::AdminRequest& wanted, const ClusterStatus& before,
                          Duration most) const {
     std::fflush(stdout);
+    const control::Wish wish(wanted, before);
     const control::Waited waited =
-        must(control::wait_for(run_dir, {wanted, before}, most, watch_databases(*this)));
+        must(control::wait_for(run_dir, wish, most, watch_progress(*this, wish)));
     if (waited.missing.empty()) return;
     if (!waited.failed.empty()) fail(ExitCode::kNotYet, waited.failed);
     fail(ExitCode::kNotYet,

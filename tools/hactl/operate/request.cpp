@@ -74,10 +74,15 @@ std::string moves_between(const ClusterStatus& before, const ClusterStatus& afte
     std::string text;
     for (const GroupSummary& group : after.groups) {
         const auto was = std::ranges::find(before.groups, group.name, &GroupSummary::name);
-        if (group.state == GroupState::kRunning && !verdict.of(group).is_explained && group.owner &&
-            was != before.groups.end() &&
-            (was->owner != group.owner || was->transition != group.transition))
-            text += fmt::format("{} runs on {}.\n", group.shown(), name_of(after, *group.owner));
+        if (group.state != GroupState::kRunning || verdict.of(group).is_explained || !group.owner ||
+            was == before.groups.end() ||
+            (was->owner == group.owner && was->transition == group.transition))
+            continue;
+        text += fmt::format("{} runs on {}.\n", group.shown(), name_of(after, *group.owner));
+        for (const ConditionKind kind : {ConditionKind::kDraining, ConditionKind::kNotDrained})
+            for (const auto& [node, detail] : group.nodes_with(kind))
+                if (node == was->owner)
+                    text += fmt::format("On {}, {}.\n", name_of(after, node), detail);
     }
     return text;
 }

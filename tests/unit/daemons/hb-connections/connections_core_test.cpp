@@ -55,10 +55,10 @@ class SharedConnections : public ::testing::Test {
                 now_, out);
         });
     }
-    void tell_holders(const std::map<GroupName, std::size_t>& where) {
+    void tell_holders(const std::map<GroupName, std::size_t>& where, bool is_draining = false) {
         ipc::GroupHolders holders;
         for (const auto& [group, n] : where)
-            holders.holders.push_back({group, node_id(n)});
+            holders.holders.push_back({group, node_id(n), is_draining});
         for (std::size_t n = 0; n < hosts_.size(); n++)
             act(n, [&](auto& core, auto& out) { core.holders_are(holders, now_, out); });
     }
@@ -279,6 +279,19 @@ TEST_F(BlockedWakes, AreNotRepeatedByAFormerOwner) {
     pass(4s);
     EXPECT_THAT(woken_by(1), IsEmpty());
     EXPECT_EQ(hosts_[1].core.wake_trouble(), "");
+}
+
+TEST_F(SharedConnections, AreWokenOnlyWhenTheirDrainHasEnded) {
+    hosts_[0].open = clients_of(kWebAddress, 10);
+    tell_holders({{"web", 0}});
+    pass(2s);
+    tell_holders({{"web", 1}}, /*is_draining=*/true);
+    pass(20s);
+    EXPECT_THAT(woken_by(1), IsEmpty());
+    hosts_[0].is_on = false;
+    tell_holders({{"web", 1}});
+    pass(1s);
+    EXPECT_EQ(woken_by(1), hosts_[0].open);
 }
 
 TEST(PageSeal, HidesThePageAndOpensWithEveryListedKey) {

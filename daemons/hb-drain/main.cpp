@@ -1,0 +1,197 @@
+// hb-drain: one side of the drain of one group (docs/reference/draining.md). hb-resource starts it
+// for a planned move, and decides when it ends. All that it sets up belongs to its descriptors, so
+// nothing stays behind, however it ends.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "common/runtime/channel.hpp"
+#include "common/runtime/child.hpp"
+#include "common/runtime/command_line.hpp"
+#include "daemons/hb-drain/kept_addresses.hpp"
+#include "daemons/hb-drain/nftables.hpp"
+#include "daemons/hb-drain/rules.hpp"
+#include "daemons/hb-drain/trial.hpp"
+#include "daemons/programs.hpp"
+#include "daemons/skeleton/program_table.hpp"
+
+namespace hb::drain {
+namespace {
+
+constexpr Duration kBetweenTries = 25ms;
+constexpr unsigned kMostTries = 20;
+constexpr Duration kBetweenLooks = 250ms;
+constexpr unsigned kMostSilentLooks = 6;
+// The first look may miss a connection whose SYN has got a cookie.
+constexpr unsigned kEmptyLooks = 2;
+
+class Drainer {
+  public:
+    Drainer(runtime::EventLoop& loop, Plan plan)
+        : loop_(loop),
+          plan_(std::move(plan)),
+          channel_(loop, runtime::UniqueFd(runtime::kParentFd),
+                   {.on_message = [](std::string_view, auto&&) noexcept {},
+                    .on_closed = [this](runtime::CloseReason) noexcept { loop_.stop(); }}),
+          probes_(loop, [this](runtime::Readiness) noexcept { take_probes(); }),
+          timer_(loop, [this]() noexcept { is_ready_ ? look() : try_again(); }) {}
+
+    // The kernel closes the last descriptor first, so the addresses go before the rules for ARP.
+    [[nodiscard]] Result<void> open() {
+        auto nftables = Nftables::open();
+        if (!nftables) return std::unexpected(nftables.error());
+        nftables_ = std::move(*nftables);
+        if (plan_.side == DrainSide::kNewHost) return {};
+        auto trial = Trial::open(plan_);
+        if (!trial) return std::unexpected(trial.error());
+        trial_ = std::move(*trial);
+        auto kept = keep_addresses(plan_.addresses);
+        if (!kept) return std::unexpected(kept.error());
+        kept_ = std::move(*kept);
+        return {};
+    }
+
+    void begin() {
+        if (!load(first_rules(plan_))) return;
+        if (!trial_) return be_ready();
+        probes_.watch(trial_->fd(), runtime::Interest::kRead);
+        try_again();
+    }
+
+    // The process stays, so that hb-resource can reset the clients while the addresses are here.
+    void say_last(DrainWord word, const std::string& why = {}) {
+        timer_.disarm();
+        probes_.cancel();
+        channel_.send(static_cast<char>(word) + why);
+    }
+
+  private:
+    bool load(const std::string& rules) {
+        const Result<void> done = nftables_->run(rules);
+        if (!done) say_last(DrainWord::kFailed, "cannot load nftables rules: " + done.error().text);
+        return done.has_value();
+    }
+
+    void be_ready() {
+        is_ready_ = true;
+        channel_.send(std::string(1, static_cast<char>(DrainWord::kReady)));
+        timer_.arm(loop_.now() + kBetweenLooks);
+    }
+
+    void try_again() {
+        if (unanswered_++ == kMostTries)
+            return say_last(DrainWord::kFailed,
+                            fmt::format("gets no test packet back over {}; a switch or a firewall "
+                                        "may filter source addresses",
+                                        plan_.interface.name));
+        trial_->send();
+        timer_.arm(loop_.now() + kBetweenTries);
+    }
+
+    void take_probes() {
+        if (!trial_->receive()) return;
+        unanswered_ = 0;
+        if (!is_ready_ && load(rules_to_step_back(plan_))) be_ready();
+    }
+
+    // The trial goes on, because a switch may learn from the move which port may use the address.
+    void look() {
+        timer_.arm(loop_.now() + kBetweenLooks);
+        if (nftables_->run(question_whether_full(plan_)))
+            return say_last(DrainWord::kFailed, "has no room to record more new connections");
+        if (!trial_) return;
+        empty_looks_ = have_connections(plan_.addresses) ? 0 : empty_looks_ + 1;
+        if (empty_looks_ == kEmptyLooks) return say_last(DrainWord::kFinished);
+        if (unanswered_++ == kMostSilentLooks)
+            return say_last(DrainWord::kFailed, fmt::format("no longer gets its test packets back "
+                                                            "over {}",
+                                                            plan_.interface.name));
+        trial_->send();
+    }
+
+    runtime::EventLoop& loop_;
+    Plan plan_;
+    std::optional<Nftables> nftables_;
+    std::optional<Trial> trial_;  // only the old host has this, and the addresses
+    runtime::UniqueFd kept_;
+    runtime::Channel channel_;
+    runtime::FdEvent probes_;
+    runtime::Timer timer_;
+    bool is_ready_ = false;
+    unsigned unanswered_ = 0;
+    unsigned empty_looks_ = 0;
+};
+
+struct Arguments {
+    std::string side;
+    std::string interface;
+    std::string peer;
+    std::vector<std::string> addresses;
+};
+
+Result<Plan> make_plan(const Arguments& given) {
+    Plan plan{.side = given.side == "old" ? DrainSide::kOldHost : DrainSide::kNewHost,
+              .table = fmt::format("ha_suite_drain_{}", ::getpid())};
+    const auto peer = MacAddress::parse(given.peer);
+    if (!peer) return failure("the peer has no MAC address: " + given.peer);
+    plan.peer = *peer;
+    for (const std::string& word : given.addresses) {
+        const auto address = IpAddress::parse(word);
+        if (!address) return failure("this is no IP address: " + word);
+        plan.addresses.insert(*address);
+    }
+    const auto interfaces = read_local_interfaces();
+    if (!interfaces) return std::unexpected(interfaces.error());
+    const LocalInterface* const interface = find_interface(*interfaces, given.interface);
+    if (interface == nullptr || given.interface.contains('"'))
+        return failure("nftables cannot use the interface " + given.interface);
+    plan.interface = *interface;
+    // The rules would disturb what LVS sends to a real server on this host.
+    for (const LocalInterface& other : *interfaces)
+        for (const LocalAddress& own : other.addresses)
+            if (&other != interface && !other.name.starts_with(kDrainInterface) &&
+                plan.addresses.contains(own.address))
+                return failure(
+                    fmt::format("{} is also on {}", own.address.to_string(), other.name));
+    return plan;
+}
+
+Result<void> drain(const Arguments& given) {
+    const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
+    if (!accounts) return std::unexpected(accounts.error());
+    Result<Plan> plan = make_plan(given);
+    runtime::EventLoop loop;
+    Drainer drainer(loop, plan.value_or(Plan{}));
+    const Result<void> opened =
+        plan ? drainer.open() : failure("cannot take part: " + plan.error().text);
+    Result<void> dropped =
+        runtime::drop_privileges(skeleton::privileges_of(skeleton::Role::kDrain, *accounts));
+    if (!dropped) return dropped;
+    if (opened)
+        drainer.begin();
+    else
+        drainer.say_last(DrainWord::kFailed, opened.error().text);
+    loop.run();
+    return {};
+}
+
+}  // namespace
+}  // namespace hb::drain
+
+int hb::drain_main(int argc, char** argv) {
+    drain::Arguments given;
+    const runtime::CommandLine line = {
+        .program = "hb-drain",
+        .about = "hb-drain is an internal program of ha-suite, started by hb-resource.",
+        .options = {{"side", "the host that this is", &given.side, true, {"old", "new"}},
+                    {"interface", "the interface of the addresses", &given.interface, true},
+                    {"peer", "the MAC address of the other host", &given.peer, true}},
+        .rest = &given.addresses};
+    if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
+    const Result<void> done = drain::drain(given);
+    if (!done) fmt::print("{}\n", done.error().text);
+    return done ? 0 : 1;
+}

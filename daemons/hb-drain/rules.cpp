@@ -1,0 +1,126 @@
+#include "daemons/hb-drain/rules.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <vector>
+
+namespace hb::drain {
+namespace {
+
+constexpr unsigned kMostNewConnections = 500'000;  // the kernel takes about 100 bytes for each
+
+constexpr const char* kCommonRules = R"(
+add table netdev {table} {{ flags owner; }}
+add set netdev {table} full {{ type inet_proto; flags dynamic; size 1; }}
+add chain netdev {table} to_peer
+add rule netdev {table} to_peer ether saddr set {own} ether daddr set {peer} fwd to "{interface}"
+add chain netdev {table} arrival {{ type filter hook ingress device "{interface}" priority 100; }}
+add rule netdev {table} arrival meta pkttype != host accept
+)";
+
+constexpr const char* kRulesOfFamily = R"(
+add set netdev {table} new_{ip} {{ type {type} . inet_service . {type} . inet_service; flags dynamic; size {most}; }}
+add chain netdev {table} sort_{ip}
+)";
+
+// A full set ends the forwarding in the kernel, so that no new connection goes to the old host.
+// Nothing else that comes from the peer goes back to it, because no TTL would end that loop.
+constexpr const char* kRulesOfNewHost = R"(
+add rule netdev {table} sort_{ip} meta l4proto @full accept
+add rule netdev {table} sort_{ip} {probe} goto to_peer
+add rule netdev {table} sort_{ip} tcp flags & syn == syn add @new_{ip} {{ {key} }} accept
+add rule netdev {table} sort_{ip} tcp flags & syn == syn add @full {{ meta l4proto }} accept
+add rule netdev {table} sort_{ip} ether saddr {peer} accept
+add rule netdev {table} sort_{ip} {key} != @new_{ip} goto to_peer
+add rule netdev {table} sort_{ip} {too_big} ether saddr set {own} ether daddr set {peer} dup to "{interface}" ether daddr set {own}
+add rule netdev {table} arrival {ip} daddr {addresses} goto sort_{ip}
+add rule netdev {table} arrival {ip} saddr {addresses} {probe} goto to_peer
+)";
+
+// A peer that routes sends a SYN back if it does not have the address yet.
+constexpr const char* kRulesOfOldHost = R"(
+add rule netdev {table} sort_{ip} ether saddr {peer} tcp flags & (syn | ack) == syn drop
+add rule netdev {table} sort_{ip} ether saddr {peer} accept
+add rule netdev {table} sort_{ip} tcp flags & (syn | ack) == syn add @new_{ip} {{ {key} }} goto to_peer
+add rule netdev {table} sort_{ip} tcp flags & (syn | ack) == syn add @full {{ meta l4proto }} drop
+add rule netdev {table} sort_{ip} {key} @new_{ip} goto to_peer
+add rule netdev {table} sort_{ip} meta l4proto udp goto to_peer
+add rule netdev {table} arrival {ip} daddr {addresses} {probe} drop
+add rule netdev {table} arrival {ip} saddr {addresses} {probe} drop
+)";
+
+constexpr const char* kArpChain = R"(
+add table arp {table} {{ flags owner; }}
+add chain arp {table} out {{ type filter hook output priority 0; }}
+)";
+
+constexpr const char* kHandOn = R"(
+add rule netdev {table} arrival {ip} daddr {addresses} goto sort_{ip}
+)";
+
+// Even a request in the name of the address would pull the clients back. IPv6 needs no such rule,
+// because it uses only the addresses of the interface itself.
+constexpr const char* kSilenceInArp = R"(
+add rule arp {table} out arp saddr ip {addresses} arp operation reply drop
+add rule arp {table} out arp saddr ip {addresses} arp saddr ip set {host}
+)";
+
+std::vector<std::string> addresses_of_family(const Plan& plan, bool v4) {
+    std::vector<std::string> all;
+    for (const IpAddress& address : plan.addresses)
+        if (address.is_v4() == v4) all.push_back(address.to_string());
+    return all;
+}
+
+// A host without an address of its own asks from 0.0.0.0, which neighbours answer too.
+IpAddress own_v4_address(const Plan& plan) {
+    for (const LocalAddress& own : plan.interface.addresses)
+        if (own.address.is_v4() && !plan.addresses.contains(own.address)) return own.address;
+    return {};
+}
+
+std::string filled_in(const char* rules, const Plan& plan, bool v4) {
+    const char* const ip = v4 ? "ip" : "ip6";
+    return fmt::format(
+        fmt::runtime(rules), fmt::arg("table", plan.table),
+        fmt::arg("interface", plan.interface.name), fmt::arg("own", plan.interface.mac.to_string()),
+        fmt::arg("peer", plan.peer.to_string()), fmt::arg("ip", ip),
+        fmt::arg("type", v4 ? "ipv4_addr" : "ipv6_addr"), fmt::arg("most", kMostNewConnections),
+        fmt::arg("host", own_v4_address(plan).to_string()),
+        fmt::arg("addresses",
+                 fmt::format("{{ {} }}", fmt::join(addresses_of_family(plan, v4), ", "))),
+        fmt::arg("key", fmt::format("{0} saddr . tcp sport . {0} daddr . tcp dport", ip)),
+        fmt::arg("probe", fmt::format("ether saddr {0} tcp sport {1} tcp dport {1}",
+                                      plan.peer.to_string(), kProbePort)),
+        fmt::arg("too_big",
+                 v4 ? "icmp type destination-unreachable" : "icmpv6 type packet-too-big"));
+}
+
+std::string for_family(const char* rules, const Plan& plan, bool v4) {
+    return addresses_of_family(plan, v4).empty() ? "" : filled_in(rules, plan, v4);
+}
+
+std::string for_both_families(const char* rules, const Plan& plan) {
+    return for_family(rules, plan, /*v4=*/true) + for_family(rules, plan, /*v4=*/false);
+}
+
+}  // namespace
+
+std::string first_rules(const Plan& plan) {
+    const std::string common =
+        filled_in(kCommonRules, plan, /*v4=*/true) + for_both_families(kRulesOfFamily, plan);
+    if (plan.side == DrainSide::kNewHost) return common + for_both_families(kRulesOfNewHost, plan);
+    return common + for_both_families(kRulesOfOldHost, plan) +
+           for_family(kArpChain, plan, /*v4=*/true);
+}
+
+std::string rules_to_step_back(const Plan& plan) {
+    return for_both_families(kHandOn, plan) + for_family(kSilenceInArp, plan, /*v4=*/true);
+}
+
+std::string question_whether_full(const Plan& plan) {
+    return fmt::format("get element netdev {} full {{ 6 }}", plan.table);
+}
+
+}  // namespace hb::drain

@@ -1,0 +1,23 @@
+// The rules of a drain, in the language of nftables. Pure.
+//
+// Each host records the SYN of every new connection. The new host passes all other TCP packets on
+// to the old one, and the old host passes the recorded connections on to the new one. The socket
+// table would not do instead, because it does not know of DNAT and SYN cookies.
+//
+// All tables have the flag `owner`: they end with this process, and outlast `nft flush ruleset`.
+#pragma once
+
+#include <string>
+
+#include "daemons/hb-drain/plan.hpp"
+
+namespace hb::drain {
+
+// On the new host these rules work at once. On the old host they only take the probes back.
+[[nodiscard]] std::string first_rules(const Plan& plan);
+// From then on, the old host accepts no new connection, and names the addresses in no ARP packet.
+[[nodiscard]] std::string rules_to_step_back(const Plan& plan);
+// This command succeeds if a new connection could not be recorded.
+[[nodiscard]] std::string question_whether_full(const Plan& plan);
+
+}  // namespace hb::drain

@@ -1,0 +1,316 @@
+#include "daemons/hb-resource/ownership/drains.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "daemons/hb-resource/groups/soonest.hpp"
+
+namespace hb::resource {
+
+Drains::Drain Drains::begin(const Group& g, Step step, std::optional<NodeId> peer,
+                            MonoTime now) const {
+    const std::set<MacAddress>& macs = g.addresses.macs;
+    return {.step = step,
+            .peer = peer,
+            .view = known_.view->id,
+            .since = now,
+            .places = g.addresses.places,
+            .mac = macs.empty() ? MacAddress{} : *macs.begin()};
+}
+
+const DrainReport* Drains::said_to_us(NodeId peer, const GroupName& group) const {
+    const GroupReport* const said = known_.said_by(peer, group);
+    const bool is_for_us = said != nullptr && said->drain && said->drain->peer == known_.s.self;
+    return is_for_us ? &*said->drain : nullptr;
+}
+
+// ---- what speaks against a drain. Each text follows "because", and may be read on any node.
+
+std::string Drains::why_unfit(const Group& g) const {
+    const std::string& self = known_.name_of(known_.s.self);
+    const GroupAddresses& addresses = g.addresses;
+    if (!g.settings.has_only_addresses) return "the group has more than addresses on " + self;
+    if (addresses.interfaces.size() != 1 || addresses.macs.size() != 1 ||
+        !addresses.can_be_asked_for())
+        return fmt::format("the group's addresses are not on one Ethernet interface of {}", self);
+    if (addresses.places.size() > kMostAddresses)
+        return fmt::format("the group has more than {} addresses", kMostAddresses);
+    const auto is_other = [&](const auto& one) {
+        return one.first != g.settings.name && one.second.step != Step::kRefusing;
+    };
+    if (std::cmp_greater_equal(std::ranges::count_if(drains_, is_other), kMostAtOnce))
+        return fmt::format("{} drains {} other groups", self, kMostAtOnce);
+    return {};
+}
+
+std::string Drains::why_broken(const Group& g, const Drain& drain) const {
+    const std::string& self = known_.name_of(known_.s.self);
+    if (!drain.failure.empty()) return drain.failure;
+    if (!are_on()) return fmt::format("{} has no 'drain' line", self);
+    if (known_.departure.is_hurried() || !known_.membership_there)
+        return fmt::format("a daemon has ended on {}", self);
+    if (contact_.is_lost() || !known_.view || known_.view->id != drain.view ||
+        (drain.peer && !known_.peers.at(*drain.peer).is_heard()))
+        return "a node has joined, or has lost contact";
+    if (!g.settings.has_only_addresses || g.addresses.places != drain.places)
+        return "the group has changed";
+    return {};
+}
+
+std::string Drains::why_not_prepared(const Group& g, const Drain& drain, std::optional<NodeId> to,
+                                     MonoTime now) const {
+    if (std::string why = why_broken(g, drain); !why.empty()) return why;
+    if (std::string why = why_unfit(g); !why.empty()) return why;
+    if (conditions_.own_faults(g).first(Impact::kDown) != nullptr)
+        return "the service did not work there";
+    if (drain.peer != to) return "the group was sent to another node meanwhile";
+    if (to) {
+        const Report* const report = known_.report_of(*to);
+        if (report != nullptr && !report->drains)
+            return fmt::format("{} runs an older version of ha-suite, or has no 'drain' line",
+                               known_.name_of(*to));
+        const DrainReport* const said = said_to_us(*to, g.settings.name);
+        if (said != nullptr && said->step == DrainReport::Step::kRefuses) return said->why;
+    }
+    if (now < drain.since + kToPrepare || drain.step == Step::kReady) return {};
+    return fmt::format("the two hosts were not ready within {}", to_string(kToPrepare));
+}
+
+std::string Drains::why_cut_short(const Group& g, const Drain& drain) const {
+    if (g.is_ours() && !known_.s.dropped.k5_start) return "the group has come back";
+    if (std::string why = why_broken(g, drain); !why.empty()) return why;
+    const DrainReport* const said = said_to_us(*drain.peer, g.settings.name);
+    if (said != nullptr && said->step == DrainReport::Step::kRefuses) return said->why;
+    if (known_.s.dropped.k5_start) return {};
+    const GroupReport* const report = known_.said_by(*drain.peer, g.settings.name);
+    if (report == nullptr || !report->drain)
+        return fmt::format("{} no longer passes them on", known_.name_of(*drain.peer));
+    if (said == nullptr || said->step != DrainReport::Step::kForwards)
+        return "the group moves again";
+    return {};
+}
+
+// ---- the processes
+
+void Drains::start_process(const Group& g, Drain& drain, const MacAddress& peer) {
+    drain.has_process = true;
+    const DrainSide side = drain.is_of_old_host() ? DrainSide::kOldHost : DrainSide::kNewHost;
+    outbox_.before_publish(StartDrain{g.settings.name, side, drain.places, peer});
+}
+
+// Like its start, this stands before any start or stop of the group in the same turn.
+void Drains::end_process(const GroupName& name, Drain& drain) {
+    if (std::exchange(drain.has_process, false))
+        outbox_.before_publish(EndDrain{name, drain.step == Step::kDraining});
+}
+
+void Drains::heard(const DrainNews& m) {
+    const auto found = drains_.find(m.group);
+    if (found == drains_.end()) return;
+    Drain& drain = found->second;
+    switch (m.word) {
+        case DrainWord::kReady:
+            if (drain.step == Step::kTrying) drain.step = Step::kReady;
+            if (drain.step == Step::kLoading) drain.step = Step::kForwarding;
+            return;
+        case DrainWord::kFinished:
+            drain.is_finished = true;
+            return;
+        case DrainWord::kFailed:
+            drain.failure = fmt::format("{} {}", known_.name_of(known_.s.self), m.why);
+            return;
+    }
+}
+
+void Drains::end_all(const std::string& why) {
+    for (auto& [name, drain] : drains_)
+        if (drain.failure.empty())
+            drain.failure = fmt::format("{} on {}", why, known_.name_of(known_.s.self));
+}
+
+// ---- the old host
+
+void Drains::begin_pass() {
+    for (auto& [name, drain] : drains_)
+        drain.is_wanted = false;
+}
+
+bool Drains::prepare(const Group& g, std::optional<NodeId> to, MonoTime now) {
+    const GroupName& name = g.settings.name;
+    if (!are_on() || !g.settings.has_only_addresses || !known_.view || g.order.is_stopped ||
+        (!to && !known_.another_is_eligible(name)))
+        return false;
+    auto at = drains_.find(name);
+    if (at == drains_.end() || !at->second.is_of_old_host()) {
+        if (at != drains_.end()) end_process(name, at->second);
+        at = drains_.insert_or_assign(name, begin(g, Step::kAsking, to, now)).first;
+    }
+    Drain& drain = at->second;
+    drain.is_wanted = true;
+    if (!drain.peer) drain.peer = to;
+    if (const std::string why = why_not_prepared(g, drain, to, now); !why.empty()) {
+        outbox_.say_group(
+            Level::kWarn, "drain-skipped", g,
+            fmt::format("The connections of {} cannot finish on this host, because {}",
+                        g.settings.shown(), why),
+            {{"HB_REASON", why}});
+        skipped_[name] = why;
+        end_process(name, drain);
+        drains_.erase(at);
+        return false;
+    }
+    const DrainReport* const said = to ? said_to_us(*to, name) : nullptr;
+    if (drain.step == Step::kAsking && said != nullptr &&
+        said->step == DrainReport::Step::kForwards) {
+        drain.step = known_.s.dropped.k4_trial ? Step::kReady : Step::kTrying;
+        start_process(g, drain, said->mac);
+    }
+    if (drain.step != Step::kReady) return true;
+    drain.step = Step::kDraining;
+    drain.since = now;
+    outbox_.say_group(Level::kInfo, "drain-begins", g,
+                      fmt::format("The open connections of {} finish on this host, for at most {}",
+                                  g.settings.shown(), to_string(known_.s.config.drain)));
+    return false;
+}
+
+bool Drains::follow_old_host(const Group& g, const Drain& drain, MonoTime now) {
+    if (drain.step != Step::kDraining) return drain.is_wanted;
+    const std::string& shown = g.settings.shown();
+    if (drain.is_finished)
+        outbox_.say_group(Level::kInfo, "drain-finished", g,
+                          fmt::format("All connections of {} have finished on this host", shown));
+    else if (const std::string why = why_cut_short(g, drain); !why.empty())
+        outbox_.say_group(
+            Level::kNotice, "drain-cut-short", g,
+            fmt::format("The remaining connections of {} are closed, because {}", shown, why),
+            {{"HB_REASON", why}});
+    else if (now >= drain.since + known_.s.config.drain)
+        outbox_.say_group(Level::kInfo, "drain-deadline", g,
+                          fmt::format("The remaining connections of {} are closed after {}", shown,
+                                      to_string(known_.s.config.drain)));
+    else
+        return true;
+    return false;
+}
+
+// ---- the new host
+
+// The rules tell old connections from new ones only if they are there before the address is.
+void Drains::answer_peers(MonoTime now) {
+    for (const auto& [peer, facts] : known_.peers) {
+        const Report* const report = known_.report_of(peer);
+        if (report == nullptr || !report->drains) continue;
+        for (const auto& [name, said] : report->groups) {
+            if (!said.drain || said.drain->step != DrainReport::Step::kAsks ||
+                said.drain->peer != known_.s.self || drains_.contains(name))
+                continue;
+            const auto group = known_.groups.find(name);
+            if (group == known_.groups.end() || group->second.state() != GroupState::kStopped)
+                continue;
+            const Group& g = group->second;
+            Drain& drain = drains_[name] = begin(g, Step::kLoading, peer, now);
+            drain.failure = why_unfit(g);
+            if (follow_new_host(g, drain, now) && drain.step == Step::kLoading)
+                start_process(g, drain, said.drain->mac);
+        }
+    }
+}
+
+bool Drains::follow_new_host(const Group& g, Drain& drain, MonoTime now) {
+    const DrainReport* const said = said_to_us(*drain.peer, g.settings.name);
+    if (said == nullptr ||
+        (said->step != DrainReport::Step::kAsks && said->step != DrainReport::Step::kDrains))
+        return false;
+    if (drain.step == Step::kRefusing) return true;
+    std::string why = why_broken(g, drain);
+    drain.has_started = drain.has_started || g.is_ours();
+    if (why.empty() && drain.has_started && (!g.is_ours() || drain.step == Step::kLoading))
+        why = fmt::format("the group has not stayed on {}", known_.name_of(known_.s.self));
+    // The old host has the deadline. This one only keeps a peer that hangs from holding on.
+    if (why.empty() && now >= drain.since + known_.s.config.drain + 2 * kToPrepare)
+        why = fmt::format("the time is up on {}", known_.name_of(known_.s.self));
+    if (why.empty()) return true;
+    end_process(g.settings.name, drain);
+    drain.step = Step::kRefusing;
+    drain.failure = why;
+    return true;
+}
+
+// ---- both
+
+void Drains::follow(MonoTime now) {
+    for (auto at = drains_.begin(); at != drains_.end();) {
+        auto& [name, drain] = *at;
+        const auto group = known_.groups.find(name);
+        const bool goes_on = group != known_.groups.end() &&
+                             (drain.is_of_old_host() ? follow_old_host(group->second, drain, now)
+                                                     : follow_new_host(group->second, drain, now));
+        if (!goes_on) end_process(name, drain);
+        at = goes_on ? std::next(at) : drains_.erase(at);
+    }
+    std::erase_if(skipped_, [this](const auto& entry) {
+        const auto group = known_.groups.find(entry.first);
+        return !are_on() || group == known_.groups.end() || group->second.is_ours();
+    });
+    if (are_on() && known_.view) answer_peers(now);
+}
+
+bool Drains::is_under_way(const Group& g) const {
+    const auto found = drains_.find(g.settings.name);
+    return found != drains_.end() &&
+           (found->second.step == Step::kDraining || found->second.step == Step::kForwarding);
+}
+
+bool Drains::hold_departure() const {
+    return !known_.s.dropped.k6_leave && std::ranges::any_of(drains_, [](const auto& entry) {
+        return entry.second.step == Step::kDraining;
+    });
+}
+
+void Drains::describe(const Group& g, GroupReport& report) const {
+    if (const auto why = skipped_.find(g.settings.name); why != skipped_.end())
+        report.conditions.add(
+            {ConditionKind::kNotDrained,
+             cut_for_report("the connections could not finish when the group left, because " +
+                            why->second)});
+    const auto found = drains_.find(g.settings.name);
+    if (found == drains_.end() || !found->second.peer) return;
+    const Drain& drain = found->second;
+    const auto say = [&](DrainReport::Step step) {
+        report.drain = {.step = step, .peer = *drain.peer, .mac = drain.mac};
+    };
+    switch (drain.step) {
+        case Step::kAsking:
+        case Step::kTrying:
+        case Step::kReady:
+            return say(DrainReport::Step::kAsks);
+        case Step::kDraining:
+            report.conditions.add({ConditionKind::kDraining,
+                                   fmt::format("open connections are finishing, for at most {}",
+                                               to_string(known_.s.config.drain))});
+            return say(DrainReport::Step::kDrains);
+        case Step::kLoading:
+            return;
+        case Step::kForwarding:
+            return say(DrainReport::Step::kForwards);
+        case Step::kRefusing:
+            say(DrainReport::Step::kRefuses);
+            report.drain->why = cut_for_report(drain.failure);
+            return;
+    }
+}
+
+MonoTime Drains::next_deadline(MonoTime from) const {
+    Soonest next(from);
+    for (const auto& [name, drain] : drains_) {
+        next.at(drain.since + kToPrepare);
+        next.at(drain.since + known_.s.config.drain);
+        next.at(drain.since + known_.s.config.drain + 2 * kToPrepare);
+    }
+    return next.get();
+}
+
+}  // namespace hb::resource

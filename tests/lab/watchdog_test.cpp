@@ -159,8 +159,8 @@ TEST_F(Watchdog, is_evidence_where_a_lost_node_has_to_let_go) {
                    .find("waiting for the watchdog to reset") != std::string::npos;
     });
     cluster().wait_log(1,
-                       "has stopped sending keepalives to the watchdog, because hb-resource could "
-                       "not release its resources in time");
+                       "has stopped sending keepalives to the watchdog, because hb-resource "
+                       "reports that only a reset can free");
     cluster().wait("the watchdog of node1 runs off, and until then nobody takes it", [&] {
         const bool taken = has_thing(2) || has_thing(3);
         EXPECT_FALSE(taken) << "taken before the reset";

@@ -67,10 +67,12 @@ std::string WatchdogCore::what_is_wrong(MonoTime now) const {
     for (const auto& [program, health] : health_) {
         if (health.well && now < health.until) continue;
         if (!text.empty()) text += ", ";
-        text += health.well
-                    ? fmt::format("{} has shown no sign of life for {} ms", to_string(program),
-                                  to_ms(limit_ + (now - health.until)))
-                    : fmt::format("{} could not release its resources in time", to_string(program));
+        text +=
+            health.well
+                ? fmt::format("{} has shown no sign of life for {} ms", to_string(program),
+                              to_ms(limit_ + (now - health.until)))
+                : fmt::format("{} reports that only a reset can free the resources of this host",
+                              to_string(program));
     }
     return text;
 }

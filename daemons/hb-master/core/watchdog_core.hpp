@@ -53,8 +53,8 @@ class WatchdogCore {
     // are waited for until `start_limit` from now (common/model/watchdog_times.hpp has both).
     WatchdogCore(Duration limit, Duration start_limit, MonoTime now);
 
-    // `well` false: hb-resource had to let go of something and could not (G5): the host is to be
-    // reset, whatever others say, until it is well again.
+    // `well` false: hb-resource had to let go of something and could not (G5), or a disk hangs
+    // (H5). The host is to be reset, whatever others say, until it is well again.
     void report(Program program, bool well, MonoTime now);
 
     // Feed it now? Says why not, once, and when it is fed again.

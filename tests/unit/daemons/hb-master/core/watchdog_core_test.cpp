@@ -81,8 +81,7 @@ TEST_F(WatchdogTest, who_is_not_well_is_believed_at_once) {
     all_report();
     core_.report(Program::kResource, false, now_);
     EXPECT_FALSE(fed());
-    EXPECT_NE(said().find("hb-resource could not release its resources in time"),
-              std::string::npos);
+    EXPECT_NE(said().find("hb-resource reports that only a reset can free"), std::string::npos);
     core_.report(Program::kResource, true, now_);
     EXPECT_TRUE(fed());
 }

@@ -110,6 +110,7 @@ core_sources += files(
   'hb-resource/ownership/connectivity.cpp',
   'hb-resource/ownership/contact.cpp',
   'hb-resource/ownership/failed_starts.cpp',
+  'hb-resource/ownership/fence_race.cpp',
   'hb-resource/ownership/fencing.cpp',
   'hb-resource/ownership/gate.cpp',
   'hb-resource/ownership/group.cpp',

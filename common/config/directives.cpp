@@ -632,7 +632,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
      .help = "How long a fence agent may run. When the time is up, the agent is killed and the "
-             "attempt is treated as failed. This directive is new in ha-suite."},
+             "attempt is treated as failed. It must be longer than a device needs to cut the "
+             "power, because two nodes that may fence each other take turns by it. This directive "
+             "is new in ha-suite."},
     {.name = "fence_check",
      .syntax = "TIME|off",
      .form = value<&Settings::fencing, &Fencing::check>(),
@@ -648,9 +650,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = value<&Settings::fencing, &Fencing::delay>(),
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
-     .help = "In a cluster that does not use quorum, two nodes that lose contact could fence each "
-             "other at the same time. To prevent this, the node that is listed later in ha.cf "
-             "waits this long before it fences its peer. This directive is new in ha-suite."},
+     .help =
+         "In a cluster that does not use quorum, two nodes that lose contact could fence each "
+         "other at the same time. To prevent this, the node that is listed later in ha.cf "
+         "waits at least this long before it fences its peer. This directive is new in ha-suite."},
 });
 
 constexpr auto kDirectives = complete(kInEffect, kIdle);

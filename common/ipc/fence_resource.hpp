@@ -26,9 +26,10 @@ struct FenceWish {
     Duration delay{};              // before the first try
     std::string why;               // for people
     Duration patience{};           // as `delay`, but it ends when a device says "off" (G15, G16)
-    bool is_rival = false;         // the peer runs, and may be trying to fence this node (G16)
+    bool is_rival = false;  // the peer may be trying to fence this node, and goes first (G16)
+    bool is_shown = false;  // its suite answers on the service network
     HB_FIELDS(FenceWish, HB_F(peer), HB_F(generation), HB_F(delay), HB_F(why), HB_F(patience),
-              HB_F(is_rival))
+              HB_F(is_rival), HB_F(is_shown))
 };
 struct HeardNode {
     NodeId peer{};
@@ -94,7 +95,8 @@ struct FenceState {
 // What is wrong with the devices themselves, for people; empty: all that were asked answered.
 struct FenceDeviceTrouble {
     std::string text;
-    HB_MESSAGE(FenceDeviceTrouble, fence_device_trouble, HB_F(text))
+    bool is_only_slow = false;  // all answer, but one has exceeded `fence_timeout` (G16)
+    HB_MESSAGE(FenceDeviceTrouble, fence_device_trouble, HB_F(text), HB_F(is_only_slow))
 };
 
 // What a device has just said about the power of a node (G14).

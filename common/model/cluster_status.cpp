@@ -504,6 +504,7 @@ NodeSummary compose_node(const NodeView& from, const StatusView& view, MonoTime 
         to.isolated = from.report->isolated;
         to.fence_trouble = from.report->fence_trouble;
         to.has_false_device = from.report->has_false_device;
+        to.has_slow_device = from.report->has_slow_device;
         to.is_removing = from.report->is_removing;
         to.leftover = from.report->leftover;
         to.no_ping_answers = from.report->no_ping_answers;

@@ -60,6 +60,7 @@ struct NodeSummary {
     bool standby_persists = false;
     bool is_lost = false;  // an admin has told the node that was asked that this one is off (O5)
     bool has_false_device = false;  // G14
+    bool has_slow_device = false;   // G16
     HB_FIELDS(NodeSummary, HB_F(name, Name{limits::kNodeNameBytes}), HB_F(status), HB_F(in_view),
               HB_F(standby), HB_F(leaving), HB_F(isolated), HB_F(heard_ago),
               HB_F(links, Most{limits::kMedia}), HB_F(fence_trouble),
@@ -67,7 +68,7 @@ struct NodeSummary {
               HB_F(release, Spread{}), HB_F(is_removing), HB_F(leftover), HB_F(no_ping_answers),
               HB_F(troubles, Most{HostTrouble::kMost}), HB_F(record, Spread{}), HB_F(takes_orders),
               HB_F(has_unsaved_orders), HB_F(standby_persists), HB_F(is_lost),
-              HB_F(has_false_device), HB_F(routing, OrNone{}))
+              HB_F(has_false_device), HB_F(has_slow_device), HB_F(routing, OrNone{}))
 };
 
 // A ping node, as the node that was asked sees it.

@@ -154,6 +154,14 @@ class NodeSearch {
                                  fmt::join(tests, " or "), node_.name));
             return;
         }
+        if (node_.has_slow_device) {
+            out_.add("fence-slow",
+                     fmt::format("a fence device that {} uses is slower than fence_timeout, so two "
+                                 "nodes could switch each other off: {}",
+                                 node_.name, node_.fence_trouble),
+                     "raise fence_timeout above that time with 'hactl edit ha.cf'");
+            return;
+        }
         out_.add("fence-trouble",
                  fmt::format("a fence device that {} uses is not responding: {}", node_.name,
                              node_.fence_trouble),

@@ -128,6 +128,7 @@ inline constexpr auto kProblemTable = [] {
         {"health-stale", kWeakened, "A health check has no recent result."},
         {"health-never-passed", kWeakened, "A health check has never passed."},
         {"fence-trouble", kWeakened, "A fence device does not answer."},
+        {"fence-slow", kWeakened, "A fence device has needed longer than `fence_timeout`."},
         {"fence-false", kNoReserve, "A fence device has called a running node \"off\"."},
         // A host
         {.id = "host-sick",

@@ -78,7 +78,7 @@ MonoTime FenceCore::next_deadline() const {
 void FenceCore::greet(Out& out) const {
     for (const auto& [node, job] : jobs_)
         out.emplace_back(state_of(job));
-    out.emplace_back(ipc::FenceDeviceTrouble{trouble_});
+    out.emplace_back(trouble_);
 }
 
 ipc::FenceState FenceCore::state_of(const Job& job) const {
@@ -129,7 +129,8 @@ void FenceCore::take_wish(const ipc::FenceWish& wish, MonoTime now, Out& out) {
     Job& job = at->second;
     if (is_new) job.wished_at = job.asks_at = now;
     // A rival may have begun its own wait only now.
-    if (is_new || (wish.is_rival && !job.wish.is_rival)) job.patient_from = now;
+    if (is_new || (wish.is_rival && (!job.wish.is_rival || (wish.is_shown && !job.wish.is_shown))))
+        job.patient_from = std::max(job.patient_from, now);
     job.wish = wish;
     Duration delay = wish.delay;
     for (std::size_t d = 0; d < devices_.size(); d++)
@@ -184,17 +185,24 @@ MonoTime FenceCore::due(const Job& job) {
     return std::max(job.until, job.patient_from + job.wish.patience);
 }
 
-// Any device will do, because its "off" only ends the wait.
+// Any device will do, because its "off" only ends the wait. The lowest level comes first.
+std::vector<std::size_t> FenceCore::devices_to_ask(NodeId node) const {
+    std::vector<std::size_t> all;
+    for (std::size_t d = 0; d < devices_.size(); d++)
+        if (device(d).serves(settings_.self, node) && !device(d).is_human() && !is_false(d, node))
+            all.push_back(d);
+    std::ranges::stable_sort(all, {}, [this](std::size_t d) { return device(d).level; });
+    return all;
+}
+
+// A device may have lost its power with the host, so the next one is asked after a failure.
 std::optional<std::size_t> FenceCore::device_to_ask(const Job& job, MonoTime at) const {
     if (job.is_spared || job.wish.patience == Duration::zero() ||
         at >= job.patient_from + job.wish.patience)
         return std::nullopt;
-    std::optional<std::size_t> first;
-    for (std::size_t d = 0; d < devices_.size(); d++)
-        if (device(d).serves(settings_.self, job.wish.peer) && !device(d).is_human() &&
-            !is_false(d, job.wish.peer) && (!first || device(d).level < device(*first).level))
-            first = d;
-    return first;
+    const std::vector<std::size_t> all = devices_to_ask(job.wish.peer);
+    if (all.empty()) return std::nullopt;
+    return all[job.passed_over % all.size()];
 }
 
 void FenceCore::pause(Job& job, MonoTime now, Out& out) {
@@ -211,10 +219,23 @@ void FenceCore::call_of_pause(Job& job, const Call& call, const CallDone& done, 
                               Out& out) {
     job.asks_at = now + settings_.first_pause;
     job.is_spared = done.outcome == Outcome::kOff;
-    if (done.outcome != Outcome::kFailed) return;
-    // G16: the rival's device may be away too, and the rival then pauses between its tries.
-    if (job.wish.is_rival) job.patient_from = now + settings_.longest_pause;
+    if (done.outcome != Outcome::kFailed) {
+        job.unanswered = 0;
+        job.was_answered = true;
+        return;
+    }
+    job.passed_over++;
     job.problem = fmt::format("fence device {} failed ({})", device(call.device).type, done.text);
+    // G16: if no device answers, the rival's may be away too, and the rival then pauses between its
+    // tries. One lost answer is forgiven, or a device that loses a few would put the turn off for
+    // ever.
+    const std::size_t outage = devices_to_ask(job.wish.peer).size() + (job.was_answered ? 1 : 0);
+    if (++job.unanswered >= outage && job.wish.is_rival) {
+        job.patient_from = now + settings_.longest_pause;
+        for (const config::FenceDevice& d : settings_.fencing.devices)
+            if (d.is_human() && d.serves(settings_.self, job.wish.peer)) ask_human(job, out);
+        if (now >= job.until) return try_failed(job, now, out);
+    }
     out.emplace_back(state_of(job));
 }
 
@@ -306,10 +327,15 @@ void FenceCore::call_of_job(Job& job, const Call& call, const CallDone& done, Mo
         // It may be off all the same: the status decides.
         job.off_said = done.outcome == Outcome::kDone ? std::string() : done.text;
         job.stage = Stage::kStatus;
+        job.off_ended_at = now;
         return;
     }
     const std::string& type = device(call.device).type;
+    if (done.outcome == Outcome::kFailed) job.ordered_at.erase(call.device);
     if (done.outcome == Outcome::kOff) {
+        note_duration(call.device, job.wish.peer, job.off_ended_at - job.ordered_at.at(call.device),
+                      out);
+        job.ordered_at.erase(call.device);
         std::erase(job.devices, call.device);
         job.witnesses.push_back(mark_of(call.device, job.wish.peer));
         job.stage = Stage::kOff;
@@ -421,10 +447,12 @@ void FenceCore::step(MonoTime now, Out& out) {
         const std::size_t d = job.devices.front();
         const bool off = job.stage == Stage::kOff;
         if ((off && now < no_off_until_) || !is_free(d, out)) continue;
-        if (off)
+        if (off) {
+            job.ordered_at.try_emplace(d, now);
             out.emplace_back(
                 event(Level::kInfo, "fencing", name_of(node),
                       fmt::format("Resetting node {} with [{}]", name_of(node), device(d).type)));
+        }
         run(d, off ? AgentAction::kOff : AgentAction::kStatus, node, std::nullopt, job.call, out);
     }
     std::optional<std::uint64_t> no_request;

@@ -10,7 +10,8 @@
 //
 // A wish may ask for patience first (G15, G16). Meanwhile a device is only asked for the status,
 // and "off" ends the wait. Every status goes to hb-resource, which finds the lies (G14). A level
-// with a device that has lied is skipped.
+// with a device that has lied is skipped. A device that needs longer than `fence_timeout` to switch
+// a node off is reported until it is quicker.
 //
 // It owns no process and no clock. A device is used by one call at a time. What it believes of a
 // node is forgotten with the wish: a new wish asks the device again.
@@ -98,6 +99,11 @@ class FenceCore {
         MonoTime patient_from{};
         MonoTime asks_at{};      // the next status of that time
         bool is_spared = false;  // that time
+        std::size_t passed_over = 0;  // questions of that time that have failed
+        std::size_t unanswered = 0;   // of these, since the last answer
+        bool was_answered = false;
+        std::map<std::size_t, MonoTime> ordered_at;  // by device: its first `off`
+        MonoTime off_ended_at{};
         std::uint32_t failed = 0;
         unsigned level = 0;
         std::vector<std::size_t> devices;  // of this level, not confirmed yet, in order
@@ -112,6 +118,7 @@ class FenceCore {
         std::optional<std::uint64_t> call;  // it is busy with
         MonoTime check_at = kForever;
         std::string trouble;  // it did not answer its newest check
+        std::string slowness;  // its newest `off` has exceeded the time limit
         bool checked = false;
         std::vector<NodeId> unchecked;  // the targets that the present check has yet to ask for
         bool has_said_off = false;      // in that check
@@ -153,6 +160,7 @@ class FenceCore {
     void take_false_devices(const std::vector<std::uint64_t>& marks, MonoTime now, Out& out);
     void take_heard(const std::vector<ipc::HeardNode>& heard, MonoTime now);
     [[nodiscard]] static MonoTime due(const Job& job);
+    [[nodiscard]] std::vector<std::size_t> devices_to_ask(NodeId node) const;
     [[nodiscard]] std::optional<std::size_t> device_to_ask(const Job& job, MonoTime at) const;
     void pause(Job& job, MonoTime now, Out& out);
     void call_of_pause(Job& job, const Call& call, const CallDone& done, MonoTime now, Out& out);
@@ -173,6 +181,7 @@ class FenceCore {
     void confirmed(Job& job, std::string by, MonoTime now, Out& out);
     void call_of_test(const Call& call, const CallDone& done, Out& out);
     void call_of_check(const Call& call, const CallDone& done, MonoTime now, Out& out);
+    void note_duration(std::size_t device, NodeId target, Duration took, Out& out);
     void tell_trouble(Out& out);
     void abandon(Job& job, Out& out);
     void run(std::size_t device, AgentAction action, std::optional<NodeId> target,
@@ -196,7 +205,7 @@ class FenceCore {
     std::deque<Test> tests_;
     std::deque<PowerOn> power_on_;
     std::deque<Past> past_;  // newest first
-    std::string trouble_;
+    ipc::FenceDeviceTrouble trouble_;
     std::uint64_t next_call_ = 1;
     MonoTime ran_at_{};
     MonoTime no_off_until_ = kNever;

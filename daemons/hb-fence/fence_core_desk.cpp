@@ -168,13 +168,38 @@ void FenceCore::call_of_check(const Call& call, const CallDone& done, MonoTime n
     tell_trouble(out);
 }
 
+// G16: a peer that waits for its turn counts on `fence_timeout`.
+void FenceCore::note_duration(std::size_t d, NodeId target, Duration took, Out& out) {
+    std::string& slowness = devices_[d].slowness;
+    slowness.clear();
+    if (took >= settings_.fencing.timeout) {
+        slowness = fmt::format("{} needed about {} to switch {} off", device(d).type,
+                               hb::to_string(std::chrono::ceil<std::chrono::seconds>(took)),
+                               name_of(target));
+        out.emplace_back(Event{"device-slow",
+                               Level::kWarn,
+                               fmt::format("fence device {}, which is longer than fence_timeout. "
+                                           "Raise that, or two nodes could switch each other off",
+                                           slowness),
+                               {{"HB_NODE", name_of(target)}}});
+    }
+    tell_trouble(out);
+}
+
 void FenceCore::tell_trouble(Out& out) {
-    std::string all;
+    ipc::FenceDeviceTrouble all;
+    const auto add = [&all](const std::string& text) {
+        if (!text.empty()) all.text += (all.text.empty() ? "" : "; ") + text;
+    };
     for (const Device& d : devices_)
-        if (!d.trouble.empty()) all += (all.empty() ? "" : "; ") + d.trouble;
+        add(d.trouble);
+    const bool all_answer = all.text.empty();
+    for (const Device& d : devices_)
+        add(d.slowness);
+    all.is_only_slow = all_answer && !all.text.empty();
     if (all == trouble_) return;
     trouble_ = std::move(all);
-    out.emplace_back(ipc::FenceDeviceTrouble{trouble_});
+    out.emplace_back(trouble_);
 }
 
 }  // namespace hb::fence

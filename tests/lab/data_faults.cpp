@@ -91,10 +91,8 @@ void nodes_split(FaultPlay& p) {
     p.db.cluster().lab().split({p.primary}, {p.replica});
     if (p.arbiter == kNone || p.arbiter == kWitness) return p.goes_on(p.primary, p.replica);
     const LabTime split = LabClock::now();
-    // On a busy machine the two may switch each other off.
     p.db.wait("one of the two goes on", [&] {
-        return p.db.writers().begun_after(split, /*only_through_address=*/true) ||
-               (!p.node(p.primary).is_on() && !p.node(p.replica).is_on());
+        return p.db.writers().begun_after(split, /*only_through_address=*/true).has_value();
     });
 }
 

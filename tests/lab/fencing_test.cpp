@@ -135,6 +135,60 @@ TEST_F(Fencing, a_race_of_two_has_one_survivor) {
     EXPECT_FALSE(one.was_told_off());
 }
 
+// G16. The BMC of node2 takes its time, and nothing shows node2 that node1 is alive.
+TEST_F(Fencing, a_slow_bmc_and_a_silent_rival_leave_one_survivor) {
+    ClusterConfig config;
+    config.groups = {{1, "10.77.0.100/24/eth0"}, {2, "10.77.0.101/24/eth0"}};
+    config.more = {"fence_delay 100ms"};
+    run_with({ipmi(1, at_bmc(1)), ipmi(2, at_bmc(2))}, config);
+    Bmc one(lab(), 1);
+    Bmc two(lab(), 2);
+    lab().split({1}, {2});
+    wait_told_off(two);
+    EXPECT_TRUE(stays([&] { return !one.was_told_off(); }, 3s));
+    unsaid({"Resetting node node1"});
+    cluster().wait(
+        "node1 has both addresses",
+        [&] {
+            two.serve();
+            return node(1).holds(kVip) && node(1).holds("10.77.0.101");
+        },
+        kAgentPatience);
+    EXPECT_FALSE(one.was_told_off());
+}
+
+// The BMC of node1 has no power either, and the power switch behind it says "on".
+TEST_F(Fencing, the_second_node_fences_a_host_that_has_died_with_its_bmc) {
+    ClusterConfig config;
+    config.groups = {{1, "10.77.0.100/24/eth0"}, {2, "10.77.0.101/24/eth0"}};
+    config.more = {"fence_timeout 3s", "stonith_host node1 /bin/false nodes=node2",
+                   "stonith_host node2 /run/switch nodes=node1 level=2"};
+    config.more.push_back(ipmi(1, at_bmc(1)));
+    prepare_cluster(config);
+    node(2).write_file("/run/switch",
+                       "#!/bin/sh\n! grep -qx action=off || touch /tmp/off\n"
+                       "[ -e /tmp/off ] || exit 0\necho Status: OFF; exit 2\n",
+                       0755);
+    std::optional<Bmc> one(std::in_place, lab(), 1);
+    start_cluster();
+    one.reset();
+    node(1).power_off();
+    cluster().wait("node2 takes over", [&] { return node(2).holds(kVip); }, kAgentPatience);
+    EXPECT_TRUE(node(2).has_file("/tmp/off"));
+}
+
+TEST_F(Fencing, a_device_that_exceeds_its_time_limit_is_a_problem) {
+    prepare_cluster({.more = {"fence_timeout 3s", "stonith_host node2 /run/switch nodes=node1"}});
+    node(2).write_file("/run/switch",
+                       "#!/bin/sh\n! grep -qx action=off || { touch /tmp/off; exec sleep 60; }\n"
+                       "[ -e /tmp/off ] || exit 0\necho Status: OFF; exit 2\n",
+                       0755);
+    start_cluster();
+    node(1).power_off();
+    cluster().wait_owner(2);
+    cluster().wait("the device is named", [&] { return has_problem(2, "fence-slow"); });
+}
+
 TEST_F(Fencing, levels_go_on_to_the_next_device) {
     run_with({ipmi(1, "level=1 ip=10.77.0.99 username=fence password=x lanplus=1 login_timeout=1"),
               ipmi(1, "level=2 " + at_bmc(1))});

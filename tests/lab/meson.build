@@ -140,7 +140,7 @@ slow_cases = ':'.join(
   'DatabaseCare.*', 'ReplicaCare.*', 'Postgresql.*_is_named', 'Postgresql.a_restore_*',
   'Each/Articles.*', 'Each/LikeKeepalived.*', 'ReplaceHeartbeat.node_by_node_*', 'ReplaceHeartbeat.without_*',
   'Each/NodeChangeDeath.*', 'NodeChange.two_become_three_*', 'Edits.every_command_*', 'StoredState.every_file_*',
-  'EveryAgent.*', 'OcfAgents.of_debian_*', 'Scripts.come_to_the_end_*', 'Fencing.levels_*',
+  'EveryAgent.*', 'OcfAgents.of_debian_*', 'Scripts.come_to_the_end_*', 'Fencing.levels_*', 'Fencing.the_second_node_*',
   'FilesOfGroup.the_largest_tree_*', 'LoadBalancer.leaves_*', 'Rehearsal.finds_*', 'Rehearsal.measures_*',
   'SickHosts.the_hanging_volume_*',
   'SickHosts.all_well_*', 'SickHosts.learned_*', 'StatusPage.is_read_in_a_browser_*', 'Troubles.a_daemon_or_*',

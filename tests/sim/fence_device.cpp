@@ -55,8 +55,14 @@ void FenceDevice::switch_off(NodeId by, NodeId victim) {
         deceived_.emplace(by, victim);
         return;
     }
-    const auto cut_power = [this, &node = cluster_.node(victim)] {
+    const auto cut_power = [this, by, &node = cluster_.node(victim),
+                            ordered = cluster_.world().now()] {
         if (!node.powered()) return;
+        if (const auto cut = cut_at_.find({node.id(), by});
+            cut != cut_at_.end() && cut->second > ordered)
+            cluster_.violated("G fencing hits the right host",
+                              "the nodes have switched each other off");
+        cut_at_[{by, node.id()}] = cluster_.world().now();
         cluster_.world().say("fence device", "{} is off", node.name());
         node.power_off();
     };

@@ -54,6 +54,8 @@ class FenceDevice {
     bool dead_ = false;
     std::map<NodeId, Lie> lies_;
     std::set<std::pair<NodeId, NodeId>> deceived_;
+    std::map<std::pair<NodeId, NodeId>, WorldTime>
+        cut_at_;  // when the first switched the second off
 };
 
 }  // namespace hb::sim

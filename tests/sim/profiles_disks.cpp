@@ -42,6 +42,27 @@ void reboot(Node& node) {
     node.boot();
 }
 
+// The devices need longer than `fence_delay`. They report two hosts that switch each other off.
+Profile slow_controllers(DataScript script) {
+    return shared_disk(Arbiter::kFencing, script, [](ClusterConfig& c) {
+        c.fence_lag = 6 * c.deadtime;
+        c.groups.push_back(
+            {.name = "second", .preferred = kStandby, .address = IpAddress::v4(0x0a000065)});
+    });
+}
+
+void give_standby_a_group(Cluster& cluster) {
+    cluster.wish(kStandby, ipc::RequestKind::kTakeover, ipc::Scope::kGroup, "second");
+    pass(cluster, 5);
+}
+
+// Two attempts at fencing fit into this time.
+void expect_one_survivor(Cluster& cluster) {
+    pass(cluster, 80);
+    expect_power(cluster, cluster.node(kOwner).powered() != cluster.node(kStandby).powered(),
+                 "no node has fenced the other");
+}
+
 }  // namespace
 
 // The winner also takes over when it boots alone, by what it has saved.
@@ -140,18 +161,63 @@ Profile standby_boots_behind_firewall() {
 }
 
 Profile controllers_are_slow() {
-    const DataScript script = [](Cluster& cluster) {
-        cluster.wish(kStandby, ipc::RequestKind::kTakeover, ipc::Scope::kGroup, "second");
-        pass(cluster, 5);
+    return slow_controllers([](Cluster& cluster) {
+        give_standby_a_group(cluster);
         cluster.network().cut_both(kOwner, kStandby);
-        pass(cluster, 30);
-        expect_power(cluster, cluster.node(kOwner).powered() || cluster.node(kStandby).powered(),
-                     "the nodes have switched each other off");
-    };
-    return shared_disk(Arbiter::kFencing, script, [](ClusterConfig& c) {
-        c.fence_lag = 6 * c.deadtime;
-        c.groups.push_back(
-            {.name = "second", .preferred = kStandby, .has_address = false, .address = {}});
+        expect_one_survivor(cluster);
+    });
+}
+
+Profile slow_rivals_are_silent() {
+    return slow_controllers([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cut_off(cluster, kOwner);
+        expect_one_survivor(cluster);
+    });
+}
+
+// The second node recovers unattended although the first one's device says "on".
+Profile first_rival_hangs() {
+    return slow_controllers([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cluster.node(kOwner).freeze(Freeze::kMachine);
+        expect_owner(cluster, kStandby);
+    });
+}
+
+// The first node may not fence until it has a carrier again, at any time of the second one's wait.
+Profile first_rival_is_late() {
+    return slow_controllers([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cut_off(cluster, kOwner);
+        cluster.node(kOwner).set_carrier(false);
+        pass(cluster, static_cast<int>(cluster.world().prng().below(40)));
+        if (cluster.node(kOwner).powered()) cluster.node(kOwner).set_carrier(true);
+        expect_one_survivor(cluster);
+    });
+}
+
+// The second node does not wait, because it cannot learn that the first has stopped a group.
+Profile first_rival_ran_everything() {
+    return slow_controllers([](Cluster& cluster) {
+        cluster.wish(kOwner, ipc::RequestKind::kTakeover);
+        pass(cluster, 5);
+        cut_off(cluster, kOwner);
+        cluster.wish(kOwner, ipc::RequestKind::kStandby);
+        expect_one_survivor(cluster);
+    });
+}
+
+Profile stops_fail_on_both_rivals() {
+    return slow_controllers([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cluster.node(kOwner).kernel().faults(0).stop_fails = true;
+        cluster.node(kStandby).kernel().faults(1).stop_fails = true;
+        cluster.wish(kStandby, ipc::RequestKind::kTakeover, ipc::Scope::kGroup,
+                     cluster.config().groups.front().name);
+        pass(cluster, static_cast<int>(cluster.world().prng().below(4)));
+        cluster.wish(kOwner, ipc::RequestKind::kTakeover, ipc::Scope::kGroup, "second");
+        expect_one_survivor(cluster);
     });
 }
 

@@ -13,6 +13,11 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile device_of_running_machine();
 [[nodiscard]] Profile standby_boots_behind_firewall();
 [[nodiscard]] Profile controllers_are_slow();
+[[nodiscard]] Profile slow_rivals_are_silent();
+[[nodiscard]] Profile first_rival_hangs();
+[[nodiscard]] Profile first_rival_is_late();
+[[nodiscard]] Profile first_rival_ran_everything();
+[[nodiscard]] Profile stops_fail_on_both_rivals();
 [[nodiscard]] Profile path_to_disk_hangs();
 [[nodiscard]] Profile path_hangs_after_reset();
 [[nodiscard]] Profile unread_disk_hangs();

@@ -42,6 +42,9 @@ struct TestOnlyRulesDropped {
     bool g14_life = false;           // a suite that answers on the network counts as off
     bool g15_address = false;        // a node that has just started fences a peer that serves
     bool g16_race = false;           // the later node waits only for `fence_delay`
+    bool g16_silent = false;         // and for longer only while its peer shows itself
+    bool g16_late = false;           // a node that is late takes its usual turn
+    bool g16_stuck = false;          // two members whose stops have failed do not take turns
     bool h9_read = false;            // an owner is fenced although no peer has read its disk
     bool l4 = false;                 // takers wait T for who has to let go
     bool g6_left_passes_g8 = false;

@@ -28,7 +28,8 @@ Fencing::Fencing(const Situation& known, Outbox& outbox, const Contact& contact,
       contact_(contact),
       conditions_(conditions),
       maintenance_(maintenance),
-      trust_(known, outbox, contact) {
+      trust_(known, outbox, contact),
+      race_(known, contact) {
     const auto names = split(known.s.stored.text(StateFile::kLost), '\n');
     for (const auto& [id, p] : known.peers) {
         peers_[id].is_declared_lost = std::ranges::count(names, known.name_of(id)) > 0;
@@ -81,48 +82,17 @@ std::set<MacAddress> Fencing::macs_of_the_off(MonoTime now) const {
     return macs;
 }
 
-// Without quorum, two nodes that lose each other may switch each other off. The one that is named
-// later waits, unless it knows that the other one has everything and so has no reason to do it.
-// A primary of replicated data always has one (D5).
-bool Fencing::goes_second(NodeId peer) const {
-    const bool quorum = known_.s.config.has_quorum() && !contact_.quorum_ignored();
-    if (quorum || rank(known_.s.self) < rank(peer)) return false;
-    const std::optional<Report>& report = known_.peers.at(peer).report;
-    const bool has_all =
-        report && report->data.empty() && std::ranges::all_of(known_.groups, [&](const auto& g) {
-            const auto it = report->groups.find(g.first);
-            return it != report->groups.end() && it->second.state == GroupState::kRunning;
-        });
-    return !has_all;
-}
-
-// The peer may notice the silence a deadtime later, and calls each of its devices twice. Zero: it
-// has none for this node.
-Duration Fencing::longest_attempt_of(NodeId peer) const {
-    const config::Settings& config = known_.s.config;
-    Duration calls{};
-    for (const config::FenceDevice& device : config.fencing.devices)
-        if (device.serves(peer, known_.s.self) && !device.is_human())
-            calls += device.delay + 2 * config.fencing.timeout;
-    return calls == Duration::zero() ? calls : calls + config.deadtime;
-}
-
-// G15, G16. Where no group has an address to ask for, silence says nothing about the peer.
+// G15, G16.
 void Fencing::choose_waits(NodeId peer, MonoTime now) {
     const config::Settings& config = known_.s.config;
     Peer& p = peers_.at(peer);
-    p.delay = p.patience = {};
-    p.is_rival = false;
+    p.turn = {};
+    p.is_shown = now < p.seen_at + config.deadtime;
     if (p.asked_by) return;
-    if (is_unmet(peer)) p.patience = std::min(kInitdeadsToBoot * config.initdead, kLongestBootWait);
-    if (!goes_second(peer)) return;
-    p.delay = config.fencing.delay;
-    if (has_arbiter() || known_.in_view(peer) || known_.s.dropped.g16_race) return;
-    const bool can_ask = std::ranges::any_of(
-        known_.groups, [](const auto& group) { return group.second.addresses.can_be_asked_for(); });
-    const Duration attempt = longest_attempt_of(peer);
-    p.is_rival = attempt > Duration::zero() && now < p.seen_at + config.deadtime;
-    if (p.is_rival || now < p.answered_at + config.deadtime || !can_ask) p.patience += attempt;
+    p.turn = race_.turn_against(peer, p.wanted_since);
+    if (known_.s.dropped.g16_silent && !p.is_shown) p.turn = {.delay = p.turn.delay};
+    if (is_unmet(peer))
+        p.turn.patience += std::min(kInitdeadsToBoot * config.initdead, kLongestBootWait);
 }
 
 // T13: a stop failed on a member that is heard. One node of the view has it switched off, so that
@@ -170,7 +140,8 @@ bool Fencing::lingers(NodeId peer, MonoTime now) const {
            !known_.peers.at(peer).is_heard() && now - p.last_wanted < known_.s.config.deadtime;
 }
 
-void Fencing::decide(MonoTime now) {
+void Fencing::decide(const Report& own, MonoTime now) {
+    race_.watch(own, now);
     for (auto& [id, p] : peers_) {
         const bool ours = covers(id) && !known_.departure.is_asked();
         // Without hb-membership nothing new is known: what goes on goes on.
@@ -181,6 +152,7 @@ void Fencing::decide(MonoTime now) {
             continue;
         }
         p.last_wanted = now;
+        if (!p.wanted) p.wanted_since = now;
         choose_waits(id, now);
         if (std::exchange(p.wanted, true)) continue;
         p.state.reset();
@@ -199,10 +171,11 @@ void Fencing::tell_fence() {
         if (p.wanted)
             wishes.wishes.push_back({.peer = id,
                                      .generation = facts.known_generation,
-                                     .delay = p.delay,
+                                     .delay = p.turn.delay,
                                      .why = p.why,
-                                     .patience = p.patience,
-                                     .is_rival = p.is_rival});
+                                     .patience = p.turn.patience,
+                                     .is_rival = p.turn.is_rival,
+                                     .is_shown = p.is_shown});
         if (covers(id) && facts.is_heard()) wishes.heard.push_back({id, facts.known_generation});
     }
     wishes.false_devices.assign(trust_.false_devices().begin(), trust_.false_devices().end());
@@ -215,18 +188,21 @@ std::string Fencing::progress(NodeId peer) const {
     if (!there_) return "hb-fence is being restarted";
     const Peer& p = peers_.at(peer);
     if (!p.wanted) return {};
-    const char* const wait = is_unmet(peer) && p.patience > Duration::zero()
-                                 ? "it gets time to boot, unless its device says that it is off"
-                             : p.patience > Duration::zero()
-                                 ? "it may be running, and is the first to fence"
-                                 : "waiting for the fencing delay to expire";
-    if (!p.state) return p.delay + p.patience > Duration::zero() ? wait : "";
+    const std::string wait =
+        p.turn.patience == Duration::zero() ? "waiting for the fencing delay to expire"
+        : is_unmet(peer)
+            ? "it gets time to boot, unless its device says that it is off"
+            : fmt::format(
+                  "it may be fencing this node, and gets {} for that, unless "
+                  "its device says that it is off",
+                  hb::to_string(std::chrono::ceil<std::chrono::seconds>(p.turn.patience)));
+    if (!p.state) return p.turn.delay + p.turn.patience > Duration::zero() ? wait : "";
     const ipc::FenceState& state = *p.state;
     if (state.needs_human) return state.text;
     if (state.phase == ipc::FencePhase::kConfirmed)
         return "it is said to be off, but has just answered on the network";
     const bool waits = state.phase == ipc::FencePhase::kWaiting;
-    if (waits && state.failed == 0) return state.text.empty() ? wait : wait + ("; " + state.text);
+    if (waits && state.failed == 0) return state.text.empty() ? wait : wait + "; " + state.text;
     std::string text = fmt::format("attempt {}", waits ? state.failed : state.failed + 1);
     if (!state.text.empty()) text += ": " + state.text;
     return text;
@@ -239,7 +215,7 @@ MonoTime Fencing::next_deadline(MonoTime from) const {
         next.at(off_for_certain_until(id, from));
         if (!p.wanted) continue;
         next.at(alive_until(p));
-        next.at(std::max(p.seen_at, p.answered_at) + known_.s.config.deadtime);
+        next.at(p.seen_at + known_.s.config.deadtime);
     }
     next.at(trust_.next_deadline(from));
     return next.get();
@@ -248,8 +224,9 @@ MonoTime Fencing::next_deadline(MonoTime from) const {
 void Fencing::describe(Report& report) const {
     std::string text = trust_.trouble();
     report.has_false_device = !text.empty();
-    if (!text.empty() && !trouble_.empty()) text += "; ";
-    report.fence_trouble = cut_for_report(text + trouble_);
+    report.has_slow_device = text.empty() && trouble_.is_only_slow;
+    if (!text.empty() && !trouble_.text.empty()) text += "; ";
+    report.fence_trouble = cut_for_report(text + trouble_.text);
     report.lost = lost();
 }
 
@@ -295,7 +272,7 @@ void Fencing::fence_is_there() {
 
 void Fencing::fence_is_gone() {
     there_ = false;
-    trouble_.clear();
+    trouble_ = {};
     for (const std::uint64_t id : requests_)
         outbox_.after_publish(
             ipc::AdminAnswer{.id = id, .ok = false, .text = "hb-fence died; try again"});

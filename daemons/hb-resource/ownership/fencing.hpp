@@ -10,6 +10,7 @@
 
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/device_trust.hpp"
+#include "daemons/hb-resource/ownership/fence_race.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/node_conditions.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
@@ -26,13 +27,12 @@ class Fencing {
     void fence_is_there();
     void fence_is_gone();
     void heard(const ipc::FenceState& m, MonoTime now);
-    void heard(const ipc::FenceDeviceTrouble& m) { trouble_ = m.text; }
+    void heard(const ipc::FenceDeviceTrouble& m) { trouble_ = m; }
     void heard(const ipc::DeviceAnswer& m, MonoTime now) { trust_.heard(m, now); }
     void heard(const ipc::AdminAnswer& m);
 
     // ---- what the service network says
     void heard(const ipc::SuiteSeen& m);
-    void address_answers(NodeId peer, MonoTime when) { peers_.at(peer).answered_at = when; }
 
     // ---- what others want
     void request(const ipc::AdminRequest& r, MonoTime now);
@@ -54,7 +54,7 @@ class Fencing {
     // Takes a confirmation, or withdraws it (G14). Comes before any group is started.
     void judge(MonoTime now);
     // Draws the conclusions, and tells hb-fence.
-    void decide(MonoTime now);
+    void decide(const Report& own, MonoTime now);
 
     // Has this node a device for it?
     [[nodiscard]] bool covers(NodeId peer) const { return covers(peer, known_.s.self); }
@@ -81,13 +81,12 @@ class Fencing {
   private:
     struct Peer {
         bool wanted = false;
+        MonoTime wanted_since{};
         MonoTime last_wanted{};
         std::string why;
-        Duration delay{};
-        Duration patience{};
-        bool is_rival = false;
-        MonoTime seen_at = kNever;      // its suite, on the service network
-        MonoTime answered_at = kNever;  // for the address of a group
+        FenceRace::Turn turn;
+        MonoTime seen_at = kNever;  // its suite, on the service network
+        bool is_shown = false;      // within the last deadtime
         MonoTime state_at{};
         std::vector<std::uint64_t> confirmed_by;  // the devices
         std::optional<std::string> asked_by;      // an admin
@@ -103,8 +102,6 @@ class Fencing {
         return peers_.at(peer).confirmed == known_.peers.at(peer).known_generation;
     }
     [[nodiscard]] MonoTime off_for_certain_until(NodeId peer, MonoTime now) const;
-    [[nodiscard]] bool goes_second(NodeId peer) const;
-    [[nodiscard]] Duration longest_attempt_of(NodeId peer) const;
     void choose_waits(NodeId peer, MonoTime now);
     [[nodiscard]] MonoTime alive_until(const Peer& p) const;
     [[nodiscard]] std::string failed_stop_of(NodeId peer) const;
@@ -121,10 +118,11 @@ class Fencing {
     const NodeConditions& conditions_;
     MaintenanceRules& maintenance_;
     DeviceTrust trust_;
+    FenceRace race_;
     std::map<NodeId, Peer> peers_;
     std::map<NodeId, std::string> gates_want_;  // for which group
     bool there_ = false;                        // hb-fence
-    std::string trouble_;
+    ipc::FenceDeviceTrouble trouble_;
     NodeSet remembered_lost_;
     std::optional<ipc::FenceWishes> told_;
     std::set<std::uint64_t> requests_;  // not answered yet

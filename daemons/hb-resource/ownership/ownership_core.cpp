@@ -205,7 +205,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     Report report = conclude(now);
     // Nothing from here on changes what is reported.
     watchdog.note_letting_go();
-    fencing.decide(now);
+    fencing.decide(report, now);
     starting.name_strangers();
     serials.tell();
     holders.tell();

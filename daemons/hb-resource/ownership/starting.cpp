@@ -55,8 +55,6 @@ void Starting::start_what_may(MonoTime now) {
     serials_.begin_pass();
     const bool claims_known = claims_.are_known(now);  // to start a group changes nothing of that
     const SignsOfLife signs = signs_of_life(now);
-    for (const auto& [peer, address] : signs.answered)
-        fencing_.address_answers(peer, now);
     for (const auto& [name, g] : known_.groups) {
         note_holders(g);
         const bool has_waited_for_data = g.gate.rule == kDataRule;

@@ -33,16 +33,6 @@ bool life_could_reveal(const Circumstances& so_far, const Lie& lie) {
                    {lie.at - kDeadtime, lie.at + kDeadtime});
 }
 
-// A slow device took longer than the head start, and nothing showed that the rival was there.
-std::string_view limit_of_race(const Record& record, const Outage& first, const Outage& second) {
-    const Circumstances so_far(record, second.asked);
-    const Span orders{std::min(first.asked, second.asked), std::max(first.asked, second.asked)};
-    return !record.profile.witness && is_met(so_far, kSlowsDevice, orders) &&
-                   is_met(so_far, kHidesAddress, orders)
-               ? limit::kSilentRival
-               : "";
-}
-
 // The node that gave the order has heard no heartbeat since it booted, and could hear the address.
 bool is_by_newcomer(const Record& record, const Outage& outage) {
     const Circumstances so_far(record, outage.asked);
@@ -111,10 +101,7 @@ Violations judge_races(const Record& record) {
             // The lab may read an order only after its sender has lost power.
             if (first.by == second.node && second.by == first.node && first.at < second.at &&
                 second.asked < first.at + kDeadtime)
-                found.push_back({second.at,
-                                 "the two hosts have switched each other off",
-                                 {},
-                                 limit_of_race(record, first, second)});
+                found.push_back({second.at, "the two hosts have switched each other off"});
     return found;
 }
 

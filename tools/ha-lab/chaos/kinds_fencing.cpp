@@ -34,7 +34,6 @@ std::vector<Kind> fencing_kinds() {
     return {// Both are slower than fence_delay, and the second is slower than fence_timeout.
             device_kind({.name = "device-slow",
                          .weight = 3,
-                         .effects = kSlowsDevice,
                          .choices = {"4", "9"},
                          .told = "the controller of {node} needs {choice} s to switch it off",
                          .begin =

@@ -19,6 +19,5 @@ inline constexpr std::string_view kPairWaits = "writes wait: pair without a witn
 inline constexpr std::string_view kFullVolume = "writes fail: full volume of the primary";
 inline constexpr std::string_view kHiddenLie = "two owners: lie that nothing could reveal";
 inline constexpr std::string_view kPausedWatchdog = "two owners: paused guest and watchdog";
-inline constexpr std::string_view kSilentRival = "both off: slow device and silent rival";
 
 }  // namespace hb::chaos::limit

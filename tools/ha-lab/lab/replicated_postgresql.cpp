@@ -59,6 +59,8 @@ ClusterConfig ReplicatedPostgresql::config(Arbiter arbiter, const std::string& o
     for (unsigned n = 1; has_fence_devices(arbiter) && n <= config.nodes; ++n)
         config.more.push_back(
             fmt::format("stonith_host * fence_ipmilan nodes=node{} {}", n, Bmc::parameters_of(n)));
+    // node2 waits twice this time before it fences a node1 that has power.
+    if (has_fence_devices(arbiter)) config.more.emplace_back("fence_timeout 10s");
     return config;
 }
 

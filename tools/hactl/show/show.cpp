@@ -265,7 +265,9 @@ std::string show(const ClusterStatus& status, const Look& look) {
     for (std::size_t r = 0; r < status.nodes.size(); r++) {
         const NodeSummary& node = status.nodes[r];
         add(node.name, node_text(status, r));
-        if (!node.fence_trouble.empty()) add("", "fence device does not answer");
+        if (!node.fence_trouble.empty())
+            add("",
+                node.has_slow_device ? "fence device is too slow" : "fence device does not answer");
         if (node.config_differs.any())
             add("", fmt::format("the configuration differs between {1} and {2} ({0}). Run 'hactl "
                                 "diff {1}' to see how",

@@ -178,6 +178,8 @@ std::map<std::string, Scene> all_scenes() {
     s["health-never-passed"].peer().checks = {{.check = "web", .fails = true, .is_untried = true}};
     s["fence-false"].peer().fence_trouble = "it has lied";
     s["fence-false"].peer().has_false_device = true;
+    s["fence-slow"].peer().fence_trouble = "it needed 70s";
+    s["fence-slow"].peer().has_slow_device = true;
     s["fence-trouble"].peer().fence_trouble = "no answer";
     s["host-sick"].has(kB, Kind::kSick);
     s["disk-full"].has(kB, Kind::kFullDisk);
@@ -394,7 +396,7 @@ TEST_F(AlertRules, FireForEveryRow) {
             expect(0, fmt::format(R"(severity="critical",cluster=~"(old-)?{}")", id));
         // An old node that starts cannot be told from a reboot, and none has the other ids.
         if (id == "starting" || id == "service-fails" || id == "disk-unreadable" ||
-            id == "fence-false" || id == "no-proof")
+            id == "fence-false" || id == "fence-slow" || id == "no-proof")
             continue;
         scrape(scene, {"old-" + id, "old-" + id, true});
         expect(1, fmt::format(R"({},cluster="old-{}")", alert, id));

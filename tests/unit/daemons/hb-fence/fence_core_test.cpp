@@ -440,6 +440,66 @@ TEST(FenceCore, beside_a_rival_the_patience_begins_again_when_the_device_fails) 
     EXPECT_THAT(s.calls(), ElementsAre("ipmi status b"));
 }
 
+TEST(FenceCore, beside_a_rival_one_lost_answer_does_not_put_the_turn_off) {
+    Scene s(settings({device("ipmi", {kB})}));
+    s.tell({.wishes = {{kB, 7, {}, "why", 12s, true}}});
+    for (const Outcome status : {Outcome::kDone, Outcome::kFailed, Outcome::kDone}) {
+        s.answers(status);
+        s.run(5s);
+    }
+    EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
+}
+
+TEST(FenceCore, beside_a_rival_a_dead_device_gives_way_to_the_next_level) {
+    Scene s(settings({device("pdu", {kB}, 2), device("ipmi", {kB})}));
+    s.tell({.wishes = {{kB, 7, {}, "why", 8s, true}}});
+    EXPECT_THAT(s.calls(), ElementsAre("ipmi status b"));
+    s.answers(Outcome::kFailed);
+    s.run(5s);
+    EXPECT_THAT(s.calls(), ElementsAre("pdu status b"));
+    s.answers(Outcome::kDone);
+    s.run(3s);
+    EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
+}
+
+TEST(FenceCore, beside_a_rival_a_human_is_asked_when_no_device_answers) {
+    Scene s(settings({device("ipmi", {kB}), device("meatware", {kB}, 2)}));
+    s.tell({.wishes = {{kB, 7, {}, "why", 2min, true}}});
+    s.answers(Outcome::kFailed, "no route");
+    EXPECT_EQ(s.state().value().failed, 1U);
+    EXPECT_THAT(s.events(), testing::Contains(HasSubstr("operator-needed")));
+}
+
+TEST(FenceCore, a_device_that_exceeds_the_time_limit_is_reported_until_it_is_quicker) {
+    Scene s(settings({device("ipmi", {kB})}));
+    s.wish({kB});
+    s.run(40s);
+    s.answers(Outcome::kFailed);
+    s.answers(Outcome::kDone);
+    s.run(30s);
+    s.answers(Outcome::kDone);
+    s.answers(Outcome::kOff);
+    EXPECT_THAT(s.trouble(), HasSubstr("70s"));
+    s.wish({kB}, {}, 8);
+    s.run(59s);
+    s.answers(Outcome::kDone);
+    s.answers(Outcome::kOff);
+    EXPECT_EQ(s.trouble(), "");
+}
+
+TEST(FenceCore, a_device_that_was_out_of_reach_is_not_called_slow) {
+    Scene s(settings({device("ipmi", {kB})}));
+    s.wish({kB});
+    s.run(60s);
+    s.answers(Outcome::kFailed);
+    s.answers(Outcome::kFailed);
+    s.run(5s);
+    s.answers(Outcome::kDone);
+    s.answers(Outcome::kOff);
+    EXPECT_EQ(s.state().value().phase, FencePhase::kConfirmed);
+    EXPECT_EQ(s.trouble(), "");
+}
+
 TEST(FenceCore, history_is_newest_first_and_bounded) {
     Scene s(settings({device("ipmi", {kB})}));
     s.wish({kB});

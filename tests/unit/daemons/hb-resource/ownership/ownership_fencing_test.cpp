@@ -85,6 +85,56 @@ TEST(OwnershipFencing, TheSecondOfTwoWaitsUnlessTheOtherHasEverything) {
     EXPECT_EQ(wishes(c)[0].delay, Duration::zero()) << "a runs all there is: why should it";
 }
 
+// G16. An attempt takes a deadtime and two calls.
+constexpr Duration kAttempt = 121s;
+
+Scene rival(NodeId self) {
+    OwnershipSettings s = fenced(self);
+    s.config.fencing.devices = {{.type = "ipmi", .agent = "ipmi", .targets = {{kA, {}}, {kB, {}}}}};
+    Scene scene(self, s);
+    scene.tell(FenceHere{});
+    return scene;
+}
+
+TEST(OwnershipFencing, TheSecondWaitsOutTheAttemptOfASilentFirst) {
+    for (const NodeId self : {kA, kB}) {
+        Scene s = rival(self);
+        s.both_up();
+        s.peer_reports(GroupState::kStopped, 1);
+        lose(s);
+        ASSERT_EQ(wishes(s).size(), 1U);
+        EXPECT_EQ(wishes(s)[0].patience, self == kB ? kAttempt : 0s);
+        EXPECT_EQ(wishes(s)[0].is_rival, self == kB);
+    }
+}
+
+TEST(OwnershipFencing, AFirstThatIsLateLetsTheSecondGoFirst) {
+    for (const Duration late : {30s, 100s, 300s}) {
+        Scene a = rival(kA);
+        a.both_up();
+        a.peer_reports(GroupState::kStopped, 1);
+        a.tell(ipc::ProbeStatuses{{ipc::ProbeStatus{.where = kVip, .carrier = false}}});
+        a.peer_is(ipc::Hearing::kSilent);
+        a.enter(a.view_of(2, kA, {kA}));
+        a.run(late);
+        a.address_quiet();
+        ASSERT_EQ(wishes(a).size(), 1U);
+        EXPECT_EQ(wishes(a)[0].patience, late == 100s ? 2 * kAttempt - late : 0s);
+    }
+}
+
+TEST(OwnershipFencing, ASecondThatIsLateWaitsForALateFirst) {
+    Scene b = rival(kB);
+    b.peer_runs();
+    b.tell(ipc::ProbeStatuses{{ipc::ProbeStatus{.where = kVip, .carrier = false}}});
+    b.peer_is(ipc::Hearing::kSilent);
+    b.enter(b.view_of(2, kB, {kB}));
+    b.run(100s);
+    b.address_quiet();
+    ASSERT_EQ(wishes(b).size(), 1U);
+    EXPECT_EQ(wishes(b)[0].patience, 3 * kAttempt - 100s);
+}
+
 TEST(OwnershipFencing, WhoReturnsIsLeftAlone) {
     Scene a = lost(kA);
     a.peer_is(ipc::Hearing::kHeard);

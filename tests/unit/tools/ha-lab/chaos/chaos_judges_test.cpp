@@ -646,7 +646,7 @@ TEST(ChaosJudges, an_acknowledged_write_has_to_be_on_the_shared_disk) {
     EXPECT_EQ(c.verdict(), "lost write");
 }
 
-TEST(ChaosJudges, two_hosts_never_switch_each_other_off_while_one_can_see_the_other) {
+TEST(ChaosJudges, two_hosts_never_switch_each_other_off) {
     const auto verdict = [](const char* cut, bool is_slow, Time second_order) {
         Case c(kFencedPair);
         if (is_slow) c.did("device-slow", 2, {11s, 30s});
@@ -656,7 +656,7 @@ TEST(ChaosJudges, two_hosts_never_switch_each_other_off_while_one_can_see_the_ot
     };
     EXPECT_EQ(verdict("firewall", true, 16s), "both off");
     EXPECT_EQ(verdict("split", false, 16s), "both off");
-    EXPECT_EQ(verdict("split", true, 16s), "");
+    EXPECT_EQ(verdict("split", true, 16s), "both off");
     EXPECT_EQ(verdict("firewall", true, 25s), "");
 }
 

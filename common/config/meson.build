@@ -9,6 +9,7 @@ common_sources += files(
   'check_target.cpp',
   'command_words.cpp',
   'compare.cpp',
+  'container_groups.cpp',
   'proofs.cpp',
   'shared_disks.cpp',
   'data_guards.cpp',

@@ -222,6 +222,11 @@ struct GroupReport {
     bool is_restarting = false;  // O3
     bool has_recovered = false;  // T10: a failure has ended by itself, so nothing fails back
     bool reads_disks = false;    // H9: the last read of each shared disk has succeeded
+    // The owner tells the spare nodes what a start needs. These are the ports that the group has
+    // opened at all addresses, and the images that it runs (hb-resource/groups/start_needs.hpp).
+    static constexpr std::size_t kMostNeeds = 32;
+    std::set<std::uint32_t> wide_ports;
+    std::vector<std::uint64_t> images;
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(conditions, Translated{}), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -230,7 +235,8 @@ struct GroupReport {
               HB_F(transition, OrNone{}), HB_F(gate_rule, Shared{}),
               HB_F(resources, Most{limits::kResourcesPerGroup}), HB_F(no_arp), HB_F(longest_stop),
               HB_F(is_unsteady), HB_F(ports, OrNone{}), HB_F(order, OrNone{}), HB_F(is_restarting),
-              HB_F(has_recovered), HB_F(reads_disks))
+              HB_F(has_recovered), HB_F(reads_disks), HB_F(wide_ports, Most{kMostNeeds}),
+              HB_F(images, Most{kMostNeeds}))
 };
 
 // G13: what a node of a pair says about the watchdogs.

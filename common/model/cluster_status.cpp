@@ -244,7 +244,8 @@ class Story {
                             "this out, because it received no network traffic during its check",
                             owner));
         for (const Word& other : heard_)
-            if (other.node != holder.node && holds(other.report->state))
+            if (other.node != holder.node && holds(other.report->state) &&
+                !other.report->conditions.has(ConditionKind::kUnconfirmed))
                 add_remark(summary, fmt::format("the group is also {} on {}",
                                                 to_string(other.report->state), other.node->name));
     }

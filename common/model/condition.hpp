@@ -59,8 +59,15 @@ enum class ConditionKind : std::uint8_t {
     kNotRouted,      // the provider's address does not point here
     kCrashed,        // the primary has crashed, and its replica serves sooner (D30)
     kNoDisk,         // a shared disk of the group is missing, or cannot be read (H9)
+    kPortTaken,      // another program on a spare node has a port that the start would need
+    kNoProvider,     // the provider does not answer a spare node (P5)
+    kNoPath,         // a spare node lacks a path that a container mounts
+    kNewPath,        // the same, but Docker would create it, and the container would fill it
+    kOtherImage,     // a spare node would start another image than the owner runs
+    kUnconfirmed,    // no status has answered, so the node treats the group as if it ran there
+    kUnguarded,      // the node does not know that these containers are the cluster's
 };
-HB_VALUES(ConditionKind, kUnknown, kNoDisk)
+HB_VALUES(ConditionKind, kUnknown, kUnguarded)
 
 [[nodiscard]] inline bool is_of_provider(ConditionKind kind) {
     return kind == ConditionKind::kProviderFails || kind == ConditionKind::kNotRouted;

@@ -41,8 +41,9 @@ enum class StateFile : std::uint8_t {
     kFalseDevices,
     kPeerWatchdog,
     kChosenCopies,
+    kContainers,
 };
-HB_VALUES(StateFile, kGenerations, kChosenCopies)
+HB_VALUES(StateFile, kGenerations, kContainers)
 
 // Each value includes those before it. Only the last one is kept in the state directory.
 enum class Survives : std::uint8_t {
@@ -108,6 +109,7 @@ inline constexpr auto kStateTable = [] {
         {kFalseDevices, "false-devices", "hb-resource", kPowerLoss, 32 * kKiB},
         {kPeerWatchdog, "peer-watchdog", "hb-resource", kPowerLoss, kKiB},
         {kChosenCopies, "chosen-copies", "hb-resource", kPowerLoss, 32 * kKiB},
+        {kContainers, "containers", "hb-resource", kPowerLoss, 256 * kKiB},  // for Docker's guard
     });
 }();
 

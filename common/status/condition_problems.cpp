@@ -55,6 +55,22 @@ constexpr ConditionWording kConditionWordings[] = {
     {ConditionKind::kNoUnit, "unit-missing",
      "repair that on {node}. ha-suite notices the repair by itself",
      "{group} would fail to start on {node}, because {detail}"},
+    {ConditionKind::kNoPath, "unit-missing",
+     "copy it from {owner} to {node}, or create it there. ha-suite notices that by itself",
+     "{group} may not work on {node}, because {detail}"},
+    {ConditionKind::kPortTaken, "port-taken",
+     "on {node}, find that program with 'ss -ltnp', and stop it or give it another address",
+     "{group} may fail to start on {node}, because {detail}"},
+    {ConditionKind::kNoProvider, "no-provider",
+     "check the provider's API and its credentials on {node}. ha-suite keeps trying",
+     "the address of {group} may not follow it to {node}, because {detail}"},
+    {ConditionKind::kOtherImage, "image-differs",
+     "pull the same image on {owner} and {node}, and deploy it on {owner}",
+     "{group} would run another release on {node}, because {detail}"},
+    {ConditionKind::kUnguarded, "containers-unguarded",
+     "do not start these containers by hand on {node}. Start ha-suite there if it is stopped, and "
+     "run 'hactl apply' on the node that has the correct haresources",
+     "Docker on {node} could revive a second copy of {group}, because {detail}"},
     {ConditionKind::kNoDisk, "disk-unreadable",
      "on {node}, check the path to the storage, and look at 'dmesg'",
      "{node} cannot use a disk of {group}: {detail}"},
@@ -75,7 +91,12 @@ constexpr ConditionKind kLastSearched = ConditionKind::kNotRouted;
 constexpr ConditionWording kOtherOutage{{}, "service-fails", "run 'hactl status' on {node}"};
 constexpr ConditionWording kOtherTrouble{{}, "group-trouble", "run 'hactl status' on {node}"};
 
+// An admin pulls on one host after the other, and a spare node looks only once a minute.
+constexpr Duration kTimeToPull = 2min;
+
 const ConditionWording* wording_of(const Condition& one, bool is_on_owner, bool is_pair) {
+    if (one.kind == ConditionKind::kUnconfirmed) return nullptr;  // `not-ready` covers it
+    if (one.kind == ConditionKind::kNewPath) return nullptr;      // it is usual for logs
     for (const ConditionWording& wording : kConditionWordings)
         if (wording.kind == one.kind) return &wording;
     if (one.kind != ConditionKind::kUnknown && one.kind <= kLastSearched) return nullptr;
@@ -125,6 +146,8 @@ void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeI
         problem.allow(kStepTime, filled("a resource of {group} is being restarted on {node}"));
     if (one.kind == ConditionKind::kCrashed)
         problem.allow(kStepTime, filled("the replica of {group} is taking over from {node}"));
+    if (one.kind == ConditionKind::kOtherImage) problem.allow(kTimeToPull);
+    if (one.kind == ConditionKind::kUnguarded) problem.allow(kLongCall);
     const auto is_same = [&](const Problem& p) { return p.node == node && p.id == problem.id; };
     if (!wording->is_of_host || std::ranges::none_of(out, is_same))
         out.push_back(std::move(problem));

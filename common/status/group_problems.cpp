@@ -230,10 +230,8 @@ class GroupSearch {
     void look_at_service() {
         look_at_carrier();
         std::vector<std::string_view> running;
-        // In a move the new owner begins only when the old one has stopped.
         for (const auto& [node, state] : group_.by_node)
-            if (state == GroupState::kRunning || state == GroupState::kStopping)
-                running.push_back(name(node));
+            if (runs_too(node)) running.push_back(name(node));
         if (running.size() > 1)
             out_.add("group-twice",
                      fmt::format("{} runs on {} at the same time", shown_,
@@ -328,11 +326,12 @@ class GroupSearch {
                                there, shown_));
     }
 
-    // That has been noted as `group-twice`.
+    // In a move the new owner begins only when the old one has stopped, so this is `group-twice`.
     [[nodiscard]] bool runs_too(NodeId node) const {
         const auto there = group_.by_node.find(node);
         return group_.state == GroupState::kRunning && there != group_.by_node.end() &&
-               (there->second == GroupState::kRunning || there->second == GroupState::kStopping);
+               (there->second == GroupState::kRunning || there->second == GroupState::kStopping) &&
+               !group_.on(node).has(ConditionKind::kUnconfirmed);
     }
 
     void fails_on_spare(NodeId node) {

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "common/config/container_groups.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/proofs.hpp"
+#include "common/config/regroup.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
@@ -47,11 +49,40 @@ std::string why_no_proof(const ClusterStatus& status, const StatusView& view,
     return {};
 }
 
+// A node names its resources only while it knows that its haresources differs from a peer's.
+bool lacks_containers(const Report& report, const config::Group& containers) {
+    const auto said = report.groups.find(containers.name);
+    if (said != report.groups.end() && said->second.resources.empty()) return false;
+    return std::ranges::any_of(config::resource_fingerprints(containers), [&](std::uint64_t one) {
+        return std::ranges::none_of(report.groups, [&](const auto& group) {
+            return std::ranges::count(group.second.resources, one) > 0;
+        });
+    });
+}
+
+// Docker's guard can protect only the containers that its node has been told of.
+void note_unguarded(const ClusterStatus& status, const StatusView& view, std::uint64_t haresources,
+                    const config::Group& containers, GroupSummary& group) {
+    for (const NodeView& node : view.nodes) {
+        if (node.node == view.self || status.nodes.at(rank(node.node)).is_lost) continue;
+        const std::uint64_t theirs = node.report ? node.report->haresources : 0;
+        if (theirs != 0 && theirs != haresources && lacks_containers(*node.report, containers))
+            group.conditions[node.node].add(
+                {ConditionKind::kUnguarded,
+                 "that node's haresources lacks the group's containers"});
+        else if (node.status == NodeStatus::kDead)
+            add_remark(group, fmt::format("while {} is away, nothing shows whether its haresources "
+                                          "keeps Docker from reviving the group's containers there",
+                                          node.name));
+    }
+}
+
 }  // namespace
 
 void note_protection(ClusterStatus& status, const StatusView& view,
                      const config::Settings& settings) {
     const config::Proofs proofs = config::configured_proofs(settings);
+    std::uint64_t haresources = 0;
     for (std::size_t g = 0; g < status.groups.size(); ++g) {
         GroupSummary& group = status.groups[g];
         const config::Group& line = settings.groups.at(g);
@@ -62,6 +93,10 @@ void note_protection(ClusterStatus& status, const StatusView& view,
             group.is_risk_accepted = settings.accept_disk_risk;
         }
         if (group.owner) group.no_proof = why_no_proof(status, view, settings, *group.owner, kind);
+        const config::Group containers = config::docker_part(line);
+        if (containers.resources.empty()) continue;
+        if (haresources == 0) haresources = config::groups_fingerprint(settings);
+        note_unguarded(status, view, haresources, containers, group);
     }
 }
 

@@ -50,6 +50,7 @@ struct Call {
     bool is_probe = false;     // a monitor that is not repeated: "what is here?"
     bool is_clone = false;     // the cluster manager runs it on several nodes at once
     bool may_repair = false;   // the monitor may start a part that is missing
+    bool is_trial = false;     // the probe may also try what a start would need
     MonoTime deadline{};       // the caller's patience, less what an answer takes
 
     // Empty when not given.

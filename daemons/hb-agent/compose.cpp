@@ -4,7 +4,6 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -83,7 +82,8 @@ Result<StackServices> Compose::ask_services() {
     const bool is_json = said.ok() && said.text().starts_with('{');
     const Result<std::string> text = is_json ? said.text() : converted_configuration();
     if (!text) return std::unexpected(text.error());
-    const auto stack = nlohmann::json::parse(*text, nullptr, false);
+    configuration_ = nlohmann::json::parse(*text, nullptr, false);
+    const nlohmann::json& stack = configuration_;
     StackServices all;
     if (!stack.contains("services")) return all;
     if (const std::string name = json_text(stack, "/name"); !project_ && !name.empty())

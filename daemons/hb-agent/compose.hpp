@@ -3,6 +3,7 @@
 // only once. This class decides nothing.
 #pragma once
 
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,6 +23,8 @@ class Compose {
                                     const Meanwhile& meanwhile = {});
     // Fails if compose refuses the stack. It is empty if compose cannot tell.
     [[nodiscard]] const Result<StackServices>& services();
+    // All that compose has said in its answer to services().
+    [[nodiscard]] const nlohmann::json& configuration() const { return configuration_; }
     // Returns the empty text if compose cannot tell.
     [[nodiscard]] std::string project();
     [[nodiscard]] const config::StackPlace& place() const { return place_; }
@@ -38,6 +41,7 @@ class Compose {
     std::vector<std::string> command_;
     std::optional<Result<StackServices>> services_;
     std::optional<std::string> project_;
+    nlohmann::json configuration_;
 };
 
 }  // namespace hb::agent

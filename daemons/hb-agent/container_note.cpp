@@ -42,10 +42,6 @@ std::string policies_directory() {
     return fmt::format("{}/restart-policies", kStateDir);
 }
 
-std::filesystem::path started_directory() {
-    return policies_directory() + "/started";
-}
-
 std::filesystem::path guarded_directory() {
     return policies_directory() + "/guarded";
 }
@@ -152,26 +148,6 @@ std::vector<GuardedResource> all_guarded() {
     for (const auto& entry : std::filesystem::directory_iterator(guarded_directory(), none))
         all.push_back(read_guarded(entry.path().filename()));
     return all;
-}
-
-void keep_as_started(const Call& call) {
-    const std::string path = started_directory() / file_name_for(call.instance);
-    if (std::error_code none; !std::filesystem::exists(path, none)) keep_text(path, "");
-}
-
-void forget_as_started(const Call& call) {
-    std::error_code none;
-    std::filesystem::remove(started_directory() / file_name_for(call.instance), none);
-}
-
-void forget_all_started() {
-    std::error_code none;
-    std::filesystem::remove_all(started_directory(), none);
-}
-
-bool is_kept_as_started(const GuardedResource& resource) {
-    std::error_code none;
-    return std::filesystem::exists(started_directory() / resource.instance, none);
 }
 
 void keep_docker_root(const std::string& directory) {

@@ -38,12 +38,6 @@ void keep_as_guarded(const GuardedResource& resource);
 void forget_as_guarded(const GuardedResource& resource);
 [[nodiscard]] std::vector<GuardedResource> all_guarded();
 
-// These resources have been started here and not stopped. That outlives a boot too.
-void keep_as_started(const Call& call);
-void forget_as_started(const Call& call);
-void forget_all_started();
-[[nodiscard]] bool is_kept_as_started(const GuardedResource& resource);
-
 // The directory of Docker's files. It is empty until Docker has been asked.
 void keep_docker_root(const std::string& directory);
 [[nodiscard]] std::string kept_docker_root();

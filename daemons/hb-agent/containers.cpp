@@ -16,6 +16,7 @@
 #include "common/config/host/compose_files.hpp"
 #include "common/config/host/script_facts.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-agent/container_needs.hpp"
 #include "daemons/hb-agent/container_note.hpp"
 #include "daemons/hb-agent/docker_store.hpp"
 #include "daemons/hb-agent/engine.hpp"
@@ -234,7 +235,6 @@ Answer stop_containers(const Call& call) {
         if (Answer ended = end_processes_of(note, call); ended.code != Code::kSuccess) return ended;
     }
     write_container_note(call, {});
-    forget_as_started(call);
     return {};
 }
 
@@ -268,7 +268,9 @@ Answer monitor_containers(const Call& call) {
     if (call.is_probe && is_any_active) return {};
     if (call.is_probe) {
         const std::string missing = engine.what_is_missing(*all);
-        return {missing.empty() ? Code::kNotRunning : Code::kNotInstalled, missing};
+        if (!missing.empty()) return {Code::kNotInstalled, missing};
+        note_needs_of_start(engine, call, *all);
+        return {Code::kNotRunning, {}};
     }
     if (note.containers.empty() && !is_any_active) return {Code::kNotRunning, {}};
     CareRules rules = care_rules(call);
@@ -276,7 +278,10 @@ Answer monitor_containers(const Call& call) {
     note.is_starting = false;
     const CarePlan plan = care_for(engine, *all, note, rules, call);
     // Containers that are down do not wait for this.
-    if (plan.start.empty() && plan.bring_up.empty()) prepare_guard(engine, call, *all, true);
+    if (plan.start.empty() && plan.bring_up.empty()) {
+        prepare_guard(engine, call, *all, true);
+        note_running_images(engine, call, *all);
+    }
     // A failure would stop the healthy containers too, only to start them here again.
     if (const std::string& fault = plan.failure.empty() ? plan.repaired : plan.failure;
         !fault.empty() && call.may_repair && is_any_active && has_no_spare())

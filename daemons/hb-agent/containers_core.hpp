@@ -40,6 +40,7 @@ struct EngineContainer {
     std::string definition;   // compose's hash of its settings; otherwise its id
     bool is_one_off = false;  // of `compose run`
     RunEnding ending{};       // only if lacks_ending() asks for it
+    std::string image = {};   // its id
 
     // A backup may pause a container for a moment.
     [[nodiscard]] bool is_alive() const { return state == "running" || state == "paused"; }

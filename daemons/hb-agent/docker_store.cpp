@@ -13,10 +13,12 @@
 
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
+#include "common/config/container_groups.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/host/script_facts.hpp"
 #include "common/config/ocf_call.hpp"
 #include "common/model/docker_guard.hpp"
+#include "common/model/state_table.hpp"
 #include "common/runtime/process_stat.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/unique_fd.hpp"
@@ -31,7 +33,7 @@ constexpr const char* kAskedDockerFile = "/run/resource-agents/docker-asked";
 constexpr const char* kGuardRanFile = "/run/resource-agents/docker-guard-ran";
 constexpr const char* kHoldScript = "/usr/lib/ha-suite/hold-docker";
 
-std::string noted_in(const char* path) {
+std::string noted_in(const std::string& path) {
     return runtime::read_state_file(path).value_or("").value_or("");
 }
 
@@ -85,7 +87,7 @@ Result<void> take_stored_policy(const EngineContainer& container) {
         !replaced && !overwrite_in_place(path, stored.dump()))
         return replaced;
     say(fmt::format(
-        "Docker will not start {} by itself, because haresources gives it to the cluster",
+        "Docker will not start {} by itself, because it belongs to a group of the cluster",
         container.name));
     return {};
 }
@@ -127,9 +129,9 @@ GuardedResource examine_stored(const Call& call, const Containers& all) {
     return resource;
 }
 
-std::vector<Call> container_resources(const config::Settings& settings) {
+std::vector<Call> container_resources(const std::vector<config::Group>& groups) {
     std::vector<Call> all;
-    for (const config::Group& group : settings.groups)
+    for (const config::Group& group : groups)
         for (const config::Resource& resource : group.resources)
             if (const auto agent =
                     config::find_agent(resource, config::agent_directories(kConfigDir));
@@ -139,35 +141,48 @@ std::vector<Call> container_resources(const config::Settings& settings) {
     return all;
 }
 
-// The line may be beyond parsing, so this only looks for the path or the name as a word.
-bool is_mentioned_in_haresources(const GuardedResource& resource) {
-    const std::string& name = resource.container.empty() ? resource.path : resource.container;
-    std::string text = config::script_text(fmt::format("{}/haresources", kConfigDir));
-    std::ranges::replace_if(
-        text, [](char each) { return std::string_view(":=\t\r").contains(each); }, ' ');
-    return !name.empty() && std::ranges::any_of(split(text, '\n'), [&](std::string_view line) {
-        const auto words = split(take_until(line, '#'), ' ');
-        return std::ranges::count(words, name) > 0;
-    });
-}
+// The resources whose containers are the cluster's, as far as this host can know.
+struct ClusterContainers {
+    std::vector<Call> named;
+    // The suite was running with these when the host went down, but haresources has lost them
+    // since its last reload. They are guarded in this boot, and then left to the admin.
+    std::vector<Call> departing;
+};
 
-// A configuration with an error may have lost the very line that matters. The suite does not start
-// with it either, so nothing would stop a second copy. But a stack may also have left the cluster.
-Answer take_stored_policies(bool may_ask_compose) {
+// An edit takes a stack out of the cluster only when the suite has adopted it, or when an admin has
+// stopped the suite. A file with an error takes nothing out. Without ha.cf, this host is no node.
+ClusterContainers cluster_containers() {
     config::Loaded loaded = config::load_directory(kConfigDir);
     config::wipe(loaded);
-    if (loaded.ok()) forget_all_started();
-    const std::vector<Call> configured = container_resources(loaded.settings);
+    ClusterContainers found{container_resources(loaded.settings.groups), {}};
+    const config::ContainerGroups last =
+        config::parse_container_groups(noted_in(state_path(kStateDir, StateFile::kContainers)));
+    const bool is_broken =
+        ::access(fmt::format("{}/ha.cf", kConfigDir).c_str(), F_OK) == 0 &&
+        std::ranges::any_of(loaded.diagnostics, [](const config::Diagnostic& one) {
+            return one.severity == Severity::kError && one.at.file == "haresources";
+        });
+    if (!is_broken && !last.is_in_force) return found;
+    const bool suite_runs = !noted_in(state_path(kRunDir, StateFile::kGroups)).empty();
+    for (Call& call : container_resources(last.groups))
+        if (std::ranges::count(found.named, call.instance, &Call::instance) == 0)
+            (is_broken || suite_runs ? found.named : found.departing).push_back(std::move(call));
+    return found;
+}
+
+Answer take_stored_policies(bool may_ask_compose) {
+    const auto [named, departing] = cluster_containers();
     Containers all = stored_containers();
     Answer answer;
-    for (const GuardedResource& resource : all_guarded())
-        if (std::ranges::count(configured, resource.instance, &Call::instance) > 0 ||
-            (!loaded.ok() &&
-             (is_kept_as_started(resource) || is_mentioned_in_haresources(resource))))
-            take_stored_policies_of(resource, all, answer);
-        else
-            forget_as_guarded(resource);
-    for (const Call& call : configured)
+    for (const GuardedResource& resource : all_guarded()) {
+        const bool is_named = std::ranges::count(named, resource.instance, &Call::instance) > 0;
+        const bool departs = std::ranges::count(departing, resource.instance, &Call::instance) > 0;
+        if (is_named || departs) take_stored_policies_of(resource, all, answer);
+        // Early in the boot, Docker's directory may not have been mounted yet.
+        const bool is_settled = may_ask_compose && answer.reason.empty();
+        if (!is_named && (!departs || is_settled)) forget_as_guarded(resource);
+    }
+    for (const Call& call : named)
         if (may_ask_compose &&
             !std::ranges::all_of(all, &std::string::empty, &EngineContainer::restart_policy))
             take_stored_policies_of(examine_stored(call, all), all, answer);
@@ -255,7 +270,6 @@ void prepare_guard(Engine& engine, const Call& call, const Containers& own, bool
             resource.projects = {stack->project()};
     }
     keep_as_guarded(resource);
-    if (is_started) keep_as_started(call);
     note_in(kUnguardedFile, why_unguarded(daemons));
     // Docker may have another directory after each start, and the old one is often left in place.
     std::string pids;

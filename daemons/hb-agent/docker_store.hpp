@@ -15,7 +15,7 @@ void prepare_guard(Engine& engine, const Call& call, const Containers& own, bool
 void report_guard_failure();
 [[nodiscard]] bool is_unguarded();
 
-// The guard: it takes over the policies that the containers of haresources still have.
+// The guard: it takes over the policies that the containers of the cluster still have.
 [[nodiscard]] Answer before_docker_starts();
 // The same before any service has started, whatever is going to start Docker. It runs no compose.
 [[nodiscard]] Answer guard_at_boot();

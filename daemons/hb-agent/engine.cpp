@@ -56,7 +56,8 @@ EngineContainer inspected_container(const nlohmann::json& said) {
         .project = compose_label(said, "project"),
         .directory = compose_label(said, "project.working_dir"),
         .definition = compose_label(said, "config-hash"),
-        .is_one_off = compose_label(said, "oneoff") == "True"};
+        .is_one_off = compose_label(said, "oneoff") == "True",
+        .image = json_text(said, "/Image")};
     if (said.contains("Mounts"))
         for (const nlohmann::json& mount : said["Mounts"])
             if (mount.contains("RW") && mount["RW"] == true) container.has_data = true;
@@ -204,6 +205,11 @@ RunEnding Engine::ending_of(const EngineContainer& container) const {
     return logged();
 }
 
+bool Engine::lacks(const std::string& kind, const std::string& name) const {
+    const CommandResult said = ask({kind, "inspect", "--format", ".", name});
+    return !said.ok() && !said.complaints.empty();  // otherwise the engine is only slow
+}
+
 std::string Engine::what_is_missing(const Containers& all) {
     if (!stack_)
         return all.empty() ? fmt::format("the container {} does not exist (see '{} create')",
@@ -212,9 +218,7 @@ std::string Engine::what_is_missing(const Containers& all) {
     const auto& services = stack_->services();
     if (!services) return services.error().text;
     const auto lacks = [this](const std::string& image) {
-        if (image.contains('$')) return false;
-        const CommandResult said = ask({"image", "inspect", "--format", ".", image});
-        return !said.ok() && !said.complaints.empty();  // otherwise the engine is only slow
+        return !image.contains('$') && this->lacks("image", image);
     };
     for (const auto& [name, service] : *services) {
         if (!service.image.empty()) {

@@ -28,6 +28,8 @@ class Engine {
     // Whether compose has made it from the stack's directory.
     [[nodiscard]] bool is_made_here(const EngineContainer& container) const;
     [[nodiscard]] RunEnding ending_of(const EngineContainer& container) const;
+    // The kind is "image", "network" or "volume".
+    [[nodiscard]] bool lacks(const std::string& kind, const std::string& name) const;
     // Returns what a start would lack on this host, or the empty text.
     [[nodiscard]] std::string what_is_missing(const Containers& all);
     // Podman has no daemon that would apply them at boot, and version 4 cannot change them.

@@ -30,9 +30,11 @@ Answer leave_with_provider(const Call& call) {
 }
 
 Answer ask_provider(const Call& call) {
-    if (!Marker(config::kProviderAddressType, call).is_set()) return {Code::kNotRunning, {}};
+    if (!call.is_trial && !Marker(config::kProviderAddressType, call).is_set())
+        return {Code::kNotRunning, {}};
     const CommandResult where = run_command({call["where"]});
     if (!where.ok()) return where.answer();
+    if (call.is_trial) return {Code::kNotRunning, {}};
     for (const std::string& line : where.lines) {
         std::istringstream words(line);
         for (std::string word; words >> word;)

@@ -41,6 +41,7 @@ Call make_call(const config::BuiltInAgent& about, config::Parameters given,
     call.is_probe = number_of(environment, "OCF_RESKEY_CRM_meta_interval", 0) == 0;
     call.is_clone = number_of(environment, "OCF_RESKEY_CRM_meta_clone_max", 0) > 0;
     call.may_repair = number_of(environment, "OCF_RESKEY_CRM_meta_repair", 0) > 0;
+    call.is_trial = number_of(environment, "OCF_RESKEY_CRM_meta_trial", 0) > 0;
     const unsigned timeout = number_of(environment, "OCF_RESKEY_CRM_meta_timeout", 0);
     const Duration whole = timeout == 0 ? kStandardTimeout : std::chrono::milliseconds(timeout);
     call.deadline = now + whole - std::min(whole / 4, kLeastMargin + whole / 20);

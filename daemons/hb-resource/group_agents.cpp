@@ -299,7 +299,8 @@ void GroupAgents::call_provider(std::uint64_t id, RunOperation operation) {
 }
 
 void GroupAgents::tell_providers(const GroupDone& done) {
-    with_providers([&](auto& out) { providers_.stands(done.group, done.answer, out); });
+    with_providers(
+        [&](auto& out) { providers_.stands(done.group, done.answer, clock_.now(), out); });
     adopt_providers(done.group);
     if (done.answer != GroupAnswer::kStopped) return;
     for (const RunnerResource& resource : groups_.at(done.group).runner->settings().resources)
@@ -391,6 +392,7 @@ void GroupAgents::complete(const GroupName& group) {
 
 void GroupAgents::release(const GroupName& group) {
     if (const auto it = groups_.find(group); it != groups_.end()) it->second.released = true;
+    providers_.forget(group);
     std::vector<RunnerAction> actions;
     copies_.forget(group, clock_.now(), actions);
     carry_out(actions, /*of_copies=*/true);

@@ -34,6 +34,7 @@ GroupPlaces places_of(const GroupName& name,
             if (!evidence->has_neighbours)
                 result.without_neighbours.insert(evidence->place.interface);
         }
+        resource->add_needs(result.needs);
         const std::string fault = resource->agent_fault();
         if (result.no_unit.empty()) result.no_unit = fault;
         // A problem would move the group, but a service that runs does not need to be started.

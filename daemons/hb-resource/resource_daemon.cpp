@@ -9,6 +9,7 @@
 #include "common/base/overloaded.hpp"
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/config/container_groups.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/model/watchdog_times.hpp"
@@ -112,6 +113,7 @@ ResourceDaemon::ResourceDaemon(skeleton::Host& host, const ipc::Setup& setup,
       clock_(host.clock(), [this]() noexcept { look_at_the_clock(); }) {
     agents_->recall_restarts(text_or_nothing(*memory_, StateFile::kRestarts));
     say_what_was_found();
+    note_containers(/*is_in_force=*/true);
     agents_->act(connections_setup(setup));
     if (!failback_windows_.empty()) look_at_the_clock();
 }
@@ -212,6 +214,12 @@ void ResourceDaemon::forget_groups(const LeaveDone& left) {
         host_.log({"groups-not-written", Level::kError, done.error().text, {}});
 }
 
+void ResourceDaemon::note_containers(bool is_in_force) {
+    std::string text = config::container_groups_text(setup_.settings, is_in_force);
+    if (std::exchange(noted_containers_, text) != text)
+        store({StateFile::kContainers, std::move(text)});
+}
+
 void ResourceDaemon::write_groups() {
     if (const auto written = known_.write(); !written)
         host_.log({"groups-not-written", Level::kError, written.error().text, {}});
@@ -244,6 +252,7 @@ void ResourceDaemon::adopt_settings(const ipc::Setup& before) noexcept {
     }
     known_.change(setup_.settings, change);
     write_groups();
+    note_containers(/*is_in_force=*/true);
     agents_->regroup(setup_.settings, change);  // the core hears of nothing else before that
     const auto as_hosts = [](const config::PingNode& p) { return std::tuple(p.name, p.members); };
     const bool other_pings =

@@ -41,6 +41,7 @@ class ResourceDaemon final
     [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;
     void on_stop(skeleton::Host&) noexcept override {
+        note_containers(/*is_in_force=*/false);
         handle(StopRequested{memory_->take_note_of_shutdown()});
     }
     void on_master_gone(skeleton::Host&) noexcept override { handle(MasterGone{}); }
@@ -53,6 +54,7 @@ class ResourceDaemon final
     // Why the groups cannot be changed so now; empty: they can.
     [[nodiscard]] std::string may_regroup(const config::Regrouping& change) const;
     void write_groups();
+    void note_containers(bool is_in_force);
     void forget_groups(const LeaveDone& left);
     void look_at_the_clock();
     void before_deadline() override;
@@ -64,6 +66,7 @@ class ResourceDaemon final
     const ipc::Setup& setup_;
     std::unique_ptr<StateFiles> memory_;
     KnownGroups known_;
+    std::string noted_containers_{setup_.stored.text(StateFile::kContainers)};
     std::set<GroupName> untried_;  // H8
     OwnershipSettings basis_;
     std::unique_ptr<GroupAgents> agents_;

@@ -74,10 +74,49 @@ TEST_F(ComposeStack, does_not_move_to_a_node_without_its_image) {
     wait_state(1, "exited");
 }
 
+TEST_F(ComposeStack, fails_over_to_a_node_that_lacks_what_it_refers_to) {
+    const auto is_problem_until = [&](const char* id, const std::vector<std::string>& remedy) {
+        wait_problem(1, id);
+        node(2).run(remedy);
+        cluster().wait("the problem is gone", [&] { return lacks_problem(1, id); });
+    };
+    put(2, "config", R"({"name": "app", "networks": {"default": {"external": true}},
+                         "services": {"app": {"image": "web", "volumes": ["./site:/www:ro"]}}})");
+    is_problem_until("unit-missing", {"mkdir", "/etc/app/site"});
+    put(2, "no-network", "");
+    is_problem_until("unit-missing", {"rm", "/usr/local/bin/no-network"});
+    nothing_moved();
+    put(2, "no-image", "");
+    wait_problem(1, "unit-missing");
+    EXPECT_EQ(cluster().stop(1), 0);
+    wait_state(2, "running");
+    cluster().wait("the problem is gone", [&] { return lacks_problem(2, "unit-missing"); });
+}
+
+TEST_F(ComposeStack, says_that_the_standby_has_another_image) {
+    const auto pull = [&](unsigned n, const char* layer) {
+        put(n, "image",
+            fmt::format(R"([{{"RepoDigests": ["web@1"], "RootFS": {{"Layers": ["{}"]}}}}])",
+                        layer));
+    };
+    const auto is_well = [&] { return cluster().hactl(1, {"status", "--check"}).exit_code == 0; };
+    pull(1, "new");
+    pull(2, "old");
+    cluster().wait("the status names the difference", [&] {
+        return cluster().hactl(1, {"status", "--json"}).out.contains("image web");
+    });
+    pull(2, "new");
+    cluster().wait("the difference is gone", [&] {
+        return is_well() && !cluster().hactl(1, {"status", "--json"}).out.contains("image web");
+    });
+    nothing_moved();
+}
+
 // Docker keeps its files in an unusual place, and has a new container that still has its policy.
 class DockerGuard : public ComposeStack {
   protected:
     static constexpr const char* kStored = "/usr/local/bin/data/containers/new/hostconfig.json";
+    static constexpr const char* kWithoutStack = "node1 app = 10.77.0.100/24/eth0\n";
 
     void start_dockerd(unsigned n, bool after_guard = true) {
         put(n, "dockerd", "#!/bin/sh\nsleep infinity\n");
@@ -121,13 +160,24 @@ TEST_F(DockerGuard, is_a_problem_from_its_failure_until_it_has_passed) {
     nothing_moved();
 }
 
-TEST_F(DockerGuard, goes_by_what_the_agent_has_seen_while_the_configuration_is_broken) {
-    start_dockerd(1);
+TEST_F(DockerGuard, goes_by_the_configuration_that_the_suite_runs_with) {
     start_dockerd(2);
-    EXPECT_TRUE(takes_it_with(1, "no-such-node\n"));
-    EXPECT_TRUE(takes_it_with(2, "no-such-node Compose:/etc/app\n"));
-    hactl(1, {"move", "app", "node2"});
-    EXPECT_FALSE(takes_it_with(1, "no-such-node # Compose::/etc/app\n"));
+    EXPECT_TRUE(takes_it_with(2, "no-such-node\n"));
+    EXPECT_TRUE(takes_it_with(2, kWithoutStack));
+
+    // The stack has left the cluster, and a later mistake does not bring it back.
+    node(1).write_file("/etc/ha.d/haresources", kWithoutStack);
+    hactl(1, {"apply", "--yes"});
+    cluster().wait("node2 has adopted that",
+                   [&] { return !node(2).has_file("/var/lib/ha-suite/containers"); });
+    EXPECT_FALSE(takes_it_with(2, "no-such-node Compose::/etc/app\n"));
+}
+
+TEST_F(DockerGuard, lets_go_of_a_stack_that_is_taken_out_while_the_suite_is_stopped) {
+    start_dockerd(2);
+    EXPECT_EQ(cluster().stop(2), 0);
+    EXPECT_TRUE(takes_it_with(2, "no-such-node\n"));
+    EXPECT_FALSE(takes_it_with(2, kWithoutStack));
 }
 
 TEST_F(DockerGuard, is_missed_and_a_new_container_then_loses_its_policy_before_its_start) {

@@ -4,14 +4,15 @@
 
 namespace hb::lab {
 
-// While the file `no-image` is beside it, the image of its stack is missing.
+// While the file `no-image` is beside it, the image of its stack is missing, and `no-network` does
+// the same for any network. `config` replaces compose's answer, and `image` describes the image.
 inline constexpr const char* kEngineStandIn = R"sh(#!/bin/sh
 cd "$(dirname "$0")"
 [ -e state ] || echo created >state
 touch run
 case "$*" in
 ps* | "compose ps"*) echo 0123456789abcdef;;
-container*) echo '[{"Id": "0123456789abcdef", "Name": "/app",
+container*) echo '[{"Id": "0123456789abcdef", "Name": "/app", "Image": "'$(cat run)'",
                     "Config": {"Labels": {"com.docker.compose.project": "app"}},
                     "State": {"Status": "'$(cat state)'", "StartedAt": "'$(cat run)'"}}]';;
 "compose up --no-start"*) cp state created;;
@@ -21,9 +22,10 @@ events*changed*) [ ! -e event ] || { rm event; echo $$ >told; echo changed; exec
                  [ -e no-events ] || { echo $$ >listener; exec sleep infinity; }
                  echo no events >&2; exit 1;;
 stop* | "compose stop") echo exited >state;;
-"compose config"*) echo '{"name": "app", "services": {"app": {"image": "web"}}}';;
+"compose config"*) cat config 2>/dev/null ||
+                   echo '{"name": "app", "services": {"app": {"image": "web"}}}';;
 info*) echo "$PWD/data";;
-image*) [ ! -e no-image ] || { echo No such image >&2; exit 1; };;
+image* | network*) [ ! -e no-$1 ] || { echo No such $1 >&2; exit 1; }; cat $1 2>/dev/null || :;;
 esac
 )sh";
 

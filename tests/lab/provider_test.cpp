@@ -1,4 +1,4 @@
-// P1 to P4: an address that a provider's API moves. The provider is a directory that all nodes
+// P1 to P5: an address that a provider's API moves. The provider is a directory that all nodes
 // share.
 #include <filesystem>
 #include <fstream>
@@ -119,6 +119,22 @@ TEST_P(Providers, end_a_pending_call_before_the_group_moves) {
     wait_routed_to(2);
     remove("hangs-for-node1");
     EXPECT_TRUE(stays([&] { return is_routed_to(2); }));
+}
+
+TEST_F(ProviderTest, that_refuses_the_standby_is_a_problem_but_blocks_no_move) {
+    run_with(kTwoPrograms);
+    const auto set_where = [&](const char* text) {
+        node(2).run({"sh", "-c", "printf %s \"$0\" >/etc/ha.d/where", text});
+    };
+    set_where("#!/bin/sh\nexit 1\n");
+    wait_problem(1, "no-provider");
+    set_where(kWhereProgram);
+    cluster().wait("the problem is gone", [&] { return lacks_problem(1, "no-provider"); });
+    EXPECT_EQ(text_of("calls"), "node1\n");
+    set_where("#!/bin/sh\nexit 1\n");
+    wait_problem(1, "no-provider");
+    EXPECT_EQ(cluster().stop(1), 0);
+    wait_routed_to(2);
 }
 
 TEST_F(ProviderTest, in_a_split_brain_leaves_the_address_alone_and_tells_all_again_afterwards) {

@@ -274,6 +274,20 @@ TEST_F(SickHosts, learned_ports_are_reported_and_move_nothing) {
     nothing_moved();
 }
 
+TEST_F(SickHosts, a_port_that_is_taken_on_the_standby_is_reported_until_it_is_free) {
+    run_greeter();
+    wait_port_learned();
+    node(2).spawn({"/usr/bin/python3", "-Sc",
+                   "import os, socket, time\n"
+                   "server = socket.create_server(('127.0.0.1', 80))\n"
+                   "while not os.path.exists('/run/free'): time.sleep(0.1)"},
+                  "squatter");
+    wait_problem(1, "port-taken");
+    shell(2, "touch /run/free");
+    wait_all_well();
+    nothing_moved();
+}
+
 TEST_F(SickHosts, a_pause_costs_one_move_and_a_restart_ends_the_delay) {
     fails_back_soon_ = false;
     two_owners_are_allowed();  // the paused kernel keeps the address

@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "common/base/text.hpp"
+#include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/host/script_facts.hpp"
 
@@ -135,6 +136,19 @@ bool needs_its_group(const Group& group, const Resource& resource) {
         if (!mounted.empty() && !mounted.ends_with('/')) mounted += '/';
         return other.type == "docker" || other.type == "docker.service" ||
                (!mounted.empty() && stack.starts_with(mounted));
+    });
+}
+
+bool may_come_with_group(const Group& group, const Resource& resource, const std::string& path) {
+    const auto own = std::ranges::find(group.resources, resource.word, &Resource::word);
+    return std::any_of(group.resources.begin(), own, [&](const Resource& other) {
+        if (other.type == "Filesystem") {
+            const std::string mounted = std::filesystem::path(given_to(other, "directory")) / "";
+            return !path.empty() && (path + "/").starts_with(mounted);
+        }
+        if (other.type == kComposeType || other.type == kContainerType) return true;
+        return !is_address_type(other.type) && find_built_in(other.type) == nullptr &&
+               other.type != "drbddisk";
     });
 }
 

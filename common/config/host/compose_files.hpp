@@ -18,6 +18,11 @@ namespace hb::config {
 // Whether the stack's files, or the engine, exist only where the group runs.
 [[nodiscard]] bool needs_its_group(const Group& group, const Resource& resource);
 
+// Whether a resource that starts before this one may create the path. With the empty path, the
+// question is about a network or a volume of the engine.
+[[nodiscard]] bool may_come_with_group(const Group& group, const Resource& resource,
+                                       const std::string& path);
+
 // What the parameters of a stack name. All paths are absolute.
 struct StackPlace {
     std::string directory;           // compose runs in it

@@ -56,6 +56,7 @@ struct ServicePlan {
     Ports ports;
     Ports reached;          // only these are tried again after they have failed
     std::uint64_t run = 0;  // changes when earlier findings no longer count
+    Ports wide_ports = {};  // as the owner tells them, if the group runs elsewhere
     bool operator==(const ServicePlan&) const = default;
 };
 
@@ -94,6 +95,8 @@ struct PortsSeen {
     Ports bad = {};        // of those in the plan
     bool listens = false;  // the group's own processes accept connections on some port
     MonoTime reloaded_at = kNever;  // or restarted, through systemd and not by the suite
+    Ports wide_ports = {};          // on the owner, as in GroupReport
+    Ports taken = {};               // on a spare node, by other programs
     bool operator==(const PortsSeen&) const = default;
 };
 

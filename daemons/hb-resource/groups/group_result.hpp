@@ -28,6 +28,7 @@ struct GroupDone {
     // kStopped after it had run: it failed again and again. No other try before a cleanup.
     bool worn_out = false;
     Duration stop_took{};  // of kStopped, from the first call of the stop; 0: there was no stop
+    bool is_unconfirmed = false;  // of kPartial: no resource has said that it runs
     bool operator==(const GroupDone&) const = default;
 };
 

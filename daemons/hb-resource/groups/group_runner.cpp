@@ -768,12 +768,14 @@ void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
     ended_stopped_ = answer == GroupAnswer::kStopped;
     in_part_ = answer == GroupAnswer::kPartial || answer == GroupAnswer::kFailed;
     const Duration took = now - std::exchange(stop_began_, std::nullopt).value_or(now);
-    out.emplace_back(GroupDone{.group = settings_.group,
-                               .answer = answer,
-                               .after_start = after_start,
-                               .detail = answer == GroupAnswer::kFailed ? stop_problem_ : problem_,
-                               .worn_out = std::exchange(worn_out_, false),
-                               .stop_took = ended_stopped_ ? took : Duration::zero()});
+    out.emplace_back(GroupDone{
+        .group = settings_.group,
+        .answer = answer,
+        .after_start = after_start,
+        .detail = answer == GroupAnswer::kFailed ? stop_problem_ : problem_,
+        .worn_out = std::exchange(worn_out_, false),
+        .stop_took = ended_stopped_ ? took : Duration::zero(),
+        .is_unconfirmed = answer == GroupAnswer::kPartial && found_.running == found_.shared});
     run_ = Run{now, asked};
     if (answer == GroupAnswer::kRunning) has_failed_start_ = false;
     if (answer == GroupAnswer::kRunning) monitor_.begin(now, asked);

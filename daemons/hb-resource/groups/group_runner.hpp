@@ -65,6 +65,7 @@ struct RunOperation {  // answered by OperationDone with the same id
     bool of_copy = false;      // by CopyWatch: the group is stopped here
     bool is_early = false;     // the stop of an address, ahead of its turn (L11)
     bool of_provider = false;  // by ProviderWatch, which may cancel even a stop
+    bool is_trial = false;     // a status by ProviderWatch, while the group is stopped here
     bool operator==(const RunOperation&) const = default;
 };
 // The call is to end now. The answer of a status is ignored; that of a start is waited for, because
@@ -107,6 +108,7 @@ struct RunnerResource {
     bool is_address = false;
     Provider provider{};
     Duration longest_pause{};  // between two questions to a provider, if the interval is shorter
+    bool can_be_tried = false;  // its provider can be asked while the group is stopped here (P5)
 };
 
 struct RunnerSettings {

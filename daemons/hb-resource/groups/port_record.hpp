@@ -10,6 +10,8 @@ namespace hb::resource {
 
 class PortRecord {
   public:
+    static constexpr std::uint32_t kFirstRandomPort = 32768;
+
     // ---- on the owner
 
     // A group that has opened no port by now is looked at only seldom.
@@ -55,6 +57,20 @@ class PortRecord {
         return due;
     }
 
+    // Other programs are in the way on these ports now. That counts only if it lasts, because
+    // certbot, for example, borrows a port for some seconds.
+    void see_taken(const Ports& ports) {
+        std::erase_if(taken_looks_, [&](const auto& one) { return !ports.contains(one.first); });
+        for (const std::uint32_t port : ports)
+            ++taken_looks_[port];
+    }
+    [[nodiscard]] Ports taken() const {
+        Ports ports;
+        for (const auto& [port, looks] : taken_looks_)
+            if (looks > kMisses) ports.insert(port);
+        return ports;
+    }
+
     void works(std::uint32_t port) {
         good_.insert(port);
         bad_.erase(port);
@@ -68,13 +84,13 @@ class PortRecord {
     static constexpr unsigned kMisses = 2;
     static constexpr unsigned kStartLooks = 5;  // a service may open its port late
     static constexpr unsigned kLooksPerRound = 3;
-    static constexpr std::uint32_t kFirstRandomPort = 32768;
 
     unsigned looks_ = 0;
     Ports candidates_;
     Ports good_;
     Ports bad_;
-    std::map<std::uint32_t, unsigned> misses_;  // in a row
+    std::map<std::uint32_t, unsigned> misses_;       // in a row
+    std::map<std::uint32_t, unsigned> taken_looks_;  // in a row
 };
 
 }  // namespace hb::resource

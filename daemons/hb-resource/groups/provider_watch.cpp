@@ -17,10 +17,18 @@ std::string detail_or_outcome(const OperationDone& done) {
     return done.detail.empty() ? to_string(done.outcome) : done.detail;
 }
 
+Duration owners_pause(const RunnerResource& resource) {
+    return std::max(resource.monitor.interval, resource.longest_pause);
+}
+
 MonoTime question_after(const RunnerResource& resource, Duration pause, MonoTime now) {
     const bool is_monitored =
         resource.monitor.interval > Duration{} && !resource.monitor.lacks_status;
     return is_monitored ? now + pause : kForever;
+}
+
+MonoTime trial_after(const RunnerResource& resource, Duration pause, MonoTime now) {
+    return resource.can_be_tried ? question_after(resource, pause, now) : kForever;
 }
 
 }  // namespace
@@ -47,6 +55,10 @@ void ProviderWatch::has(const RunnerSettings& settings, MonoTime now, Out& out) 
         address.settings.status_timeout = given.status_timeout.value_or(settings.status_timeout);
         if (address.is_kept)
             address.due = std::min(address.due, question_after(given, given.monitor.interval, now));
+        if (!group.is_tried || address.trial != 0) continue;
+        const MonoTime latest = trial_after(given, owners_pause(given) * kQuestionsPerTrial, now);
+        address.trial_due = latest == kForever ? kForever : std::min(address.trial_due, latest);
+        if (latest == kForever) address.trouble.clear();
     }
     cancel_if([&](const Call& c) { return c.group == settings.group && before.contains(c.word); },
               out);
@@ -54,6 +66,10 @@ void ProviderWatch::has(const RunnerSettings& settings, MonoTime now, Out& out) 
         if (gone.stop_waits)
             out.emplace_back(OperationDone{*gone.stop_waits, OperationDone::Outcome::kOk, ""});
     tell_trouble(settings.group, out);
+}
+
+void ProviderWatch::forget(const GroupName& group) {
+    if (const auto known = groups_.find(group); known != groups_.end()) end_trials(known->second);
 }
 
 bool ProviderWatch::is_called(const std::string& word) const {
@@ -89,6 +105,8 @@ void ProviderWatch::start(const RunOperation& call, const std::string& word, boo
                           MonoTime now, Out& out) {
     Group& group = groups_.at(call.group);
     Address& address = group.addresses.at(word);
+    end_trials(group);
+    tell_trouble(call.group, out);
     group.is_hurried = false;
     address.is_kept = true;
     address.due = now;
@@ -136,15 +154,66 @@ bool ProviderWatch::runs(const GroupName& group) const {
     return groups_.at(group).runs;
 }
 
-void ProviderWatch::stands(const GroupName& name, GroupAnswer answer, Out& out) {
+void ProviderWatch::stands(const GroupName& name, GroupAnswer answer, MonoTime now, Out& out) {
     Group& group = groups_.at(name);
+    end_trials(group);
     if (answer != GroupAnswer::kRunning) halt(name, false, out);
     group.runs = answer == GroupAnswer::kRunning;
-    if (answer != GroupAnswer::kStopped) return;
+    if (answer != GroupAnswer::kStopped) return tell_trouble(name, out);
+    group.is_tried = true;
     group.is_hurried = false;
     for (auto& [word, address] : group.addresses)
-        address = {.settings = address.settings, .resource = address.resource};
+        address = {.settings = address.settings,
+                   .resource = address.resource,
+                   .trial_due = trial_after(address.settings, kSettling, now)};
     tell_trouble(name, out);
+}
+
+// ---- P5: while the group is stopped
+
+void ProviderWatch::begin_trial(const GroupName& name, Address& address, Out& out) {
+    address.trial_due = kForever;
+    address.trial = next_id_++;
+    out.emplace_back(RunOperation{.id = address.trial,
+                                  .group = name,
+                                  .resource = address.resource,
+                                  .operation = Operation::kStatus,
+                                  .timeout = address.settings.status_timeout.value_or(Duration{}),
+                                  .of_provider = true,
+                                  .is_trial = true});
+}
+
+// An API fails now and then, so only the second failure in a row is reported.
+void ProviderWatch::tried(const OperationDone& done, MonoTime now, Out& out) {
+    using enum OperationDone::Outcome;
+    for (auto& [name, group] : groups_)
+        for (auto& [word, address] : group.addresses) {
+            if (address.trial != done.id) continue;
+            address.trial = 0;
+            const bool works = done.outcome == kRunning || done.outcome == kNotRunning;
+            address.failed_trials = works ? 0 : address.failed_trials + 1;
+            const RunnerResource& settings = address.settings;
+            const Duration pause = works ? owners_pause(settings) * kQuestionsPerTrial
+                                   : address.failed_trials == 1 ? settings.monitor.interval
+                                                                : owners_pause(settings);
+            address.trial_due = trial_after(settings, pause, now);
+            address.trouble_kind = ConditionKind::kNoProvider;
+            if (works) address.trouble.clear();
+            if (address.failed_trials > 1 && address.trouble.empty())
+                address.trouble =
+                    "the provider does not answer that node: " +
+                    (done.ocf_reason.empty() ? detail_or_outcome(done) : done.ocf_reason);
+            return tell_trouble(name, out);
+        }
+}
+
+void ProviderWatch::end_trials(Group& group) {
+    if (!std::exchange(group.is_tried, false)) return;
+    for (auto& [word, address] : group.addresses) {
+        address.trial_due = kForever;
+        address.trial = 0;
+        address.trouble.clear();
+    }
 }
 
 // ---- what the core says
@@ -192,6 +261,7 @@ void ProviderWatch::route_again(const GroupName& name, MonoTime now) {
 void ProviderWatch::on_deadline(MonoTime now, Out& out) {
     for (auto& [name, group] : groups_)
         for (auto& [word, address] : group.addresses) {
+            if (now >= address.trial_due) begin_trial(name, address, out);
             if (!address.is_kept || now < address.due || is_called(word)) continue;
             address.due = kForever;
             if (address.must_route && may_route(group, address)) {
@@ -206,13 +276,16 @@ void ProviderWatch::on_deadline(MonoTime now, Out& out) {
 MonoTime ProviderWatch::next_deadline() const {
     MonoTime next = kForever;
     for (const auto& [name, group] : groups_)
-        for (const auto& [word, address] : group.addresses)
+        for (const auto& [word, address] : group.addresses) {
+            next = std::min(next, address.trial_due);
             if (address.is_kept && !is_called(word)) next = std::min(next, address.due);
+        }
     return next;
 }
 
 void ProviderWatch::handle(const OperationDone& done, MonoTime now, Out& out) {
     using Outcome = OperationDone::Outcome;
+    if (!calls_.contains(done.id)) return tried(done, now, out);
     const Call made = std::move(calls_.extract(done.id).mapped());
     Group& group = groups_.at(made.group);
     const auto known = group.addresses.find(made.word);

@@ -1,10 +1,13 @@
 // ProviderWatch: keeps the addresses that a provider's API moves pointed at this node, while their
-// groups run here (P1 to P4 of docs/internals/protocol.md). Pure: it says which calls to make, and
+// groups run here (P1 to P5 of docs/internals/protocol.md). Pure: it says which calls to make, and
 // GroupAgents makes them.
 //
 // The runner's start and stop of such a resource come here, and always succeed. A failure of the
 // provider says nothing of the service, so it is only reported and tried again, after growing
 // pauses. Each resource has at most one call under way.
+//
+// While a group is stopped here, a trial asks now and then whether the provider would answer. It
+// changes nothing, so no start or stop waits for it.
 #pragma once
 
 #include <cstdint>
@@ -28,11 +31,14 @@ class ProviderWatch {
 
     // A provider may need a moment until it reports what it was told.
     static constexpr Duration kSettling = 2s;
+    static constexpr int kQuestionsPerTrial = 5;  // the owner asks so much more often
 
     explicit ProviderWatch(const TestOnlyRulesDropped& dropped) : dropped_(dropped) {}
 
     // The group consists of these resources from now on.
     void has(const RunnerSettings& settings, MonoTime now, Out& out);
+    // A reload has removed the group.
+    void forget(const GroupName& group);
 
     // ---- what the group's runner does. `was_started`: this node has not stopped the group since.
     void start(const RunOperation& call, const std::string& word, bool was_started, MonoTime now,
@@ -42,7 +48,7 @@ class ProviderWatch {
     // The group runs, and this resource was started before this process or this setting.
     void adopt(const GroupName& group, const std::string& word, MonoTime now);
     [[nodiscard]] bool runs(const GroupName& group) const;
-    void stands(const GroupName& group, GroupAnswer answer, Out& out);
+    void stands(const GroupName& group, GroupAnswer answer, MonoTime now, Out& out);
 
     // ---- what the core says
     // P2: the group has to stop. `at_once`: it may belong to another node already.
@@ -70,10 +76,14 @@ class ProviderWatch {
         bool skips_stop = false;
         ConditionKind trouble_kind{};
         std::string trouble = {};
+        MonoTime trial_due = kForever;
+        std::uint64_t trial = 0;  // the call whose answer counts
+        unsigned failed_trials = 0;
     };
     struct Group {
         std::map<std::string, Address> addresses;  // by word
         bool runs = false;
+        bool is_tried = false;  // it is stopped
         bool is_hurried = false;
         bool left_alone = false;
         GroupTrouble trouble;  // as told
@@ -91,6 +101,9 @@ class ProviderWatch {
     [[nodiscard]] bool may_route(const Group& group, const Address& address) const;
     void call(const GroupName& name, Address& address, Operation operation, Out& out,
               std::optional<std::uint64_t> answers = {});
+    void begin_trial(const GroupName& name, Address& address, Out& out);
+    void tried(const OperationDone& done, MonoTime now, Out& out);
+    static void end_trials(Group& group);
     void cancel_if(const auto& is_unwanted, Out& out);
     void go_on_stopping(Out& out);
     static void routed(const GroupName& name, Address& address, const OperationDone& done,

@@ -1,15 +1,20 @@
 // A container or a compose stack: a service that the engine may start by itself, and whose agent
 // says in each probe what a start would lack, such as an image. While the group runs, the agent
 // starts single containers again, so a failure that it reports is final.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "common/base/fingerprint.hpp"
 #include "common/config/host/compose_files.hpp"
+#include "common/config/ocf_call.hpp"
 #include "common/model/docker_guard.hpp"
 #include "common/runtime/state_file.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
 #include "daemons/hb-resource/kinds/service.hpp"
 #include "daemons/hb-resource/observers/engine_events.hpp"
+#include "daemons/shared/container_findings.hpp"
 
 namespace hb::resource {
 namespace {
@@ -49,7 +54,7 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
             const bool is_probe = operation.interval == Duration{};
             if (events_ && !host_.distrusts_disk())
                 events_->follow(is_probe ? kBetweenProbes : kBetweenLooks);
-            host_.continue_with(id, [self = shared_from_this(), is_probe,
+            host_.continue_with(id, [self = shared_from_this(), is_probe, line,
                                      repairs = may_repair()](OperationDone& done) {
                 if (self->events_) {
                     self->events_->set_needed(done.outcome == OperationDone::Outcome::kRunning);
@@ -57,9 +62,9 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
                         runtime::read_state_file(kUnguardedFile).value_or("").value_or("");
                 }
                 if (is_probe)
-                    self->take_probe(done);
+                    self->take_probe(done, line);
                 else
-                    self->take_status(done, repairs);
+                    self->take_status(done, repairs, line);
             });
         } else if (events_) {
             events_->set_needed(false);
@@ -83,9 +88,12 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
         std::string fault = Service::agent_fault();
         return fault.empty() && is_probed_in_earnest() ? lacks_ : fault;
     }
-    [[nodiscard]] Result<void> fitness() const override {
-        if (std::string fault = agent_fault(); !fault.empty()) return failure(std::move(fault));
-        return {};
+    void add_needs(StartNeeds& needs) const override {
+        if (!is_probed_in_earnest()) return;
+        needs.images.insert(needs_.images.begin(), needs_.images.end());
+        if (needs.taken_port.empty()) needs.taken_port = needs_.taken_port;
+        if (needs.missing_path.empty()) needs.missing_path = needs_.missing_path;
+        if (needs.new_path.empty()) needs.new_path = needs_.new_path;
     }
 
   private:
@@ -101,15 +109,18 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
 
     void adjust(ScriptOperation& call) const override {
         // A probe on the standby runs compose 1 up to four times, which is slow on a busy host.
-        if (call.is_quiet) call.timeout = std::max(call.timeout, kForRepair);
+        if (call.operation == Operation::kStatus && call.interval == Duration{})
+            call.timeout = std::max(call.timeout, kForRepair);
         if (!call.ocf || call.interval == Duration{} || !may_repair()) return;
         call.ocf->parameters.emplace_back("CRM_meta_repair", "1");
         call.ocf->parameters.emplace_back("CRM_meta_group", call.group);
         call.timeout = std::max(call.timeout, kForRepair);
     }
 
-    void take_status(OperationDone& done, bool was_repairing) const {
+    void take_status(OperationDone& done, bool was_repairing, const GroupName& line) {
         using enum OperationDone::Outcome;
+        // Compose has pulled what was missing, or the admin has seen to it.
+        if (done.outcome == kRunning) note({}, {.images = images_in(findings_of(line))});
         if (!is_monitored()) {
             done.outcome = kRunning;
         } else if (done.outcome == kTimeout || done.ocf_code == config::kOcfNotInstalled ||
@@ -126,14 +137,59 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
         }
     }
 
-    void take_probe(OperationDone& done) {
+    void take_probe(OperationDone& done, const GroupName& line) {
         using enum OperationDone::Outcome;
         if (done.outcome == kTimeout || done.outcome == kUnknown) return;
-        const std::string lacks = done.ocf_code == config::kOcfNotInstalled ? done.ocf_reason : "";
-        if (std::exchange(lacks_, lacks) != lacks) host_.suspect_agent();
-        if (lacks_.empty()) return;
-        done.outcome = kNotRunning;
-        if (is_probed_in_earnest()) done.hint = OperationDone::Hint::kCannotStart;
+        if (done.ocf_code == config::kOcfNotRunning)
+            take_findings(findings_of(line), line);
+        else
+            note(done.ocf_code == config::kOcfNotInstalled ? done.ocf_reason : "", {});
+        if (!lacks_.empty()) done.outcome = kNotRunning;
+        const bool is_all_there =
+            lacks_.empty() && needs_.taken_port.empty() && needs_.missing_path.empty();
+        if (!is_all_there && is_probed_in_earnest()) done.hint = OperationDone::Hint::kCannotStart;
+    }
+
+    [[nodiscard]] ContainerFindings findings_of(const GroupName& line) const {
+        return read_container_findings(config::ocf_instance(line, written_.word));
+    }
+
+    [[nodiscard]] std::map<std::uint64_t, ServiceImage> images_in(
+        const ContainerFindings& found) const {
+        std::map<std::uint64_t, ServiceImage> all;
+        for (const auto& [service, image] : found.images)
+            all[fingerprint64(
+                fmt::format("{} {} {}", written_.word, service, image.architecture))] = {
+                image.name, fingerprint64(image.layers), image.is_pulled};
+        return all;
+    }
+
+    void take_findings(const ContainerFindings& found, const GroupName& line) {
+        const auto& groups = host_.settings().groups;
+        const auto group = std::ranges::find(groups, line, &config::Group::name);
+        const auto stays_missing = [&](const std::string& path) {
+            return group != groups.end() && !config::may_come_with_group(*group, written_, path);
+        };
+        StartNeeds needs{.images = images_in(found)};
+        if (!found.taken_ports.empty())
+            needs.taken_port = fmt::format("another program listens on TCP port {} there",
+                                           found.taken_ports.front());
+        if (const auto path = std::ranges::find_if(found.missing_paths, stays_missing);
+            path != found.missing_paths.end())
+            needs.missing_path =
+                fmt::format("a container mounts {}, which is missing there", *path);
+        if (const auto path = std::ranges::find_if(found.new_paths, stays_missing);
+            path != found.new_paths.end())
+            needs.new_path = fmt::format("{} is missing, so a start would mount it empty", *path);
+        const bool lacks_object = !found.missing_objects.empty() && stays_missing({});
+        note(lacks_object ? found.missing_objects.front() + " is missing" : "", std::move(needs));
+    }
+
+    void note(std::string lacks, StartNeeds needs) {
+        if (lacks == lacks_ && needs == needs_) return;
+        lacks_ = std::move(lacks);
+        needs_ = std::move(needs);
+        host_.suspect_agent();
     }
 
     // Otherwise nothing would notice the repair, or nothing is missing once the group runs.
@@ -146,7 +202,9 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
                });
     }
 
+    // This does not make the node unfit, because a start may still work: compose pulls an image.
     std::string lacks_;
+    StartNeeds needs_;
     std::string unguarded_;
     bool is_kept_ = false;  // its group is not in maintenance
     std::optional<EngineEvents> events_;

@@ -50,6 +50,8 @@ class ResourceKind {
     [[nodiscard]] virtual Result<void> fitness() const = 0;
     // Returns what is wrong with the unit or script that would start it, or the empty text.
     [[nodiscard]] virtual std::string agent_fault() const { return {}; }
+    // Adds what its probes have found out about the needs of a start.
+    virtual void add_needs(StartNeeds& /*needs*/) const {}
     // The control group of its processes; empty if it has none. Resources that scripts or drivers
     // start share that of their group.
     [[nodiscard]] virtual std::string cgroup(const GroupName& /*group*/) const { return {}; }

@@ -65,6 +65,7 @@ RunnerResource Service::describe(const config::Settings& settings, const GroupNa
         };
         if (std::ranges::none_of(settings.monitoring.overrides, names_it))
             result.longest_pause = 1min;
+        result.can_be_tried = is_built_in;
         result.monitor.is_service = false;
         result.alone = true;
         result.copies = Copies::kIgnored;
@@ -146,7 +147,8 @@ void Service::run_script(std::uint64_t id, const RunOperation& operation, const 
                            .error_when_stopped = host_.started().error_when_stopped(word),
                            .timeout = operation.timeout,
                            .interval = operation.interval};
-    script.is_quiet = operation.of_copy && operation.operation == Operation::kStatus;
+    script.is_quiet =
+        operation.is_trial || (operation.of_copy && operation.operation == Operation::kStatus);
     script.may_cancel_stop = operation.of_provider;
     script.knows_better =
         script.is_init_script && !config::find_unit(written_.type, host_.directories());
@@ -155,6 +157,8 @@ void Service::run_script(std::uint64_t id, const RunOperation& operation, const 
                       .type = agent.type,
                       .instance = config::ocf_instance(line, word),
                       .parameters = agent.parameters};
+    if (script.ocf && operation.is_trial)
+        script.ocf->parameters.emplace_back("CRM_meta_trial", "1");
     adjust(script);
     host_.scripts().run(std::move(script));
 }

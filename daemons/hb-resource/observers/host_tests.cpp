@@ -84,7 +84,9 @@ void HostTests::tell() noexcept {
                              service.record.good(),
                              service.record.bad(),
                              service.listens,
-                             reloaded_at_.contains(group) ? reloaded_at_.at(group) : kNever};
+                             reloaded_at_.contains(group) ? reloaded_at_.at(group) : kNever,
+                             service.wide_ports,
+                             service.record.taken()};
         if (std::exchange(service.told, seen) != seen) news.emplace_back(seen);
     }
     for (const OwnershipInput& finding : news)
@@ -108,9 +110,11 @@ void HostTests::look_at_ports() noexcept {
         const ServicePlan& plan = plan_.services.at(group);
         PortRecord& record = service.record;
         service.knocks.clear();
-        if (plan.runs_here && record.is_worth_a_look(plan)) {
+        if (!plan.runs_here || record.is_worth_a_look(plan)) {
             if (!listeners) listeners = tcp_listeners();
-            if (listeners) look_at_listeners(plan, *listeners, service);
+            if (listeners && plan.runs_here) look_at_listeners(plan, *listeners, service);
+            if (listeners && !plan.runs_here)
+                record.see_taken(ports_in_the_way(group, plan, *listeners));
         }
         if (plan.runs_here || knocks >= kMostKnocks) continue;
         for (const std::uint32_t port : record.next_tries(plan))
@@ -122,6 +126,18 @@ void HostTests::look_at_ports() noexcept {
         knocks += service.knocks.size();
     }
     tell();
+}
+
+// A copy of the group's own service is stopped before a start, or is needed by another group.
+Ports HostTests::ports_in_the_way(const GroupName& group, const ServicePlan& plan,
+                                  std::vector<TcpListener> listeners) const {
+    std::erase_if(listeners, [&](const TcpListener& one) { return !is_in_the_way(one, plan); });
+    if (listeners.empty()) return {};
+    const GroupCgroups own = cgroups_of_(group);
+    Ports ports;
+    for (const TcpListener& one : listeners)
+        if (!own.of_sockets.contains(one.cgroup)) ports.insert(one.port);
+    return ports;
 }
 
 Ports HostTests::ports_of_others(const GroupName& group, const std::vector<IpAddress>& addresses,
@@ -175,12 +191,17 @@ void HostTests::look_at_listeners(const ServicePlan& plan,
         before, [&](const std::string& mark) { return service.waiting.contains(mark); });
     Ports own;
     Ports open;
+    service.wide_ports.clear();
     for (const TcpListener& one : listeners) {
         if (!listens_at(one, plan.addresses)) continue;
         // The kernel completes connections also for a process that is stopped, or waits for a disk.
         if (stands_still && keeps_clients_waiting(one)) continue;
         open.insert(one.port);
-        if (cgroups.of_sockets.contains(one.cgroup)) own.insert(one.port);
+        if (!cgroups.of_sockets.contains(one.cgroup)) continue;
+        own.insert(one.port);
+        if (!one.address && one.port < PortRecord::kFirstRandomPort &&
+            service.wide_ports.size() < GroupReport::kMostNeeds)
+            service.wide_ports.insert(wide_port(one));
     }
     if (!own.empty()) {
         ServicePlan& served = last_served_[service.told.group] = plan;

@@ -41,6 +41,7 @@ class HostTests {
         std::list<Knock> knocks = {};
         std::set<std::string> waiting = {};  // its threads, at the last look
         bool listens = false;
+        Ports wide_ports = {};
     };
 
     void tell() noexcept;
@@ -49,6 +50,8 @@ class HostTests {
     void look_at_taken_ports() noexcept;
     void look_at_listeners(const ServicePlan& plan, const std::vector<TcpListener>& listeners,
                            Service& service);
+    [[nodiscard]] Ports ports_in_the_way(const GroupName& group, const ServicePlan& plan,
+                                         std::vector<TcpListener> listeners) const;
     [[nodiscard]] Ports ports_of_others(const GroupName& group,
                                         const std::vector<IpAddress>& addresses,
                                         const std::vector<TcpListener>& listeners) const;

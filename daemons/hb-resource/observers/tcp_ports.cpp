@@ -22,7 +22,10 @@ std::optional<std::vector<TcpListener>> tcp_listeners() {
         const TcpConnection own = connection_of(socket);
         const bool is_bound = own.address.bytes != IpAddress{}.bytes;
         const nlattr* const cgroup = nlmsg_find_attr(&message, sizeof socket, INET_DIAG_CGROUP_ID);
+        const nlattr* const only_v6 = nlmsg_find_attr(&message, sizeof socket, INET_DIAG_SKV6ONLY);
+        const bool is_dual = !is_bound && only_v6 != nullptr && nla_get_u8(only_v6) == 0;
         all.push_back({.address = is_bound ? std::optional(own.address) : std::nullopt,
+                       .families = family_bit(own.address) | (is_dual ? kIpv4Bit : 0),
                        .port = own.port,
                        .cgroup = cgroup == nullptr ? 0 : nla_get_u64(cgroup),
                        .has_queue = socket.idiag_rqueue > 0});

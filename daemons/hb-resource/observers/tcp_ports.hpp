@@ -9,15 +9,9 @@
 #include "common/base/ip_address.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-resource/groups/start_needs.hpp"
 
 namespace hb::resource {
-
-struct TcpListener {
-    std::optional<IpAddress> address;  // none: all addresses
-    std::uint32_t port = 0;
-    std::uint64_t cgroup = 0;  // in which the socket was made; 0 before Linux 5.8
-    bool has_queue = false;    // clients are waiting to be accepted
-};
 
 // Returns nothing if the kernel does not tell.
 [[nodiscard]] std::optional<std::vector<TcpListener>> tcp_listeners();

@@ -42,6 +42,7 @@ void AddressClaims::places_are(const GroupPlaces& m) {
                           fmt::format("{} cannot run here: {}", g.settings.shown(), m.problem));
     a.problem = m.problem;
     a.no_unit = m.no_unit;
+    a.needs = m.needs;
 }
 
 void AddressClaims::heard(const ipc::ProbeStatuses& m, MonoTime now) {

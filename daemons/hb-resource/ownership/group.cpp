@@ -97,6 +97,7 @@ void Group::enter(GroupState to, StateCause why, const std::string& detail) {
     const GroupState was = std::exchange(state_, to);
     status_.last_line.clear();
     status_.awaits_preparation = false;
+    if (to != GroupState::kStopping) status_.is_unconfirmed = false;
     if (to != GroupState::kStopping && to != GroupState::kFailed) addresses_removed_ = false;
     switch (to) {
         case GroupState::kUnknown:
@@ -140,8 +141,9 @@ void Group::note_trouble(ConditionKind kind, const std::string& text) {
         status_.last_line = text;
         return;
     }
-    (is_of_provider(kind) ? status_.provider_trouble : status_.trouble) = text;
-    (is_of_provider(kind) ? status_.provider_trouble_kind : status_.trouble_kind) = kind;
+    const bool is_apart = is_of_provider(kind) || kind == ConditionKind::kNoProvider;
+    (is_apart ? status_.provider_trouble : status_.trouble) = text;
+    (is_apart ? status_.provider_trouble_kind : status_.trouble_kind) = kind;
 }
 
 }  // namespace hb::resource

@@ -56,6 +56,7 @@ struct GroupStatus {
     bool stop_waits = false;          // L9: until what was taken out of the group is gone
     bool let_go_when_known = false;   // L5: after a pause, as soon as it is known what is here
     bool awaits_preparation = false;  // D29: it would be stopping otherwise
+    bool is_unconfirmed = false;      // it counts as being here only because no status answered
     bool hide_stopping = false;       // test only (L5 dropped)
 };
 
@@ -73,6 +74,7 @@ class Group : public GroupData {
     void clear_trouble() { status_.trouble.clear(); }
     void note_running_since(MonoTime now) { status_.running_since = now; }
     void note_weak_evidence(bool weak) { status_.weak_evidence = weak; }
+    void note_unconfirmed(bool on) { status_.is_unconfirmed = on; }
     void let_go_when_known(bool on) { status_.let_go_when_known = on; }
     void await_preparation(bool on) { status_.awaits_preparation = on; }
     void hide_stopping(bool on) { status_.hide_stopping = on; }

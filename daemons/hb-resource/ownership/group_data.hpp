@@ -63,8 +63,9 @@ struct UnwatchedGroup {
 struct GroupAddresses {
     bool known = false;
     std::vector<PlacedAddress> places;
-    std::string problem;                       // it cannot run here: no interface for an address
-    std::string no_unit;                       // what is wrong with one of its units or scripts
+    std::string problem;  // it cannot run here: no interface for an address
+    std::string no_unit;  // what is wrong with one of its units or scripts
+    StartNeeds needs;
     std::set<MacAddress> macs;                 // with which this node answers for them
     std::set<std::string> without_neighbours;  // interfaces
     std::set<std::string> interfaces;          // as last known: a link that is down has none
@@ -143,6 +144,8 @@ struct GroupSickness {
 struct GroupPorts {
     LearnedPorts learned;
     Ports failing;  // closed if the group runs here, and otherwise not reached from here
+    Ports wide;     // on the owner: GroupReport::wide_ports
+    Ports taken;    // on a spare node, by other programs
 };
 
 // The group's maintenance, as the nodes know it (M1 to M5).

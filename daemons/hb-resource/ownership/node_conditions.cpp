@@ -39,6 +39,9 @@ Conditions NodeConditions::own_faults(const Group& g) const {
     all.add_if_said(kOldFiles, files.old_files);
     add(kConflict, g.addresses.conflict);
     add(g.status().provider_trouble_kind, g.status().provider_trouble);
+    if (g.state() == GroupState::kStopped) add_unmet_needs(g, all);
+    if (g.status().is_unconfirmed)
+        add(kUnconfirmed, "a status check has given no answer, so the group may or may not run");
 
     // What follows would only name the symptoms of a stall.
     add(g.sickness.needs_power_off ? kNeedsPowerOff : kStalled, g.sickness.stall);
@@ -56,6 +59,23 @@ Conditions NodeConditions::own_faults(const Group& g) const {
             fmt::format("the group's TCP port {} can no longer be reached over the network",
                         fmt::join(g.ports.failing, ", ")));
     return all;
+}
+
+void NodeConditions::add_unmet_needs(const Group& g, Conditions& all) const {
+    using enum ConditionKind;
+    const StartNeeds& needs = g.addresses.needs;
+    if (!g.ports.taken.empty())
+        all.add({kPortTaken, fmt::format("another program listens on TCP port {} there",
+                                         fmt::join(g.ports.taken, ", "))});
+    all.add_if_said(kPortTaken, cut_for_report(needs.taken_port));
+    all.add_if_said(kNoPath, cut_for_report(needs.missing_path));
+    all.add_if_said(kNewPath, cut_for_report(needs.new_path));
+    if (needs.images.empty() || !g.row() || g.row()->owner == known_.s.self) return;
+    const GroupReport* const said = known_.said_by(g.row()->owner, g.settings.name);
+    if (said == nullptr) return;
+    if (const std::string image = other_image(needs, said->images); !image.empty())
+        all.add({kOtherImage,
+                 cut_for_report(fmt::format("the image {} differs from the owner's", image))});
 }
 
 Conditions NodeConditions::to_report(const Group& g) const {

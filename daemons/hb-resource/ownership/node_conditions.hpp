@@ -42,6 +42,7 @@ class NodeConditions {
 
   private:
     [[nodiscard]] Conditions own_faults(const Group& g) const;
+    void add_unmet_needs(const Group& g, Conditions& all) const;
 
     const Situation& known_;
     Outbox& outbox_;

@@ -106,6 +106,8 @@ PlacementInput OwnerTable::placement_input(const Group& g, const View& members,
         if ((m.node == s.self || (in.row && m.node == in.row->owner)) &&
             std::ranges::any_of(c.conditions, is_of_provider, &Condition::kind))
             in.holds_failback = true;
+        if (m.node == g.settings.preferred && c.conditions.has(ConditionKind::kNoProvider))
+            in.holds_failback = true;
     }
     connectivity_.compare(in, g, now);
     return in;

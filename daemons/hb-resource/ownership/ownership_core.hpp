@@ -36,6 +36,7 @@
 #include "daemons/hb-resource/groups/findings.hpp"
 #include "daemons/hb-resource/groups/group_result.hpp"
 #include "daemons/hb-resource/groups/rules.hpp"
+#include "daemons/hb-resource/groups/start_needs.hpp"
 #include "daemons/hb-resource/ownership/memory_file.hpp"
 
 namespace hb::resource {
@@ -105,6 +106,7 @@ struct GroupPlaces {
     // Of those, where no neighbour can be asked for an address: lo, dummies, tunnels.
     std::set<std::string> without_neighbours = {};
     std::string no_unit = {};  // what is wrong with a unit or script of the group
+    StartNeeds needs = {};
     bool operator==(const GroupPlaces&) const = default;
 };
 // The interfaces that have no carrier now, of those that addresses live on. The whole truth, at

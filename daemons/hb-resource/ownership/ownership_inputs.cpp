@@ -241,10 +241,12 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
 }
 
 void Impl::found_in_part(Group& g, const GroupDone& m) {
+    const GroupState before = g.status().before;
+    const bool was_here = before != GroupState::kUnknown && before != GroupState::kStopped;
     if (g.maintenance.on && (!g.status().let_go_when_known || maintenance.may_keep(g))) {
         g.enter(GroupState::kRunning, StateCause::kPartlyKept, m.detail);
         maintenance.found_in_part(g);
-    } else if (g.status().before == GroupState::kRunning && !g.status().let_go_when_known &&
+    } else if (before == GroupState::kRunning && !g.status().let_go_when_known &&
                stopping.may_go_on(g)) {
         // It ran when the process before this one died: what is missing of it is put back.
         g.enter(GroupState::kRunning, StateCause::kPartlyRepaired);
@@ -252,8 +254,11 @@ void Impl::found_in_part(Group& g, const GroupDone& m) {
     } else {
         // Something is here: let go of it in order.
         g.enter(GroupState::kRunning, StateCause::kPartlyUnwanted);
-        stopping.stop(g, StateCause::kMustStop, "only a part of the group was found running");
+        stopping.stop(g, StateCause::kMustStop,
+                      m.is_unconfirmed ? "it is not known whether the group runs here: " + m.detail
+                                       : "only a part of the group was found running");
     }
+    g.note_unconfirmed(m.is_unconfirmed && !was_here);
 }
 
 void Impl::on(const GroupTrouble& m, MonoTime) {

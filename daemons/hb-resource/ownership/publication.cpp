@@ -13,7 +13,8 @@
 namespace hb::resource {
 
 namespace {
-constexpr std::size_t kManyGroups = 32;  // a report of so many is a long one
+constexpr std::size_t kManyGroups = 32;            // a report of so many is a long one
+constexpr std::size_t kMostGroupsWithNeeds = 100;  // a report of more might not fit
 }  // namespace
 
 ipc::ResourceHello Publication::hello() const {
@@ -115,6 +116,10 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.is_unsteady = connectivity_.is_unsteady(known_.s.self, g, now);
     r.reads_disks = g.sickness.reads_disks;
     r.ports = g.ports.learned;
+    if (g.state() == GroupState::kRunning && known_.groups.size() <= kMostGroupsWithNeeds) {
+        r.wide_ports = g.ports.wide;
+        r.images = image_marks(addresses.needs);
+    }
     r.port_silent = connectivity_.port_is_silent(g, now);
     r.transition = g.transition;
     r.longest_stop = stop_times_.longest(g);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "common/config/data_spec.hpp"
+
 namespace hb::resource {
 namespace {
 
@@ -22,11 +24,22 @@ bool explains_silence(ConditionKind kind) {
     return effect.start == Outlook::kWorks && effect.service != Impact::kNone;
 }
 
+// A replica listens on the spare node all the time.
+bool has_database(const config::Settings& settings, const GroupName& name) {
+    const auto group = std::ranges::find(settings.groups, name, &config::Group::name);
+    return group != settings.groups.end() &&
+           std::ranges::any_of(group->resources, [](const config::Resource& one) {
+               return config::is_replicated(one) && !one.is_drbd;
+           });
+}
+
 }  // namespace
 
 void ServicePorts::begin_run(Watch& watch) {
     watch.run = ++runs_;
     watch.failing.clear();
+    watch.wide.clear();
+    watch.taken.clear();
 }
 
 void ServicePorts::heard(const PortsSeen& seen) {
@@ -36,6 +49,9 @@ void ServicePorts::heard(const PortsSeen& seen) {
     watch.failing = seen.bad;
     watch.listens = seen.listens;
     watch.reloaded_at = seen.reloaded_at;
+    watch.wide = seen.wide_ports;
+    watch.taken = seen.taken;
+    if (!seen.taken.empty() && has_database(known_.s.config, seen.group)) watch.taken.clear();
     if (watch.server == known_.s.self) return add_ports(watch.learned.listened, seen.good);
     add_ports(watch.learned.reached, seen.good);
     std::erase_if(watch.failing,
@@ -141,6 +157,9 @@ void ServicePorts::add_to(TestPlan& plan) const {
                                                       .run = watch.run};
         for (const PlacedAddress& place : g.addresses.places)
             service.addresses.push_back(place.address);
+        if (service.runs_here) continue;
+        if (const GroupReport* const said = known_.said_by(*watch.server, name))
+            service.wide_ports = said->wide_ports;
     }
 }
 

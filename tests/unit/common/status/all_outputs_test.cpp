@@ -114,6 +114,10 @@ std::map<std::string, Scene> scenes_of_groups() {
     s["disk-unprotected"].web().shared_disk = "/dev/sdb";
     s["no-proof"].web().no_proof = "the witness cannot vote";
     s["disk-unreadable"].has(kB, Kind::kNoDisk);
+    s["port-taken"].has(kB, Kind::kPortTaken);
+    s["no-provider"].has(kB, Kind::kNoProvider);
+    s["image-differs"].has(kB, Kind::kOtherImage);
+    s["containers-unguarded"].has(kB, Kind::kUnguarded);
     s["stop-too-slow"].web().slow_stop = {.took = 9s, .is_unsafe = true};
     s["shared-resource"].web().shares = "nginx";
     s["no-spare"].has(kB, Kind::kNoFiles);
@@ -292,6 +296,17 @@ TEST(AllOutputs, NoConditionKeepsASpareAwayWithoutAProblem) {
     }
 }
 
+TEST(AllOutputs, AStopWithoutEvidenceIsNoSecondOwner) {
+    Scene scene;
+    scene.web().by_node[kB] = GroupState::kStopping;
+    EXPECT_EQ(judge(scene).problems.at(0).id, "group-twice");
+    scene.has(kB, Kind::kUnconfirmed);
+    const Verdict verdict = judge(scene);
+    ASSERT_EQ(verdict.problems.size(), 1U);
+    EXPECT_EQ(verdict.problems[0].id, "not-ready");
+    EXPECT_TRUE(verdict.of(scene.web()).is_served());
+}
+
 bool is_outage_after(const Scene& scene, Duration time) {
     test::HistoryViews views{Scene()};
     views.lasts(scene, time);
@@ -394,7 +409,7 @@ TEST_F(AlertRules, FireForEveryRow) {
             expect(0, fmt::format(R"(severity="critical",cluster=~"(old-)?{}")", id));
         // An old node that starts cannot be told from a reboot, and none has the other ids.
         if (id == "starting" || id == "service-fails" || id == "disk-unreadable" ||
-            id == "fence-false" || id == "no-proof")
+            id == "fence-false" || id == "no-proof" || id == "port-taken" || id == "no-provider")
             continue;
         scrape(scene, {"old-" + id, "old-" + id, true});
         expect(1, fmt::format(R"({},cluster="old-{}")", alert, id));

@@ -146,6 +146,20 @@ TEST_F(Past, AnOlderPeerHasTimeToSayThatItLacksTheRouteToo) {
     EXPECT_EQ(owner(), kB);
 }
 
+TEST_F(Past, AGroupWhoseStatusGivesNoAnswerIsStoppedButNotSaidToRun) {
+    for (const bool is_unconfirmed : {false, true}) {
+        Scene b(kB);
+        b.ready();
+        b.tell(GroupDone{
+            .group = "g", .answer = GroupAnswer::kPartial, .is_unconfirmed = is_unconfirmed});
+        EXPECT_EQ(b.mine().state, GroupState::kStopping);
+        EXPECT_EQ(b.took<StopGroup>().size(), 1U);
+        EXPECT_EQ(b.mine().conditions.has(ConditionKind::kUnconfirmed), is_unconfirmed);
+        b.kernel_says(GroupAnswer::kStopped);
+        EXPECT_FALSE(b.mine().conditions.has(ConditionKind::kUnconfirmed));
+    }
+}
+
 TEST_F(Past, AClosedPortIsAProblemUntilTheChangeIsApplied) {
     learn_two_ports();
     see_ports({80, 8080}, {8080});

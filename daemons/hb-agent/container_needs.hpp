@@ -1,0 +1,14 @@
+// Finds out what a start of a container or a stack would meet on this host, and which images run.
+// hb-resource judges the findings (daemons/shared/container_findings.hpp).
+#pragma once
+
+#include "daemons/hb-agent/engine.hpp"
+
+namespace hb::agent {
+
+// Where the resource is stopped, and the engine has its images. Nothing is created or pulled.
+void note_needs_of_start(Engine& engine, const Call& call, const Containers& own);
+// Where it runs. The engine is asked only after a container has been replaced.
+void note_running_images(const Engine& engine, const Call& call, const Containers& own);
+
+}  // namespace hb::agent

@@ -1,0 +1,60 @@
+#include "daemons/hb-resource/groups/start_needs.hpp"
+
+#include <algorithm>
+
+#include "common/model/cluster_state.hpp"
+
+namespace hb::resource {
+namespace {
+
+constexpr unsigned kPortBits = 16;
+
+constexpr std::uint64_t kServiceOfMark = 0xffff'ffff'0000'0000;
+constexpr std::uint64_t kContentOfMark = 0xffff'fffe;
+constexpr std::uint64_t kMarkIsPulled = 1;
+
+std::uint64_t image_mark(std::uint64_t service, const ServiceImage& image) {
+    return (service & kServiceOfMark) | (image.content & kContentOfMark) |
+           (image.is_pulled ? kMarkIsPulled : 0);
+}
+
+}  // namespace
+
+std::uint32_t wide_port(const TcpListener& listener) {
+    return listener.families << kPortBits | listener.port;
+}
+
+bool is_in_the_way(const TcpListener& other, const ServicePlan& service) {
+    if (!service.ports.contains(other.port)) return false;
+    if (other.address && std::ranges::count(service.addresses, *other.address) > 0) return true;
+    std::uint32_t wide = 0;
+    for (const std::uint32_t one : service.wide_ports)
+        if (static_cast<std::uint16_t>(one) == other.port) wide |= one >> kPortBits;
+    if (wide != 0) return (wide & other.families) != 0;
+    // The service binds the group's addresses, or its owner runs an earlier release.
+    const auto is_covered = [&](const IpAddress& one) {
+        return (family_bit(one) & other.families) != 0;
+    };
+    return !other.address &&
+           (service.addresses.empty() || std::ranges::any_of(service.addresses, is_covered));
+}
+
+std::vector<std::uint64_t> image_marks(const StartNeeds& needs) {
+    std::vector<std::uint64_t> marks;
+    for (const auto& [service, image] : needs.images)
+        if (marks.size() < GroupReport::kMostNeeds) marks.push_back(image_mark(service, image));
+    return marks;
+}
+
+std::string other_image(const StartNeeds& own, const std::vector<std::uint64_t>& owners) {
+    for (const auto& [service, image] : own.images)
+        for (const std::uint64_t theirs : owners) {
+            const std::uint64_t ours = image_mark(service, image);
+            if (((ours ^ theirs) & kServiceOfMark) == 0 &&
+                ((ours ^ theirs) & kContentOfMark) != 0 && ((ours | theirs) & kMarkIsPulled) != 0)
+                return image.name;
+        }
+    return {};
+}
+
+}  // namespace hb::resource

@@ -1,0 +1,57 @@
+// What a stack refers to, in the forms that the versions of compose print.
+#include "daemons/hb-agent/stack_references.hpp"
+
+#include <gtest/gtest.h>
+
+namespace hb::agent {
+namespace {
+
+void expect_usual_references(const char* text) {
+    using Words = std::set<std::string>;
+    const StackServices active = {{"web", {"nginx:1"}}, {"app", {"own"}}};
+    const StackReferences found = references_of(nlohmann::json::parse(text), active);
+    EXPECT_EQ(found.images, (std::map<std::string, std::string>{{"web", "nginx:1"}}));
+    EXPECT_EQ(found.networks, (Words{"lan", "proxy"}));
+    EXPECT_EQ(found.volumes, Words{"uploads"});
+    EXPECT_EQ(found.paths, (Words{"/srv/key", "/srv/nginx.conf", "/srv/site"}));
+    EXPECT_EQ(found.writable_directories, Words{"/srv/logs"});
+    EXPECT_EQ(found.ports, (decltype(found.ports){{"", 80}, {"::1", 8080}}));
+}
+
+TEST(StackReferences, AreReadFromTheLongFormsOfCompose2) {
+    expect_usual_references(R"({"services": {
+        "web": {"image": "nginx:1", "networks": {"front": null, "back": null},
+                "volumes": [{"type": "bind", "source": "/srv/site", "read_only": true},
+                            {"type": "bind", "source": "/srv/nginx.conf"},
+                            {"type": "bind", "source": "/srv/logs", "target": "/logs"},
+                            {"type": "volume", "source": "files", "target": "/files"},
+                            {"type": "volume", "source": "cache", "target": "/cache"},
+                            {"type": "tmpfs", "target": "/tmp"}],
+                "ports": [{"target": 80, "published": "80", "protocol": "tcp"},
+                          {"host_ip": "::1", "target": 80, "published": "8080"},
+                          {"target": 53, "published": "53", "protocol": "udp"},
+                          {"target": 81, "published": "9000-9010"}, {"target": 82}]},
+        "app": {"image": "own", "build": {"context": "/srv"}, "networks": {"default": null},
+                "secrets": [{"source": "key"}]},
+        "off": {"image": "tool", "networks": {"unused": null}}},
+      "networks": {"front": {"name": "proxy", "external": true}, "back": {"name": "app_back"},
+                   "default": {"name": "lan", "external": true}, "unused": {"external": true}},
+      "volumes": {"files": {"name": "uploads", "external": true}, "cache": {"external": false}},
+      "secrets": {"key": {"file": "/srv/key"}}})");
+}
+
+TEST(StackReferences, AreReadFromTheShortFormsOfItsPredecessors) {
+    expect_usual_references(R"({"services": {
+        "web": {"image": "nginx:1", "networks": ["proxy", "back"],
+                "volumes": ["/srv/site:/www:ro", "files:/files", "cache:/cache", "/tmp",
+                            "$HOME/x:/x", "/srv/${SITE}:/y", "/srv/logs:/l:rw", "/srv/nginx.conf:/c"],
+                "ports": ["80:80/tcp", "[::1]:8080:80", "53:53/udp", "127.0.0.1::81", "82", 83]},
+        "app": {"image": "own", "build": ".", "secrets": ["key"]}},
+      "networks": {"proxy": {"external": true}, "back": null,
+                   "default": {"external": {"name": "lan"}}},
+      "volumes": {"files": {"external": {"name": "uploads"}}, "cache": null},
+      "secrets": {"key": {"file": "/srv/key"}}})");
+}
+
+}  // namespace
+}  // namespace hb::agent

@@ -1,0 +1,66 @@
+// Which listeners and images of a spare node matter for a start.
+#include "daemons/hb-resource/groups/start_needs.hpp"
+
+#include <gtest/gtest.h>
+
+#include "daemons/hb-resource/groups/port_record.hpp"
+
+namespace hb::resource {
+namespace {
+
+TcpListener listener_at(const char* address) {
+    const auto parsed = IpAddress::parse(address);
+    return {.address = parsed, .families = family_bit(*parsed), .port = 80};
+}
+
+TcpListener listener_for(std::uint32_t families, std::uint32_t port = 80) {
+    return {.address = {}, .families = families, .port = port};
+}
+
+TEST(StartNeeds, AServiceAtTheGroupsAddressMindsNoListenerAtAnotherOne) {
+    const ServicePlan service{.addresses = {*IpAddress::parse("10.0.0.5")}, .ports = {80}};
+    EXPECT_TRUE(is_in_the_way(listener_at("10.0.0.5"), service));
+    EXPECT_TRUE(is_in_the_way(listener_for(kIpv4Bit), service));
+    EXPECT_TRUE(is_in_the_way(listener_for(kIpv4Bit | kIpv6Bit), service));
+    EXPECT_FALSE(is_in_the_way(listener_for(kIpv6Bit), service));
+    EXPECT_FALSE(is_in_the_way(listener_at("127.0.0.1"), service));
+    EXPECT_FALSE(is_in_the_way(listener_for(kIpv4Bit, 81), service));
+}
+
+TEST(StartNeeds, AServiceAtAllAddressesMindsEachListenerOfThatFamily) {
+    const ServicePlan service{
+        .addresses = {*IpAddress::parse("2001:db8::5")},
+        .ports = {80, 443},
+        .wide_ports = {wide_port(listener_for(kIpv6Bit)), wide_port(listener_for(kIpv4Bit, 443))}};
+    EXPECT_TRUE(is_in_the_way(listener_at("::1"), service));
+    EXPECT_TRUE(is_in_the_way(listener_for(kIpv6Bit), service));
+    EXPECT_FALSE(is_in_the_way(listener_at("127.0.0.1"), service));
+    EXPECT_FALSE(is_in_the_way(listener_for(kIpv4Bit), service));
+}
+
+TEST(StartNeeds, APortCountsAsTakenFromTheThirdLookUntilItIsFree) {
+    PortRecord record;
+    record.see_taken({80});
+    record.see_taken({80, 443});
+    EXPECT_EQ(record.taken(), Ports{});
+    record.see_taken({80, 443});
+    EXPECT_EQ(record.taken(), Ports{80});
+    record.see_taken({});
+    EXPECT_EQ(record.taken(), Ports{});
+}
+
+TEST(StartNeeds, AnImageDiffersOnlyIfOneOfTheTwoWasNotMadeOnItsHost) {
+    const auto needs = [](std::uint64_t service, std::uint64_t content, bool is_pulled) {
+        return StartNeeds{.images = {{service << 32U, {"web", content, is_pulled}}}};
+    };
+    EXPECT_EQ(other_image(needs(1, 2, true), image_marks(needs(1, 4, true))), "web");
+    EXPECT_EQ(other_image(needs(1, 2, true), image_marks(needs(1, 4, false))), "web");
+    EXPECT_EQ(other_image(needs(1, 2, false), image_marks(needs(1, 4, true))), "web");
+    EXPECT_EQ(other_image(needs(1, 2, false), image_marks(needs(1, 4, false))), "");
+    EXPECT_EQ(other_image(needs(1, 2, true), image_marks(needs(1, 2, false))), "");
+    EXPECT_EQ(other_image(needs(1, 2, true), image_marks(needs(2, 4, true))), "");
+    EXPECT_EQ(other_image(needs(1, 2, true), {}), "") << "an earlier release tells nothing";
+}
+
+}  // namespace
+}  // namespace hb::resource

@@ -35,6 +35,7 @@ EXTRAS = '''services:
   spare: {image: localhost/web, command: busybox sleep 1000, stop_signal: SIGKILL, restart: always, scale: REPLICAS}
 '''
 DOCKER_WITHOUT_UPDATE = '#!/bin/sh\n[ "$1" = update ] || exec /usr/bin/docker.real "$@"\n'
+DOCKER_THAT_IS_BLIND = '#!/bin/sh\n[ "$1" = ps ] || exec /usr/bin/docker.real "$@"\n'
 COMPOSE = 'env -C /srv/app docker compose'
 
 
@@ -170,6 +171,24 @@ def nor_does_it_with_another_data_root_and_a_broken_configuration(site):
     time.sleep(AFTERMATH)
     shell(site.owner, 'sed -i s/Compose::/Compose:/ /etc/ha.d/haresources; sync')
     cut_power_after_a_deployment(site)
+
+
+@Stack.ending
+def nor_does_it_after_a_start_by_hand_on_a_standby_whose_file_has_lost_the_stack(site):
+    """The standby's suite cannot turn the policies off here, as if the power failed before its next look."""
+    site.standby.write('/usr/bin/docker.new', DOCKER_THAT_IS_BLIND)
+    shell(site.standby, 'cd /usr/bin; cp docker docker.real; chmod +x docker.new; mv docker.new docker;'
+                        f'sed -i "s/ Compose::[^ ]*//" /etc/ha.d/haresources; systemctl disable {c.UNIT};'
+                        'env -C /srv/app docker.real compose up -d --no-deps worker; sync')
+    site.standby.power_off()
+    site.hosts.switch_on(site.standby)
+    running = site.standby.run('docker.real', 'ps', '--format={{.Names}}').split()
+    check(not running, f'the engine has revived {running}')
+
+    # The suite now runs without the stack there, so nothing tells that it is the cluster's.
+    site.standby.run('systemctl', 'start', c.UNIT)
+    site.hosts.wait(lambda: any(problem['id'] == 'containers-unguarded' for problem in status(site.owner)['problems']),
+                    'the status says that the standby does not guard the stack')
 
 
 @Stack.ending

@@ -44,7 +44,8 @@ TEST(StackReferences, AreReadFromTheShortFormsOfItsPredecessors) {
     expect_usual_references(R"({"services": {
         "web": {"image": "nginx:1", "networks": ["proxy", "back"],
                 "volumes": ["/srv/site:/www:ro", "files:/files", "cache:/cache", "/tmp",
-                            "$HOME/x:/x", "/srv/${SITE}:/y", "/srv/logs:/l:rw", "/srv/nginx.conf:/c"],
+                            "$HOME/x:/x", "/srv/${SITE}:/y", "/srv/logs:/l:rw",
+                            "/srv/nginx.conf:/c"],
                 "ports": ["80:80/tcp", "[::1]:8080:80", "53:53/udp", "127.0.0.1::81", "82", 83]},
         "app": {"image": "own", "build": ".", "secrets": ["key"]}},
       "networks": {"proxy": {"external": true}, "back": null,

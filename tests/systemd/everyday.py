@@ -1,7 +1,5 @@
-"""Everyday work on hosts with systemd: the playbook of the manual, and nodes that come and go."""
-import concurrent.futures
+"""Everyday work on hosts with systemd: nodes that come and go."""
 import contextlib
-import pathlib
 import re
 import signal
 import subprocess
@@ -11,39 +9,7 @@ import cluster as c
 from cases import check
 from machine import run
 
-MANUAL = pathlib.Path(__file__).resolve().parents[2] / 'docs/guide'
-FILES = ('authkeys', 'ha.cf', 'haresources')
 WAIT_UNTIL_WELL = ('hactl', 'status', '--check', '--wait')
-
-
-def changes_by_playbook(node):
-    said = node.run('env', 'LC_ALL=C.UTF-8', 'HOME=/root', 'sh', '-c',
-                    'ansible-playbook -i /root/play/hosts /root/play/ha.yml </dev/null 2>&1 | cat')
-    check('failed=0' in said, said)
-    return int(re.search(r'changed=(\d+)', said)[1])
-
-
-def play_the_playbook(cluster):
-    """Each node runs the playbook for itself, because the nodes have no ssh."""
-    cluster.settle()
-    playbook = re.search(r'```yaml\n(.*?)```', (MANUAL / 'ansible.md').read_text(encoding='utf-8'), re.S)[1]
-    nodes = list(cluster.nodes.values())
-    texts = {name: nodes[0].run('cat', f'/etc/ha.d/{name}') for name in FILES}
-    for node in nodes:
-        node.run('systemctl', 'stop', c.UNIT)
-        node.write('/root/play/ha.yml', playbook)
-        node.write('/root/play/hosts', f'[ha]\n{node.name} ansible_connection=local\n')
-        for name, text in texts.items():
-            node.write(f'/root/play/files/{name}', text)
-            node.run('rm', f'/etc/ha.d/{name}')
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        check(all(pool.map(changes_by_playbook, nodes)), 'the first run has changed nothing')
-        check(not any(pool.map(changes_by_playbook, nodes)), 'the second run has changed something')
-    for node in nodes:
-        node.run('chmod', '644', '/etc/ha.d/ha.cf', '/etc/ha.d/haresources')  # as the other cases have them
-    nodes[0].write('/root/source', texts['ha.cf'] + 'deadtimer 5\n')
-    code, said = nodes[0].call('hactl', 'check', '/root/source')
-    check(code == 6 and 'deadtimer' in said, f'a wrong candidate: {code}: {said}')
 
 
 def add(cluster, member, host):

@@ -16,6 +16,7 @@ import cases
 import cluster as c
 import everyday
 import machine
+import playbook
 import recipes
 from cases import check
 
@@ -536,8 +537,8 @@ def two_fresh_hosts_become_a_cluster(cluster):
 
 
 @case
-def the_playbook_of_the_manual_changes_nothing_the_second_time(cluster):
-    everyday.play_the_playbook(cluster)
+def the_playbook_of_the_manual_sets_a_pair_up_and_changes_it(cluster):
+    playbook.play_the_playbook(cluster)
 
 
 @case

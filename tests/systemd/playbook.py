@@ -1,0 +1,124 @@
+"""The playbook and the command of docs/guide/ansible.md, as the page has them."""
+import json
+import os
+import pathlib
+import re
+import subprocess
+
+import cluster as c
+from cases import check
+from everyday import WAIT_UNTIL_WELL, fresh_host
+
+PAGE = pathlib.Path(__file__).resolve().parents[2] / 'docs/guide/ansible.md'
+SERVICE = 'test-site.service'
+NEW_ADDRESS = '10.77.0.101'
+# The hosts have no ssh. Ansible passes the host and the command last.
+SSH = """#!/bin/bash
+read -r pid cgroup <"$(dirname "$0")/${@: -2:1}"
+echo $$ >"$cgroup/init.scope/cgroup.procs"
+exec nsenter -t "$pid" -m -u -i -n -p -C -r -w env -i PATH="$PATH" HOME=/root LC_ALL=C.UTF-8 sh -c "${@: -1}"
+"""
+INVENTORY = """[ha]
+node1
+node2
+[witness]
+arbiter
+[all:vars]
+ansible_user=root
+ansible_python_interpreter=/usr/bin/python3
+ansible_ssh_executable={ssh}
+ansible_ssh_transfer_method=piped
+ansible_pipelining=true
+"""
+
+
+class Controller:
+    def __init__(self, directory, hosts):
+        self.directory = directory
+        (directory / 'files').mkdir(parents=True)
+        (directory / 'ha.yml').write_text(re.search(r'```yaml\n(.*?)```', PAGE.read_text(encoding='utf-8'), re.S)[1])
+        (directory / 'hosts').write_text(INVENTORY.format(ssh=directory / 'ssh'))
+        (directory / 'ssh').write_text(SSH)
+        (directory / 'ssh').chmod(0o755)
+        for host in hosts:
+            (directory / host.name).write_text(f'{host.pid} {host.cgroup}\n')
+
+    def edit(self, name, pattern, text):
+        file = self.directory / 'files' / name
+        file.write_text(re.sub(pattern, text, file.read_text(), count=1, flags=re.M))
+
+    def play(self, *options, succeeds=True):
+        """Returns how many tasks have changed something."""
+        done = subprocess.run(['ansible-playbook', '-i', 'hosts', 'ha.yml', *options], cwd=self.directory,
+                              env={**os.environ, 'HOME': str(self.directory), 'LC_ALL': 'C.UTF-8'}, text=True,
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        check((done.returncode == 0) == succeeds, done.stdout)
+        return sum(map(int, re.findall(r'changed=(\d+)', done.stdout)))
+
+
+def clear(node):
+    node.run('sh', '-c', f'systemctl stop {c.UNIT}; cd /etc/ha.d; rm -rf ha.cf* haresources* authkeys witness.key '
+                         '/var/lib/ha-suite/* /root/files')
+
+
+def write_first_files(controller, node):
+    command = re.search(r'^hactl init .*', PAGE.read_text(encoding='utf-8'), re.M)[0]
+    for example, real in ('10.0.0.5', c.ADDRESS), ('10.0.0.9', '10.77.0.3'), ('nginx.service', SERVICE):
+        command = command.replace(example, real)
+    node.run(*command.split())
+    for name in 'authkeys', 'witness.key', 'ha.cf', 'haresources':
+        (controller.directory / 'files' / name).write_text(node.run('cat', f'/root/files/{name}'))
+    controller.edit('ha.cf', '^deadtime.*', 'deadtime 3s')  # Ansible keeps the processors busy
+
+
+def configuration(nodes):
+    return [node.run('cat', '/etc/ha.d/ha.cf', '/etc/ha.d/haresources') for node in nodes]
+
+
+def set_up_and_change(controller, nodes):
+    first = nodes[0]
+    write_first_files(controller, first)
+    check(controller.play() > 0, 'the first run has changed nothing')
+    status = json.loads(first.run('hactl', 'status', '--json'))
+    check(status['witness'] and not status['problems'], f'{status}')
+    for node in nodes:
+        check(node.show(SERVICE, 'UnitFileState') == 'enabled' and node.show(SERVICE, 'Restart') != 'no',
+              f'the service is not prepared on {node.name}')
+    check(controller.play() == 0, 'the second run has changed something')
+
+    only_the_change = '--limit=ha', '--start-at-task=Install the configuration'
+    services = [node.show(SERVICE, 'MainPID') for node in nodes]
+    controller.edit('haresources', c.ADDRESS, NEW_ADDRESS)
+    controller.edit('ha.cf', '^node ', 'accept_files off\nnode ')
+    controller.play(*only_the_change)
+    addresses = ''.join(node.run('ip', '-o', 'address') for node in nodes)
+    check(addresses.count(NEW_ADDRESS) == 1 and c.ADDRESS not in addresses, addresses)
+    check([node.show(SERVICE, 'MainPID') for node in nodes] == services, 'the service was restarted')
+
+    before = configuration(nodes)
+    controller.edit('haresources', NEW_ADDRESS, '10.77.0.3')  # only `apply` finds out that it is in use
+    controller.play(*only_the_change, succeeds=False)
+    check(configuration(nodes) == before, 'a refused change has stayed on disk')
+    first.run(*WAIT_UNTIL_WELL)
+
+
+def play_the_playbook(cluster):
+    cluster.settle()
+    nodes = list(cluster.nodes.values())
+    former = {name: nodes[0].run('cat', f'/etc/ha.d/{name}') for name in ('authkeys', 'ha.cf', 'haresources')}
+    third = fresh_host(cluster, 'arbiter', 3)
+    try:
+        for node in nodes:
+            clear(node)
+            node.write(f'/etc/systemd/system/{SERVICE}', c.DAEMON_UNIT + '[Install]\nWantedBy=multi-user.target\n')
+            node.run('systemctl', 'daemon-reload')
+        set_up_and_change(Controller(cluster.scratch / 'play', [*nodes, third]), nodes)
+    finally:
+        for node in nodes:
+            clear(node)
+            node.run('sh', '-c', f'systemctl disable --now {SERVICE}; rm -r /etc/systemd/system/{SERVICE}*; '
+                                 'systemctl daemon-reload')
+            for name, text in former.items():
+                node.write(f'/etc/ha.d/{name}', text, 0o600 if name == 'authkeys' else 0o644)
+        third.power_off()
+    cluster.settle()

@@ -12,6 +12,8 @@ configure_file(input: 'hb-witness.service.in', output: 'hb-witness.service',
 # unit from /etc/init.d/heartbeat.
 install_symlink('heartbeat.service', pointing_to: 'ha-suite.service', install_dir: unit_dir)
 install_data('ha-suite-hold@.service', install_dir: unit_dir)
+install_data('hold-all.conf', rename: 'at-once.conf',
+  install_dir: unit_dir / 'ha-suite-hold@multi-user.target.service.d')
 foreach needed : ['wg-quick@', 'openvpn@', 'openvpn-client@', 'openvpn-server@', 'tinc@', 'nebula@', 'nebula',
                   'ipsec', 'strongswan', 'strongswan-starter', 'tailscaled', 'zerotier-one', 'netbird', 'docker']
   install_data('hold.conf', rename: 'ha-suite.conf', install_dir: unit_dir / needed + '.service.d')

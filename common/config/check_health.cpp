@@ -102,6 +102,7 @@ bool asks_resource(const HealthCheck& check, const Resource& resource) {
     if (service.empty()) return false;
     if (is_file) return is_run_file_of(unquoted(check.target), service);
     if (check.runs_program()) return is_command_about(check.target, service);
+    if (check.kind == CheckKind::kService) return checked_unit(check) == service + ".service";
     return check.target == service || check.target == service + ".service" ||
            is_usual_port_of(check, service);
 }
@@ -309,7 +310,9 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
                         line_on_owner(check, *group)));
     // The files do not say on which port a service listens, so this is no more than a note.
     const auto server = server_of(check);
-    if (check.on_owner || !server || !is_loopback_server(*server)) return;
+    if (check.on_owner || check.kind == CheckKind::kService || !server ||
+        !is_loopback_server(*server))
+        return;
     const auto [group, resource] =
         find_group_resource(settings, [&](const Group& g, const Resource& r) {
             return !service_name(r).empty() && is_checked_by(settings, g, check);

@@ -71,13 +71,22 @@ std::optional<CheckedServer> parse_server(std::string_view text, std::uint16_t d
 std::optional<CheckedServer> server_of(const HealthCheck& check) {
     if (check.asks_http()) return web_server_of(check);
     if (check.kind == CheckKind::kDns) return name_server_of(check);
+    if (const std::size_t blank = check.target.find(' ');
+        check.kind == CheckKind::kService && blank != std::string::npos)
+        return parse_server(std::string_view(check.target).substr(blank + 1));
     return check.kind == CheckKind::kTcp ? parse_server(check.target) : std::nullopt;
+}
+
+std::string checked_unit(const HealthCheck& check) {
+    if (check.kind == CheckKind::kService) return check.target.substr(0, check.target.find(' '));
+    return check.kind == CheckKind::kUnit ? check.target : "";
 }
 
 std::string target_at(const HealthCheck& check, const CheckedServer& server) {
     if (check.asks_http())
         return fmt::format("{}{}{}", scheme_of(check),
                            server.names_port ? server.endpoint() : server.host(), server.rest);
+    if (check.kind == CheckKind::kService) return checked_unit(check) + " " + server.endpoint();
     if (check.kind != CheckKind::kDns) return server.endpoint();
     return fmt::format("{} {}", server.names_port ? server.endpoint() : server.address.to_string(),
                        server.rest);

@@ -1,4 +1,4 @@
-// The server that a `tcp`, `http`, `https` or `dns` check asks. Pure.
+// The server or the unit that a health check asks. Pure.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +26,8 @@ struct CheckedServer {
                                                         std::uint16_t default_port = 0);
 // None: the check is of another kind, or its target is wrong.
 [[nodiscard]] std::optional<CheckedServer> server_of(const HealthCheck& check);
+// Of a `unit` or `service` check; otherwise empty.
+[[nodiscard]] std::string checked_unit(const HealthCheck& check);
 // The target of the same check at another server.
 [[nodiscard]] std::string target_at(const HealthCheck& check, const CheckedServer& server);
 

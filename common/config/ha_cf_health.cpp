@@ -18,8 +18,8 @@
 namespace hb::config {
 namespace {
 
-constexpr std::array<std::string_view, 9> kCheckKinds = {
-    "tcp", "http", "file", "process", "script", "nagios", "dns", "https", "unit"};
+constexpr std::array<std::string_view, 10> kCheckKinds = {
+    "tcp", "http", "file", "process", "script", "nagios", "dns", "https", "unit", "service"};
 constexpr Duration kLeastCheckInterval = 50ms;
 constexpr std::int64_t kMostInARow = 1000;
 constexpr std::size_t kCheckNameBytes = 64;
@@ -133,6 +133,10 @@ std::string_view wrong_target(const HealthCheck& check) {
                                    "use the option host=NAME";
         case CheckKind::kUnit:
             return is_unit(target) ? "" : "the name of a systemd unit, such as nginx.service";
+        case CheckKind::kService:
+            return is_unit(checked_unit(check)) && (server_of(check) || !target.contains(' '))
+                       ? ""
+                       : "UNIT [ADDRESS:PORT], such as nginx.service 127.0.0.1:80";
         case CheckKind::kFile:
         case CheckKind::kScript:
         case CheckKind::kNagios:
@@ -153,8 +157,8 @@ std::string_view wrong_target(const HealthCheck& check) {
 }
 
 std::string_view why_no_host_name(const HealthCheck& check) {
-    const bool has_server =
-        check.asks_http() || check.kind == CheckKind::kTcp || check.kind == CheckKind::kDns;
+    const bool has_server = check.asks_http() || check.kind == CheckKind::kTcp ||
+                            check.kind == CheckKind::kDns || check.kind == CheckKind::kService;
     return has_server && !server_of(check)
                ? ". ADDRESS is an IP address or localhost, so that no check depends on DNS"
                : "";
@@ -162,6 +166,8 @@ std::string_view why_no_host_name(const HealthCheck& check) {
 
 // Names and addresses have no quotes of their own, so their canonical form has none.
 std::string target_of(CheckKind kind, std::string_view written) {
+    if (kind == CheckKind::kService)
+        return fmt::format("{}", fmt::join(split_command(written).words, " "));
     if (kind != CheckKind::kTcp && kind != CheckKind::kDns && kind != CheckKind::kUnit &&
         kind != CheckKind::kProcess)
         return std::string(written);
@@ -335,12 +341,14 @@ void HaCfParser::take_health(const Statement& s) {
             s, rest.text.empty() ? word.at : rest.at,
             fmt::format("a health check of the kind '{}' needs {}{}", word.text,
                         wanted.empty() ? "a target to check" : wanted, why_no_host_name(check)));
-    if (check.kind == CheckKind::kUnit) check.target = unit_name(check.target);
+    if (const std::string unit = checked_unit(check); !unit.empty())
+        check.target.replace(0, unit.size(), unit_name(unit));
     if (check.interval < kLeastCheckInterval)
         return broken(s, s.name.at,
                       fmt::format("health: the interval must be at least {}",
                                   hb::to_string(kLeastCheckInterval)));
-    if (check.timeout > check.interval)
+    // A server that is slow deserves more patience than one that is gone.
+    if (check.timeout > check.interval && check.kind != CheckKind::kService)
         return broken(s, s.name.at,
                       "health: the timeout is longer than the interval, so checks would overlap");
     if (out_.settings.health.size() == limits::kHealthChecks)

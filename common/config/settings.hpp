@@ -274,9 +274,10 @@ enum class CheckKind : std::uint8_t {
     kNagios,
     kDns,
     kHttps,
-    kUnit
+    kUnit,
+    kService
 };
-HB_VALUES(CheckKind, kTcp, kUnit)
+HB_VALUES(CheckKind, kTcp, kService)
 
 struct StatusRange {  // HTTP status codes, both ends included
     std::uint32_t from = 0;

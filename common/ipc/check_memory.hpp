@@ -28,12 +28,13 @@ struct CheckMemory {
     MonoTime waits_since = kNever;
     // These three are for `on=owner`.
     bool idle = false;
-    MonoTime run = kNever;         // as in GroupRun
-    MonoTime delay_from = kNever;  // the end of the group's start
+    MonoTime run = kNever;           // as in GroupRun
+    MonoTime delay_from = kNever;    // the end of the group's start
+    std::uint32_t without_port = 0;  // passes in a row that lacked the port, counted up to `fall`
     HB_FIELDS(CheckMemory, HB_F(line), HB_F(question), HB_F(answered), HB_F(fails), HB_F(against),
               HB_F(counted_at, OrNever{}), HB_F(not_made), HB_F(is_awaited), HB_F(since, OrNever{}),
               HB_F(took), HB_F(problem), HB_F(said), HB_F(stale), HB_F(waits_since, OrNever{}),
-              HB_F(idle), HB_F(run, OrNever{}), HB_F(delay_from, OrNever{}))
+              HB_F(idle), HB_F(run, OrNever{}), HB_F(delay_from, OrNever{}), HB_F(without_port))
 };
 
 }  // namespace hb::ipc

@@ -23,8 +23,9 @@ struct CheckMade {
     std::string problem;   // empty: it passed
     bool is_known = true;  // false: the problem kept it from being made
     std::string output;    // of a program that passed
+    bool lacks_port = false;
     HB_MESSAGE(CheckMade, check_made, HB_F(id, Given{}), HB_F(problem), HB_F(is_known),
-               HB_F(output))
+               HB_F(output), HB_F(lacks_port))
 };
 using CheckerToHealth = std::variant<CheckMade>;
 

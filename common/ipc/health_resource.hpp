@@ -21,9 +21,11 @@ struct GroupIll {
 // A check with `on=owner` fails.
 struct RunFailed {
     GroupName group;
-    MonoTime run{};   // as in GroupRun: the failure says nothing of a later run
-    std::string why;  // for people
-    HB_FIELDS(RunFailed, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(run), HB_F(why))
+    MonoTime run{};              // as in GroupRun: the failure says nothing of a later run
+    std::string why;             // for people
+    bool only_restarts = false;  // when the restarts are used up, the group goes on running
+    HB_FIELDS(RunFailed, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(run), HB_F(why),
+              HB_F(only_restarts))
 };
 
 struct GroupsHealth {

@@ -101,7 +101,8 @@ inline constexpr auto kStateTable = [] {
         {kRestarts, "restarts", "hb-resource", kRestart},
         {kCalls, "calls", "hb-master", kRestart},
         {kRehearsal, "rehearsal", "hactl", kRestart},
-        {kUntried, "untried", "hb-resource", kRestart},  // `hactl join` leaves the first one
+        // `hactl join` leaves the first one.
+        {kUntried, "untried", "hb-resource", kPowerLoss, 256 * kKiB},
         {kRoutes, "routes", "hb-resource", kRestart},
         {kStandby, "standby", "hb-resource", kCrash},
         {kLost, "lost", "hb-resource", kCrash},

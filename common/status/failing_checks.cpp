@@ -33,7 +33,8 @@ std::string short_name_of(const config::HealthCheck& check) {
 // start has ended, however that ends.
 bool is_to_blame(const config::HealthCheck& line, const CheckState& check,
                  const GroupSummary& group, NodeId node) {
-    if (!line.on_owner) return check.fails && group.on(node).has(ConditionKind::kIll);
+    if (!line.on_owner || (line.kind == config::CheckKind::kService && !check.idle))
+        return check.fails && group.on(node).has(ConditionKind::kIll);
     return check.idle && !check.said.empty() && !check.is_untried &&
            (group.on(node).has(ConditionKind::kStartFailed) ||
             group.on(node).has(ConditionKind::kFailedBefore));

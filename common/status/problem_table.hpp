@@ -127,6 +127,7 @@ inline constexpr auto kProblemTable = [] {
          "no-spare"},
         {"health-stale", kWeakened, "A health check has no recent result."},
         {"health-never-passed", kWeakened, "A health check has never passed."},
+        {"health-port-gone", kWeakened, "A service runs without the port that its check asks."},
         {"fence-trouble", kWeakened, "A fence device does not answer."},
         {"fence-false", kNoReserve, "A fence device has called a running node \"off\"."},
         // A host

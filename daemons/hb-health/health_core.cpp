@@ -20,7 +20,7 @@ constexpr Duration kLeastStale = 5s;  // longer than it takes to replace a proce
 
 // The part of the memory that a successor must have exactly.
 auto counters_of(const ipc::CheckMemory& m) {
-    return std::tuple(m.against, m.not_made, m.is_awaited, m.waits_since);
+    return std::tuple(m.against, m.not_made, m.is_awaited, m.waits_since, m.without_port);
 }
 
 // No verdict, and no count towards one.
@@ -114,6 +114,7 @@ bool HealthCore::follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime 
     const bool is_idle = run == runs.running.end();
     if (is_idle ? kept.idle : !kept.idle && kept.run == run->run) return false;
     state.is_outdated = state.running;
+    state.fails_on = false;
     const bool was_idle = std::exchange(kept.idle, is_idle);
     if (is_idle) {
         kept.stale.clear();
@@ -146,6 +147,7 @@ void HealthCore::done(const CheckDone& m, MonoTime now, std::vector<HealthAction
         kept.waits_since = kNever;
         kept.not_made = 0;
         const bool was_stale = !std::exchange(kept.stale, {}).empty();
+        has_news = note_service(m) || has_news;
         has_news = judge(m, now, out) || was_stale || has_news;
     } else {
         not_made(m, out);
@@ -154,6 +156,20 @@ void HealthCore::done(const CheckDone& m, MonoTime now, std::vector<HealthAction
         tell_all(now, out);
     else if (counters != counters_of(kept))
         remember(out);
+}
+
+// A port that is missing only once says nothing: the unit may have started just after the attempt.
+bool HealthCore::note_service(const CheckDone& m) {
+    const config::HealthCheck& line = settings_.checks[m.check].line;
+    if (line.kind != config::CheckKind::kService) return false;
+    State& state = states_[m.check];
+    std::uint32_t& count = state.kept.without_port;
+    const auto news = [&] { return std::pair(count >= line.fall, state.fails_on); };
+    const auto before = news();
+    count = m.result.lacks_port ? std::min(count + 1, line.fall) : 0;
+    state.fails_on =
+        line.on_owner && state.kept.fails && (state.fails_on || !m.result.problem.empty());
+    return news() != before;
 }
 
 bool HealthCore::judge(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out) {
@@ -265,8 +281,8 @@ void HealthCore::remember(std::vector<HealthAction>& out) const {
 void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
     people_told_ = now;
     ChecksSay say;
-    for (const State& state : states_) {
-        const ipc::CheckMemory& kept = state.kept;
+    for (std::size_t i = 0; i < states_.size(); ++i) {
+        const ipc::CheckMemory& kept = states_[i].kept;
         say.checks.push_back(kept.idle ? ChecksSay::One{.idle = true}
                                        : ChecksSay::One{.answered = kept.answered,
                                                         .fails = kept.fails,
@@ -275,6 +291,8 @@ void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
                                                         .said = kept.said,
                                                         .stale = kept.stale});
         say.checks.back().is_untried = is_untried(kept);
+        say.checks.back().lacks_port =
+            !kept.idle && kept.without_port >= settings_.checks[i].line.fall;
         // The status explains by this why the group no longer runs here.
         if (kept.idle && kept.fails) say.checks.back().said = kept.problem;
     }
@@ -300,8 +318,9 @@ ipc::GroupsHealth HealthCore::of_groups() const {
         if (check.line.on_owner) {
             health.failed.push_back(
                 {check.groups.front(), kept.run,
-                 fmt::format("'{}' reported '{}'", to_string(check.line), kept.problem)});
-            continue;
+                 fmt::format("'{}' reported '{}'", to_string(check.line), kept.problem),
+                 check.line.kind == config::CheckKind::kService});
+            if (!states_[i].fails_on) continue;
         }
         for (const GroupName& group : check.groups) {
             std::string& all = ill[group];

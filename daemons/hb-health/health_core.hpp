@@ -9,6 +9,9 @@
 // It always takes `fall` failures, because they restart a service. Until it has passed on some
 // node, it restarts nothing: its line is more likely wrong than the service.
 //
+// A `service` check never leaves its group stopped. If it fails again and no restart has begun,
+// the node counts as ill, so the group moves only if another node is better.
+//
 // A check without a result for several intervals is stale. Its verdict stands.
 #pragma once
 
@@ -69,6 +72,7 @@ struct ChecksSay {
         std::string stale;
         bool idle = false;
         bool is_untried = false;
+        bool lacks_port = false;
     };
     std::vector<One> checks;
 };
@@ -95,12 +99,14 @@ class HealthCore {
         MonoTime heard{};  // the newest result
         bool running = false;
         bool is_outdated = false;  // the running check was begun in an earlier run of its group
+        bool fails_on = false;     // it has failed again after its verdict, in the same run
         std::string hindrance;     // why the newest check could not be made
     };
     void recall(std::vector<ipc::CheckMemory> memory);
     void done(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out);
     // These return whether people are to hear of it at once.
     [[nodiscard]] bool judge(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out);
+    [[nodiscard]] bool note_service(const CheckDone& m);
     [[nodiscard]] bool follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime now);
     void await(std::size_t check, const std::string& problem, std::vector<HealthAction>& out);
     void not_made(const CheckDone& m, std::vector<HealthAction>& out);

@@ -10,6 +10,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-health/dns_check.hpp"
+#include "daemons/hb-health/unit_check.hpp"
 
 namespace hb::health {
 
@@ -41,22 +42,6 @@ class TcpCheck final : public RunningCheck {
     Made made_;
     runtime::UniqueFd socket_;
     runtime::FdEvent event_;
-};
-
-class UnitCheck final : public RunningCheck {
-  public:
-    UnitCheck(UnitStates& states, std::uint64_t id, const std::string& unit, const Made& made)
-        : states_(states), id_(id) {
-        states_.ask(id_, unit, made);
-    }
-    ~UnitCheck() override { states_.forget(id_); }
-    [[nodiscard]] CheckResult overdue() const override {
-        return {"systemd did not answer in time", false};
-    }
-
-  private:
-    UnitStates& states_;
-    std::uint64_t id_;
 };
 
 }  // namespace
@@ -94,7 +79,8 @@ std::unique_ptr<RunningCheck> HostChecks::make(const config::HealthCheck& check,
         case config::CheckKind::kDns:
             return start_dns_check(loop_, check, made);
         case config::CheckKind::kUnit:
-            return std::make_unique<UnitCheck>(units_, id, check.target, made);
+        case config::CheckKind::kService:
+            return start_unit_check(loop_, units_, id, check, made);
         case config::CheckKind::kScript:
         case config::CheckKind::kNagios:
         case config::CheckKind::kFile:

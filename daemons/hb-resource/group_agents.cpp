@@ -220,6 +220,7 @@ void GroupAgents::tell_runs() {
 void GroupAgents::check_failed(const ipc::RunFailed& failure) {
     const auto group = groups_.find(failure.group);
     if (group == groups_.end() || !checked_.contains(failure.group)) return;
+    if (failure.only_restarts && !group->second.runner->has_restart_left(clock_.now())) return;
     std::vector<RunnerAction> actions;
     group->second.runner->check_failed(failure.run, failure.why, clock_.now(), actions);
     carry_out(actions);

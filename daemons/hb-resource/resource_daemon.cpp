@@ -60,8 +60,10 @@ std::string text_or_nothing(const StateFiles& host, StateFile file) {
     return host.read(file).value_or(std::nullopt).value_or("");
 }
 
-std::set<GroupName> untried_groups(const StateFiles& host) {
-    const std::string text = text_or_nothing(host, StateFile::kUntried);
+// Release 0.3.0 has left its marks in the run directory.
+std::set<GroupName> untried_groups(const ipc::Setup& setup, const StateFiles& host) {
+    const std::string text = text_or_nothing(host, StateFile::kUntried) +
+                             std::string(setup.stored.text(StateFile::kUntried));
     std::set<GroupName> groups;
     for (const std::string_view line : split(text, '\n'))
         if (!line.empty()) groups.emplace(line);
@@ -76,7 +78,7 @@ OwnershipSettings with_past(OwnershipSettings result, const ipc::Setup& setup, S
             if (auto text = host.read(row.file).value_or(""))
                 result.stored.files.push_back({row.file, std::move(*text)});
     result.memory = memory_for(host, setup.settings);
-    result.untried = untried_groups(host);
+    result.untried = untried_groups(setup, host);
     for (const config::Group& group : KnownGroups(host, setup.settings).retired())
         result.retired.push_back({group.name, group.preferred,
                                   group.label.empty() ? retired_label(group) : group.label});
@@ -105,7 +107,7 @@ ResourceDaemon::ResourceDaemon(skeleton::Host& host, const ipc::Setup& setup,
       setup_(setup),
       memory_(std::move(memory)),
       known_(*memory_, setup.settings),
-      untried_(untried_groups(*memory_)),
+      untried_(untried_groups(setup, *memory_)),
       basis_(basis),
       agents_(make_agents(known_.retired(), [this](HostNews news) { from_host(std::move(news)); })),
       failback_windows_(setup.settings.failback_windows),
@@ -303,6 +305,7 @@ void ResourceDaemon::note_tried(const GroupName& group) {
     for (const GroupName& name : untried_)
         text.append(name).append("\n");
     store({StateFile::kUntried, text});
+    std::ignore = memory_->write(StateFile::kUntried, "");
 }
 
 // What agents do, they do within a transition that only the core knows.

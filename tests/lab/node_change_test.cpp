@@ -119,7 +119,10 @@ TEST_F(NodeChange, a_replaced_host_keeps_the_witness_and_does_not_take_the_servi
     hactl(1, {"node", "replace", "node2", "node3"});
     hactl(3, {"move", "web", "--back"});
     cluster().wait_owner(3);
-    EXPECT_FALSE(node(3).has_file("/run/ha-suite/untried"));
+    cluster().wait("node3 has been tried", [&] {
+        const std::string path = "/var/lib/ha-suite/untried";
+        return !node(3).has_file(path) || node(3).read_file(path).empty();
+    });
 
     wait_well(1);
     node(3).power_off();

@@ -104,8 +104,8 @@ class PostgresqlSetUp : public Postgresql {
         // In a virtual machine, `hactl init` writes longer times.
         for (const unsigned n : {1U, 2U})
             db().shell(n,
-                       "sed -i 's/^deadtime.*/deadtime 1s/; s/^warntime.*/warntime 500ms/' "
-                       "/etc/ha.d/ha.cf");
+                       "sed -i 's/^deadtime.*/deadtime 1s/; s/^warntime.*/warntime 500ms/; "
+                       "s/^keepalive.*/keepalive 200ms/' /etc/ha.d/ha.cf");
         cluster().start_all();
         db().start_writers();
     }

@@ -211,7 +211,9 @@ TEST_F(FreshHosts, one_silent_link_of_two_is_left_out) {
 TEST_F(FreshHosts, a_host_is_replaced_by_one_with_another_address) {
     hactl(2, invite("--address 10.77.0.100/24 --heartbeat eth1"));
     for (const unsigned n : {1U, 2U})
-        shell(n, "sed -i 's/^deadtime.*/deadtime 2s/; s/^warntime.*/warntime 1s/' ha.cf");
+        shell(n,
+              "sed -i 's/^deadtime.*/deadtime 2s/; s/^warntime.*/warntime 1s/; "
+              "s/^keepalive.*/keepalive 200ms/' ha.cf");
     start_cluster();
     cluster().stop(2);
     cluster().wait("node2 is dead", [&] { return cluster().node_status(1, 2) == "dead"; });

@@ -73,10 +73,8 @@ class Nginx(Site):
         self.owner.write('/etc/nginx/sites-enabled/tls', TLS)
         self.owner.run('systemctl', 'reload', 'nginx')
         self.point_names_to(c.ADDRESS)
-        self.hosts.create_pair('nginx.service')
+        self.hosts.create_pair('nginx.service', '--certbot')
         self.wait_well()
-        shell(self.owner, recipes.Recipe('Renewing certificates', 'docs/guide/files.md').shows('printf'))
-        self.owner.run('hactl', 'apply')
 
     def point_names_to(self, address):
         self.outside.write('/etc/hosts', f'{address} www.example.test shop.example.test node1.example.test\n'

@@ -105,7 +105,7 @@ def create_pair(cluster, init, haresources=None):
         if haresources:
             node.write('/etc/ha.d/haresources', haresources)
         # The engines keep both processors busy.
-        shell(node, "sed -i 's/^deadtime.*/deadtime 4s/; s/^warntime.*/monitor 2s/; /^auto_failback/s/ .*/ off/'"
+        shell(node, "sed -i 's/^deadtime.*/deadtime 4s/; s/^warntime.*/monitor 2s/; /^keepalive/s/ .*/ 200ms/'"
                     ' /etc/ha.d/ha.cf; systemctl enable --now --quiet ha-suite')
     wait_well(cluster)
     return first.run('cat', '/run/init')

@@ -74,10 +74,8 @@ def play_the_first_five_minutes(cluster):
 
 def play_haproxy(cluster):
     recipe = Recipe('HAProxy on both hosts')
-    first, second = create_pair(cluster, recipe)
-    for node in first, second:
-        append(node, '/etc/haproxy/haproxy.cfg', recipe.shows('frontend'))
-        node.run('systemctl', 'start', 'haproxy')
+    append(cluster.nodes['node1'], '/etc/haproxy/haproxy.cfg', recipe.shows('frontend'))
+    first, _ = create_pair(cluster, recipe)
     append(first, '/etc/ha.d/ha.cf', recipe.shows('health all'))
     first.run('hactl', 'apply')
     first.run(*WAIT_UNTIL_WELL)

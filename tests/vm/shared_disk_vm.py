@@ -214,7 +214,7 @@ def set_up(pair):
     if entry := pair.types(add_witness) and pair.prints('hb-witness add'):
         pair.start_witness(entry)
     yield add_witness, bool(entry) and pair.succeeds()
-    yield 'the watchdogs are added', pair.edits('hactl edit ha.cf', recipe('auto_failback'))
+    yield 'the watchdogs are added', pair.edits('hactl edit ha.cf', recipe('watchdog'))
     yield 'the disk and the service are added', pair.edits('hactl edit', recipe('node1'))
     pair.owners.append('node1')
     yield 'node1 serves, and all is well', pair.writes('node1') and pair.is_well()

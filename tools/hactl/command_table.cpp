@@ -51,6 +51,9 @@ Option needing(Option option, const char* others) {
 }
 
 std::vector<Command> set_up_commands() {
+    const Option certbot{"--certbot", &Options::sets_up_certbot,
+                         "do not ask, but let certbot renew only on the group's owner, and copy "
+                         "each new certificate"};
     const Option no_start{"--no-start", &Options::no_start,
                           "write the configuration files, but do not start ha-suite"};
     constexpr unsigned kLastAs = 4'294'967'294U;
@@ -61,6 +64,9 @@ std::vector<Command> set_up_commands() {
          run_init,
          kAsRoot,
          {{"--address", &Options::address, "the floating IP address, such as 10.0.0.5/24"},
+          {"--on-both", &Options::on_both,
+           "a service that runs on both hosts, so that only the address moves: nginx.service, or "
+           "any other systemd unit. This is the best form for a web server or a proxy"},
           {"resources", &Options::resources,
            "the services that move with the address: nginx.service, or any resource that "
            "haresources accepts"},
@@ -75,6 +81,7 @@ std::vector<Command> set_up_commands() {
           {"--peer", &Options::peer,
            "the name of the second host. With this option, 'hactl init' only writes the "
            "configuration files and does not wait for 'hactl join'"},
+          certbot,
           kPortOption,
           kConfigDirOption,
           no_start,
@@ -100,6 +107,7 @@ std::vector<Command> set_up_commands() {
            &Options::replaces_files,
            "replace or remove the files of services that were made on this host",
            {.excludes = "--keep-files"}},
+          certbot,
           kStateDirOption,
           kConfigDirOption,
           no_start,

@@ -20,6 +20,7 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
+#include "common/config/check_target.hpp"
 #include "common/config/checks/check_messages.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/data_spec.hpp"
@@ -105,13 +106,14 @@ void check_host(const Resource& resource, Diagnostics& diagnostics) {
 // Of other kinds of units, and for old init scripts, systemd makes files itself.
 void check_health_unit(const HealthCheck& check, const AgentDirectories& directories,
                        Diagnostics& diagnostics) {
-    const std::string name = check.target.substr(0, check.target.rfind('.'));
-    if (!check.target.ends_with(".service") || find_unit(check.target, directories) ||
+    const std::string unit = checked_unit(check);
+    const std::string name = unit.substr(0, unit.rfind('.'));
+    if (!unit.ends_with(".service") || find_unit(unit, directories) ||
         ::access(("/etc/init.d/" + name).c_str(), F_OK) == 0)
         return;
     diagnostics.warning(
         check.position,
-        fmt::format("health: the systemd unit '{}' does not exist on this host yet", check.target));
+        fmt::format("health: the systemd unit '{}' does not exist on this host yet", unit));
 }
 
 void check_program(std::string_view directive, const std::string& command, const Position& at,
@@ -141,7 +143,7 @@ std::string why_not_runnable(const std::string& command) {
 void check_health(const Settings& settings, const AgentDirectories& directories,
                   Diagnostics& diagnostics) {
     for (const HealthCheck& check : settings.health) {
-        if (check.kind == CheckKind::kUnit) check_health_unit(check, directories, diagnostics);
+        check_health_unit(check, directories, diagnostics);
         if (!check.user.empty() && !has_user(check.user))
             diagnostics.error(
                 check.position,

@@ -9,6 +9,7 @@
 #include "common/base/fingerprint.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/files_lines.hpp"
+#include "common/config/web_servers.hpp"
 
 namespace hb::master {
 namespace {
@@ -43,7 +44,8 @@ void GroupFiles::configure(const config::Settings& settings, config::FindDriver 
         for (const config::Resource& resource : group.resources)
             if (const auto spec = config::address_of(resource))
                 addresses.push_back(spec->address.to_string());
-        keeper->configure(std::move(lines), group.shown(), std::move(addresses));
+        keeper->configure(std::move(lines), group.shown(), std::move(addresses),
+                          config::addresses_after_web_server(group));
     }
     for (const auto& [key, keeper] : keepers_)
         if (!named.contains(key)) keeper->configure({}, keeper->group(), {});

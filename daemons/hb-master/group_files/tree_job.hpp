@@ -41,7 +41,8 @@ struct TreeJob {
     FilesLines lines = {};
     bool is_owner = false;
     bool is_by_file = false;
-    std::vector<std::string> addresses = {};  // of the group
+    std::vector<std::string> addresses = {};       // of the group
+    std::vector<std::string> late_addresses = {};  // those that come after its web server
 };
 
 // What the keeper of a group's files needs of its machine.

@@ -45,11 +45,12 @@ TreeKeeper::TreeKeeper(TreeWorld& world, GroupName group)
       state_{.group = std::move(group), .can_go_by_file = true},
       timer_(world.clock, [this]() noexcept { step(); }) {}
 
-void TreeKeeper::configure(FilesLines lines, std::string shown,
-                           std::vector<std::string> addresses) {
+void TreeKeeper::configure(FilesLines lines, std::string shown, std::vector<std::string> addresses,
+                           std::vector<std::string> late_addresses) {
     lines_ = std::move(lines);
     shown_ = std::move(shown);
     addresses_ = std::move(addresses);
+    late_addresses_ = std::move(late_addresses);
     look_at_ = test_at_ = kNever;
     is_touched_ = true;
     copying_ = comparing_ = {};
@@ -214,6 +215,7 @@ TreeJob TreeKeeper::complete(TreeJob job) const {
     job.is_by_file = state_.is_by_file;
     job.is_owner = use().is_running;
     job.addresses = addresses_;
+    job.late_addresses = late_addresses_;
     return job;
 }
 

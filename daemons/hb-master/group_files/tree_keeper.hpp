@@ -44,7 +44,8 @@ class TreeKeeper {
     TreeKeeper(TreeWorld& world, GroupName group);
 
     // Without lines it only finishes what it has begun.
-    void configure(FilesLines lines, std::string shown, std::vector<std::string> addresses);
+    void configure(FilesLines lines, std::string shown, std::vector<std::string> addresses,
+                   std::vector<std::string> late_addresses = {});
     void touched();  // something has happened to a file
     void receive(Letter letter);
     void wake();  // the world has changed
@@ -139,6 +140,7 @@ class TreeKeeper {
     FilesLines lines_;
     std::string shown_;
     std::vector<std::string> addresses_;
+    std::vector<std::string> late_addresses_;
 
     GroupFilesState state_;
     TreeRecord record_;

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/config/host/bound_addresses.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/shared/clients.hpp"
@@ -107,6 +108,28 @@ std::string reload_unit(const std::string& unit, bool may_be_stopped) {
     return {};
 }
 
+// A web server that starts before the group's address, or runs on all nodes, must not bind it.
+// `said` is the failure of the line's test.
+std::string harmful_binding(const TreeJob& job, const config::FilesLine& line,
+                            const std::string& said) {
+    for (const std::string& path : line.paths) {
+        const config::WebServer* const server =
+            config::web_server_named(path.substr(path.rfind('/') + 1));
+        if (server == nullptr || !line.user.empty()) continue;
+        for (const std::string& text :
+             line.reloads_everywhere ? job.addresses : job.late_addresses) {
+            const IpAddress address = IpAddress::parse(text).value();
+            if (config::allows_absent_address(address)) continue;
+            const std::string file = config::file_that_binds(*server, path, address, line);
+            const bool is_named = said.contains(address.is_v4() ? "bind() to " + text + ":"
+                                                                : "bind() to [" + text + "]");
+            if (server->test_binds ? is_named : !file.empty())
+                return config::why_it_cannot_start(*server, file, address);
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
 std::string run_tests(const TreeJob& job) {
@@ -114,6 +137,7 @@ std::string run_tests(const TreeJob& job) {
         if (line.test.empty()) continue;
         const std::vector<std::string> words = {"/bin/sh", "-c", line.test};
         std::string failure = failure_of(words, line.user);
+        if (std::string why = harmful_binding(job, line, failure); !why.empty()) return why;
         // `nginx -t` binds its sockets, and a standby lacks the group's addresses.
         const auto is_named = [&](const std::string& address) { return failure.contains(address); };
         if (!job.is_owner && std::ranges::any_of(job.addresses, is_named))

@@ -176,6 +176,12 @@ MonoTime GroupMonitor::next_deadline() const {
     return next;
 }
 
+bool GroupMonitor::has_restart_left(std::size_t resource, MonoTime now) const {
+    const auto counts = [&](MonoTime then) { return now - then < restart_window_; };
+    return std::cmp_less(std::ranges::count_if(resources_.at(resource).restarts, counts),
+                         allowed_restarts_);
+}
+
 bool GroupMonitor::may_restart(std::size_t resource, MonoTime now) {
     std::deque<MonoTime>& past = resources_.at(resource).restarts;
     while (!past.empty() && now - past.front() >= restart_window_)

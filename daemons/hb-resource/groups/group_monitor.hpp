@@ -91,6 +91,7 @@ class GroupMonitor {
     // It has failed, and nothing is done about it: it is asked again.
     void look_again(std::size_t resource, MonoTime when) { resources_.at(resource).due = when; }
 
+    [[nodiscard]] bool has_restart_left(std::size_t resource, MonoTime now) const;
     // Counts a restart, if one more is allowed.
     [[nodiscard]] bool may_restart(std::size_t resource, MonoTime now);
     [[nodiscard]] std::size_t restarts(std::size_t resource) const;

@@ -587,6 +587,10 @@ bool GroupRunner::is_undecided() const {
     return !left_alone_ && (phase_ == Phase::kAsking || (idle() && (!run_ || change_.waits)));
 }
 
+bool GroupRunner::has_restart_left(MonoTime now) const {
+    return !settings_.resources.empty() && monitor_.has_restart_left(first_service(), now);
+}
+
 void GroupRunner::check_failed(MonoTime run, const std::string& why, MonoTime now,
                                std::vector<RunnerAction>& out) {
     const std::optional<Run> present = checked_run();

@@ -149,6 +149,8 @@ class GroupRunner {
     [[nodiscard]] bool is_undecided() const;
     // The newest start or restart has failed, so no check has had a part in that failure.
     [[nodiscard]] bool has_failed_start() const { return is_stopped() && has_failed_start_; }
+    // Whether a failed health check would now restart the services, and not stop the group.
+    [[nodiscard]] bool has_restart_left(MonoTime now) const;
     // A health check has failed in the run that began then. Any other run is not touched.
     void check_failed(MonoTime run, const std::string& why, MonoTime now,
                       std::vector<RunnerAction>& out);

@@ -41,7 +41,8 @@ std::string init_and_join(lab::Cluster& cluster, unsigned node, const std::strin
 
 std::map<std::string, std::string> changed_settings(const Plan& plan, const Programs& programs) {
     const auto text = [](Time time) { return fmt::format("{}ms", time.count()); };
-    std::map<std::string, std::string> settings = {{"deadtime", text(kDeadtime)},
+    std::map<std::string, std::string> settings = {{"keepalive", "200ms"},
+                                                   {"deadtime", text(kDeadtime)},
                                                    {"warntime", text(kDeadtime / 2)},
                                                    {"initdead", text(2 * kDeadtime)},
                                                    {"handover", text(kHandover)},

@@ -1,6 +1,7 @@
 #include "tools/hactl/change/first_files.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -10,20 +11,19 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/data_spec.hpp"
+#include "tools/hactl/host/web_advice.hpp"
 
 namespace hb::hactl {
 
 namespace {
 
-// A third node brings quorum, for which deadtime has to be five times keepalive.
 constexpr const char* kHaCf =
     "node {} {}\n"
     "{}\n"
-    "keepalive 200ms\n"
     "{}"
     "initdead 12s\n\n"
     "# If on, a group moves back when its preferred node (set in haresources) is up again.\n"
-    "auto_failback {}\n\n"
+    "auto_failback off\n\n"
     "# Uncomment to move the groups to the node that can reach more ping hosts:\n"
     "#ping ROUTER\n"
     "#respawn hacluster /usr/lib/heartbeat/ipfail\n";
@@ -31,7 +31,9 @@ constexpr const char* kHaCf =
 std::string label_of(const Wanted& wanted) {
     if (!wanted.label.empty()) return wanted.label;
     if (!wanted.replicated.empty()) return "db";
-    for (std::string_view resource : wanted.resources) {
+    std::vector<std::string> words = wanted.on_both;
+    words.insert(words.end(), wanted.resources.begin(), wanted.resources.end());
+    for (std::string_view resource : words) {
         if (resource.starts_with("Compose::") || resource.starts_with("Container::")) {
             resource.remove_prefix(resource.find(':') + 2);
             resource = resource.substr(0, resource.find(':'));
@@ -51,12 +53,46 @@ std::string label_of(const Wanted& wanted) {
     return {};
 }
 
+// A third node brings quorum, for which deadtime has to be five times keepalive.
 std::string first_timers(const Wanted& wanted) {
-    if (!wanted.is_virtual) return "deadtime 1s\nwarntime 500ms\n";
-    return fmt::format(
-        "# A snapshot or a migration can pause a virtual machine for seconds.\n"
-        "deadtime {}\nwarntime 2s\n",
-        kVirtualDeadtime);
+    const Duration deadtime = wanted.tolerates_pauses() ? kVirtualDeadtime : 1s;
+    const char* const why =
+        !wanted.is_virtual ? ""
+        : wanted.tolerates_pauses()
+            ? "# A snapshot or a migration can pause a virtual machine for seconds.\n"
+            : "# If a snapshot pauses this virtual machine, only the address moves, which is "
+              "cheap.\n";
+    return fmt::format("keepalive {}\n{}deadtime {}\nwarntime {}\n", to_string(deadtime / 5), why,
+                       to_string(deadtime), to_string(deadtime / 2));
+}
+
+// A service on both hosts gets 1.5 s for a restart, and 8 s if it is only slow.
+std::string first_service_lines(const Wanted& wanted, const std::string& group) {
+    std::string lines;
+    if (!wanted.on_both.empty())
+        lines +=
+            "\n# Each host checks its own service. The address moves if only the other one "
+            "passes.\n";
+    for (const std::string& unit : wanted.on_both) {
+        const auto port = wanted.ports.find(unit);
+        if (wanted.has_older_host || port == wanted.ports.end())
+            lines += fmt::format("health {} {} {}\n", group,
+                                 wanted.has_older_host ? "unit" : "service", unit);
+        else
+            lines += fmt::format("health {} interval=500ms timeout=2s fall=4 service {} {}\n",
+                                 group, unit, port->second);
+    }
+    for (const auto& [unit, port] : wanted.ports)
+        if (std::ranges::count(wanted.on_both, unit) == 0)
+            lines += fmt::format(
+                "\n# The owner restarts the service if it takes no connections.\n{}{}\n",
+                wanted.has_older_host ? "#" : "", owner_health_line(group, unit, port));
+    if (wanted.moves_only_address())
+        lines += fmt::format(
+            "\n# In a planned move, open connections get this long to finish on the old "
+            "host.\n{}drain 30s\n",
+            wanted.has_older_host ? "#" : "");
+    return lines;
 }
 
 struct LinkEnd {
@@ -158,13 +194,13 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here, cons
     const auto networks = shared_networks(wanted, here, there, links);
     if (!networks) return std::unexpected(networks.error());
     const std::string label = label_of(wanted);
-    std::string resources;
-    for (const std::string& resource : wanted.resources)
-        resources += " " + resource;
-    // The address comes when the database takes writes. A failback would end all its sessions.
-    const bool has_data = !wanted.replicated.empty();
-    const std::string data =
-        has_data ? fmt::format(" {}::{}", config::kReplicatedType, wanted.replicated) : "";
+    std::vector<std::string> words = wanted.resources;
+    words.insert(words.begin() + static_cast<std::ptrdiff_t>(wanted.before_address),
+                 wanted.address);
+    // The address comes when the database takes writes.
+    if (!wanted.replicated.empty())
+        words.insert(words.begin(),
+                     fmt::format("{}::{}", config::kReplicatedType, wanted.replicated));
     std::string witness = wanted.witness;
     std::ranges::replace(witness, ',', ' ');
     const auto ha_cf = [&](LinkEnd SharedNetwork::* end) {
@@ -179,15 +215,17 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here, cons
         return fmt::format(kHeadOfHaCf, "init") +
                fmt::format(kHaCf, here.name, there.name,
                            links == FirstLinks::kUnicast ? unicast : broadcast + "\n",
-                           first_timers(wanted), has_data ? "off" : "on") +
-               (witness.empty() ? "" : fmt::format("\n{}\nwitness {}\n", kWitnessComment, witness));
+                           first_timers(wanted)) +
+               (witness.empty() ? ""
+                                : fmt::format("\n{}\nwitness {}\n", kWitnessComment, witness)) +
+               first_service_lines(wanted, label.empty() ? words.front() : label);
     };
     return FirstFiles{
         .ha_cf = ha_cf(&SharedNetwork::here),
         .ha_cf_there = ha_cf(&SharedNetwork::there),
-        .haresources = kHeadOfHaresources + fmt::format("{}{}{} {}{}\n", here.name,
+        .haresources = kHeadOfHaresources + fmt::format("{}{} {}\n", here.name,
                                                         label.empty() ? "" : " " + label + " =",
-                                                        data, wanted.address, resources)};
+                                                        fmt::join(words, " "))};
 }
 
 }  // namespace hb::hactl

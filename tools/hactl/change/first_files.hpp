@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -22,16 +23,24 @@ inline constexpr const char* kWitnessComment =
     "# Gives its vote to one of the two nodes when they lose sight of each other.";
 
 struct Wanted {
-    std::string address;                  // "10.0.0.5/24"
-    std::vector<std::string> resources;   // behind it
-    std::string label;                    // of the group; empty: that of its first unit
-    std::vector<std::string> heartbeats;  // interfaces of the first host; empty: all that fit
-    std::string replicated = {};          // DRIVER::INSTANCE, with options; empty: none
-    std::string witness = {};             // HOST or HOST,PORT; empty: none
-    bool is_virtual = false;              // the hosts may be paused for seconds
-};
+    std::string address;                    // "10.0.0.5/24"
+    std::vector<std::string> resources;     // behind it
+    std::string label;                      // of the group; empty: that of its first unit
+    std::vector<std::string> heartbeats;    // interfaces of the first host; empty: all that fit
+    std::string replicated = {};            // DRIVER::INSTANCE, with options; empty: none
+    std::string witness = {};               // HOST or HOST,PORT; empty: none
+    bool is_virtual = false;                // the hosts may be paused for seconds
+    std::vector<std::string> on_both = {};  // units that run on both hosts
+    std::size_t before_address = 0;         // so many resources come before it instead
+    std::map<std::string, std::string> ports = {};  // by unit: ADDRESS:PORT, where its check passes
+    bool has_older_host = false;  // the other one knows neither `drain` nor `service` checks
 
-inline constexpr const char* kVirtualDeadtime = "5s";
+    // Then a needless move is cheap.
+    [[nodiscard]] bool moves_only_address() const {
+        return !on_both.empty() && resources.empty() && replicated.empty();
+    }
+    [[nodiscard]] bool tolerates_pauses() const { return is_virtual && !moves_only_address(); }
+};
 
 enum class FirstLinks : std::uint8_t {
     kUnicast,

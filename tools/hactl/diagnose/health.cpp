@@ -1,6 +1,5 @@
 // hactl health test.
 #include <fmt/format.h>
-#include <signal.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,57 +14,17 @@
 #include "common/config/host/load.hpp"
 #include "common/config/shown_names.hpp"
 #include "common/model/group_name.hpp"
-#include "common/runtime/child_process.hpp"
-#include "common/runtime/privileges.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/control/client.hpp"
-#include "daemons/shared/checker_link.hpp"
 #include "daemons/shared/program_files.hpp"
 #include "daemons/skeleton/checker_start.hpp"
 #include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
+#include "tools/hactl/host/check_trial.hpp"
 
 namespace hb::hactl {
 
 namespace {
-
-// Makes the checks of one user (empty: hacluster), as that user when we are root: root may read and
-// reach what hb-health may not, and a check has to fail here as it does there.
-class Checker {
-  public:
-    Checker(runtime::EventLoop& loop, const std::string& program, const std::string& user,
-            const std::vector<config::HealthCheck>& checks)
-        : link_(loop) {
-        if (program.empty()) return;
-        const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
-        const bool is_root = ::geteuid() == 0;
-        auto start =
-            skeleton::checker_of(user, checks, program, accounts.value_or(skeleton::Accounts{}));
-        auto channel = runtime::make_channel_pair();
-        if (!start || !channel || (is_root && !accounts)) return;
-        if (!is_root) start->identity.reset();
-        start->fds = {{channel->second.get(), skeleton::kCheckerFd}};
-        start->death_signal = SIGKILL;
-        auto process = runtime::ChildProcess::start(
-            loop, *start, {.on_exit = [](const runtime::ExitStatus&) noexcept {}});
-        if (!process) return;
-        process_ = std::move(*process);
-        link_.use(std::move(channel->first));
-        // To start a process takes longer than most checks. It answers what it does not know at
-        // once.
-        bool is_there = false;
-        link_.start({.kind = config::CheckKind::kFile},
-                    [&is_there](const health::CheckResult&) { is_there = true; });
-        while (!is_there)
-            loop.wait();
-    }
-    [[nodiscard]] bool is_there() const { return process_ != nullptr; }
-    [[nodiscard]] health::Checks& checks() { return link_; }
-
-  private:
-    health::CheckerLink link_;
-    std::unique_ptr<runtime::ChildProcess> process_;
-};
 
 bool is_about(const config::Settings& settings, const config::HealthCheck& check,
               const std::string& wanted) {
@@ -98,7 +57,7 @@ ExitCode run_health_test(const Options& options) {
     if (!loaded.ok()) fail(ExitCode::kBadConfig, "the configuration has errors: run 'hactl check'");
     const std::string program = master::find_program(options.libexec_dir, "hb-health");
     runtime::EventLoop loop;
-    std::map<std::string, Checker> checkers;
+    std::map<std::string, CheckTrial> checkers;
     std::vector<config::HealthCheck> wanted;
     std::vector<TestedCheck> tested;
     std::FILE* const prose = options.json ? stderr : stdout;
@@ -142,7 +101,8 @@ ExitCode run_health_test(const Options& options) {
                 const std::string how =
                     !result.is_known ? "could not be run: " + result.problem
                     : result.problem.empty()
-                        ? fmt::format("passed in {:.1f} ms", took.count())
+                        ? fmt::format("passed in {:.1f} ms{}", took.count(),
+                                      result.lacks_port ? ": " + result.output : "")
                         : fmt::format("failed after {:.1f} ms: {}", took.count(), result.problem);
                 fmt::print(prose, "the health check '{}' (line {} of ha.cf) {}\n", to_string(check),
                            check.position.line, how);

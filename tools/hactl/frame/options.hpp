@@ -72,6 +72,8 @@ struct Options {
     // Setting up.
     std::string address;
     std::vector<std::string> resources;
+    std::vector<std::string> on_both;
+    bool sets_up_certbot = false;
     std::vector<std::string> heartbeats;
     std::string replicated;
     std::string witness;

@@ -6,7 +6,6 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <optional>
 #include <string_view>
@@ -20,30 +19,23 @@
 #include "common/config/files_lines.hpp"
 #include "common/config/host/script_facts.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/web_servers.hpp"
 #include "common/runtime/trusted_path.hpp"
 
 namespace hb::hactl {
 namespace {
 
-struct KnownService {
-    const char* name;  // of its unit, its init script, its process and its directory in /etc
-    const char* test;
-};
-constexpr auto kKnownServices = std::to_array<KnownService>({
-    {"nginx", "nginx -t"},
-    {"haproxy", "haproxy -c -f /etc/haproxy/haproxy.cfg"},
-    {"apache2", "apache2ctl configtest"},
-    {"httpd", "httpd -t"},
-});
+using config::kKnownWebServers;
+using config::WebServer;
 
 constexpr const char* kFilesLineComment =
     "# All nodes compare and test these files of the service. 'hactl apply' copies them.\n";
 
-bool names_service(std::string_view word, const KnownService& service) {
-    return word == service.name || word == fmt::format("{}.service", service.name);
+bool names_service(std::string_view word, const WebServer& service) {
+    return config::web_server_named(word) == &service;
 }
 
-std::string directory_of(const KnownService& service, const ServicePlaces& places) {
+std::string directory_of(const WebServer& service, const ServicePlaces& places) {
     return fmt::format("{}/{}", places.etc, service.name);
 }
 
@@ -76,30 +68,28 @@ std::string reload_of(const config::Resource& resource, const ServicePlaces& pla
     return config::is_init_script(*agent, places.agents) ? agent->path + " reload" : "";
 }
 
-bool is_started_at_boot(const KnownService& service, const ServicePlaces& places) {
+bool is_started_at_boot(const WebServer& service, const ServicePlaces& places) {
     const auto unit = config::find_unit(service.name, places.agents);
     return unit && !config::enabling_links(*unit, places.agents).empty();
 }
 
 // A port does not say who listens there, so it counts only if there is one candidate.
-bool is_checked_everywhere(const KnownService& service, const config::HealthCheck& check,
+bool is_checked_everywhere(const WebServer& service, const config::HealthCheck& check,
                            const ServicePlaces& places) {
     if (check.on_owner) return false;
-    if (check.kind == config::CheckKind::kUnit || check.kind == config::CheckKind::kProcess)
-        return names_service(check.target, service);
-    const auto is_enabled = [&](const KnownService& one) {
-        return is_started_at_boot(one, places);
-    };
+    if (const std::string unit = config::checked_unit(check); !unit.empty())
+        return names_service(unit, service);
+    if (check.kind == config::CheckKind::kProcess) return names_service(check.target, service);
+    const auto is_enabled = [&](const WebServer& one) { return is_started_at_boot(one, places); };
     if (!check.asks_http()) return false;
     const auto server = config::server_of(check);
     const std::string address = server ? server->address.to_string() : "";
     return (address.starts_with("127.") || address == "::1") && is_enabled(service) &&
-           std::ranges::count_if(kKnownServices, is_enabled) == 1;
+           std::ranges::count_if(kKnownWebServers, is_enabled) == 1;
 }
 
 // Returns a line without paths and test if a group depends on the service.
-std::optional<config::FilesLine> use_of(const KnownService& service,
-                                        const config::Settings& settings,
+std::optional<config::FilesLine> use_of(const WebServer& service, const config::Settings& settings,
                                         const ServicePlaces& places) {
     for (const config::Group& group : settings.groups)
         for (const config::Resource& resource : group.resources)
@@ -133,10 +123,10 @@ void suggest_certificates(const config::Settings& settings, const ServicePlaces&
                           config::Diagnostics& to) {
     for (std::size_t i = 0; i < settings.files.size(); i++) {
         const config::FilesLine& line = settings.files[i];
-        const auto service = std::ranges::find_if(kKnownServices, [&](const KnownService& one) {
+        const auto service = std::ranges::find_if(kKnownWebServers, [&](const WebServer& one) {
             return std::ranges::count(line.paths, directory_of(one, places)) > 0;
         });
-        if (service == kKnownServices.end() || !line.user.empty()) continue;
+        if (service == kKnownWebServers.end() || !line.user.empty()) continue;
         const auto better = with_certificates(settings, i, places);
         if (!better) continue;
         // Other commands may contain a password.
@@ -174,15 +164,14 @@ std::optional<config::FilesLine> line_of_database(const config::DataSpec& spec,
 }  // namespace
 
 bool is_known_service(const std::string& name) {
-    return std::ranges::any_of(kKnownServices,
-                               [&](const KnownService& one) { return names_service(name, one); });
+    return config::web_server_named(name) != nullptr;
 }
 
 std::vector<config::FilesLine> missing_files_lines(const config::Settings& settings,
                                                    const ServicePlaces& places) {
     std::vector<config::FilesLine> missing;
     config::Settings wider = settings;
-    for (const KnownService& service : kKnownServices) {
+    for (const WebServer& service : kKnownWebServers) {
         std::optional<config::FilesLine> line = use_of(service, settings, places);
         if (!line || line->reload.empty()) continue;
         line->paths = {directory_of(service, places)};
@@ -275,11 +264,6 @@ FirstFilesLines first_files_lines(const config::Settings& settings, const Servic
                               "Warning: ha-suite will not keep {} equal on both hosts, because {}. "
                               "Then uncomment the 'files' line in ha.cf, and run 'hactl apply'.\n",
                               paths, why);
-        if (why.empty() && std::ranges::count(line.paths, certbot_directory(places)) > 0)
-            made.said += fmt::format(
-                "To copy each renewed certificate, let a script in {}/renewal-hooks/deploy run "
-                "'hactl apply --files {}'.\n",
-                certbot_directory(places), shell_word(line.group));
     }
     return made;
 }

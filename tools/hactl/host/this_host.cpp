@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "common/base/version.hpp"
 #include "common/config/checks/boot_links.hpp"
@@ -16,6 +17,8 @@
 #include "tools/hactl/host/check_pings.hpp"
 #include "tools/hactl/host/check_rights.hpp"
 #include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
+#include "tools/hactl/host/web_advice.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -44,6 +47,16 @@ Result<HostFacts> facts_of_this_host(const std::string& config_dir) {
 
 bool has_systemd() {
     return ::access("/run/systemd/system", F_OK) == 0;
+}
+
+// A container is paused together with the virtual machine around it, so that counts too.
+bool runs_in_virtual_machine() {
+    std::string word;
+    const int code = runtime::run_program({"systemd-detect-virt", "--vm"}, &word);
+    if (code != runtime::kNotStarted) return code == 0;
+    for (std::ifstream processors("/proc/cpuinfo"); processors >> word;)
+        if (word == "hypervisor") return true;
+    return false;
 }
 
 std::string own_libexec_dir() {
@@ -77,6 +90,10 @@ void probe_this_host(const config::Loaded& loaded, const std::string& config_dir
     config::check_exposure(loaded, config_dir, to);
     if (!loaded.ok()) return;
     suggest_files_lines(loaded.settings, {config::agent_directories(config_dir)}, to);
+    advise_on_web_servers(loaded.settings, to);
+    check_units_on_both(loaded, to);
+    if (has_data_in_web_pair(loaded.settings) && runs_in_virtual_machine())
+        warn_of_short_deadtime(loaded, to);
     if (loaded.self && (asks_all_agents || ::geteuid() == 0))
         check_agents(loaded.settings, *loaded.self, config_dir,
                      asks_all_agents ? WhichAgents::kAll : WhichAgents::kOfContainers, to);

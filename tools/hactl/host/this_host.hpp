@@ -10,6 +10,7 @@ namespace hb::hactl {
 
 [[nodiscard]] Result<HostFacts> facts_of_this_host(const std::string& config_dir);
 [[nodiscard]] bool has_systemd();
+[[nodiscard]] bool runs_in_virtual_machine();
 // Where the daemons of this hactl are: installed, or beside it in a build directory.
 [[nodiscard]] std::string own_libexec_dir();
 // A missing file is an error.

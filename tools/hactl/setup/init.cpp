@@ -3,8 +3,8 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
-#include <fstream>
 #include <iostream>
 
 #include "common/base/version.hpp"
@@ -13,8 +13,8 @@
 #include "common/config/files_lines.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/parser.hpp"
 #include "common/config/values.hpp"
-#include "common/runtime/program.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/witness_key.hpp"
 #include "daemons/control/client.hpp"
@@ -24,8 +24,12 @@
 #include "tools/hactl/host/check_agents.hpp"
 #include "tools/hactl/host/known_services.hpp"
 #include "tools/hactl/host/this_host.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
+#include "tools/hactl/host/web_advice.hpp"
+#include "tools/hactl/setup/certbot.hpp"
 #include "tools/hactl/setup/commands.hpp"
+#include "tools/hactl/setup/first_services.hpp"
 #include "tools/hactl/setup/invitation.hpp"
 #include "tools/hactl/setup/link_trial.hpp"
 #include "tools/hactl/setup/set_up.hpp"
@@ -37,16 +41,6 @@ namespace {
 
 void add_problems(std::vector<std::string>& all, const std::vector<std::string>& more) {
     all.insert(all.end(), more.begin(), more.end());
-}
-
-// A container is paused together with the virtual machine around it, so that counts too.
-bool runs_in_virtual_machine() {
-    std::string word;
-    const int code = runtime::run_program({"systemd-detect-virt", "--vm"}, &word);
-    if (code != runtime::kNotStarted) return code == 0;
-    for (std::ifstream processors("/proc/cpuinfo"); processors >> word;)
-        if (word == "hypervisor") return true;
-    return false;
 }
 
 class FirstHost {
@@ -61,6 +55,8 @@ class FirstHost {
     [[nodiscard]] Plan plan() {
         must(files_message(files_), ExitCode::kBadConfig);
         std::vector<std::string> all = is_new() ? problems_of_new_files() : problems_of_old_files();
+        if (is_for_this_host())
+            add_problems(all, missing_units(wanted_.on_both, session_.config_dir));
         if (session_.peer.empty())
             add_problems(all, LinkTrial(settings_, /*with_unicast=*/true).problems());
         if (!all.empty()) fail(ExitCode::kBadConfig, fmt::to_string(fmt::join(all, "\n")));
@@ -73,7 +69,30 @@ class FirstHost {
                                         is_new() ? "create" : "keep", session_.config_dir);
         for (const config::Group& group : settings_.groups)
             would += ". The cluster would run the group " + group.shown();
+        for (const std::string& unit : wanted_.on_both)
+            would += fmt::format(". {} would be enabled and started on both hosts", unit);
         return {.would = would};
+    }
+
+    void look_at_services() {
+        if (!is_new()) return;
+        must(try_services(wanted_, floating_address(), is_for_this_host()), ExitCode::kBadConfig);
+        if (settings_.groups.size() == 1 && could_run_on_both(settings_.groups.front()))
+            fmt::print(
+                "Note: with '--on-both {}', the service would run on both hosts, and a move or a "
+                "reboot would break no connection.\n",
+                *std::ranges::find_if(wanted_.resources, is_known_service));
+    }
+
+    // The question comes before the invitation, because the other host would not wait for the
+    // answer.
+    void ask_about_certbot() {
+        config::Settings settings = settings_;
+        if (is_new()) {
+            plan_files_lines("");
+            settings.files = config::parse_ha_cf(files_lines_.ha_cf).settings.files;
+        }
+        certbot_ = wanted_certbot_files(session_, settings, /*is_first_host=*/true);
     }
 
     void wait_for_the_other_host() {
@@ -93,8 +112,9 @@ class FirstHost {
         }
         const bool has_come = invitation.wait(
             [this](const Joiner& other) -> Result<std::pair<Files, Files>> {
-                if (const auto fits = check_release(other, settings_); !fits)
+                if (const auto fits = check_release(other, settings_); !fits && !is_new())
                     return std::unexpected(fits.error());
+                wanted_.has_older_host = !other.knows_web_pairs;
                 if (is_new()) plan_files_lines(other.keeps_group_files ? "" : other.facts.name);
                 return files_for(other.facts, other.tries_unicast ? FirstLinks::kUnicast
                                                                   : FirstLinks::kBroadcast);
@@ -133,8 +153,15 @@ class FirstHost {
             fmt::print("The files are written. Copy {} to {}, and start ha-suite on both hosts.\n",
                        session_.config_dir, session_.peer);
         else
-            fmt::print("Nothing has changed: {} already contains these files.\n",
+            fmt::print("{}{} already contains these files.\n",
+                       wanted_.on_both.empty() && certbot_.empty() ? "Nothing has changed: " : "",
                        session_.config_dir);
+        if (was_new)
+            for (const std::string& unit : wanted_.on_both)
+                fmt::print(
+                    "Before that start, prepare the service on {}: hactl init --on-both {} --peer "
+                    "OTHER-HOST\n",
+                    is_for_this_host() ? session_.peer : "each host", unit);
         print_firewall_advice(settings_, kSetUpPort);
     }
 
@@ -144,6 +171,12 @@ class FirstHost {
 
   private:
     [[nodiscard]] bool is_new() const { return files_.empty(); }
+    [[nodiscard]] bool is_for_this_host() const {
+        return session_.peer.empty() || session_.config_dir == kConfigDir;
+    }
+    [[nodiscard]] IpAddress floating_address() const {
+        return config::parse_address_spec(wanted_.address)->address;
+    }
 
     void plan_files_lines(const std::string& older_host) {
         files_lines_ = first_files_lines(
@@ -193,6 +226,9 @@ class FirstHost {
                             address.error().text));
             return all;
         }
+        wanted.before_address = wanted_.before_address =
+            resources_before_address(wanted, floating_address());
+        if (is_for_this_host()) add_problems(all, binding_problems(wanted, floating_address()));
         const auto files =
             compose(wanted, {"the-other-host", here_.interfaces}, FirstLinks::kGuessed);
         if (!files) {
@@ -207,9 +243,12 @@ class FirstHost {
             add_problems(
                 all, data_problems_here(settings_, session_.config_dir, /*is_first_host=*/true));
         add_problems(all, addresses_in_use(config::group_addresses(settings_), here_));
-        const bool is_for_elsewhere = !session_.peer.empty() && session_.config_dir != kConfigDir;
+        for (const std::string& unit : wanted.on_both)
+            if (is_started_by_group(unit, settings_))
+                all.push_back(fmt::format(
+                    "{} cannot both run on both hosts and move with the address", unit));
         add_problems(all, write_problems(files->first, session_.config_dir,
-                                         is_for_elsewhere ? "" : session_.run_dir));
+                                         is_for_this_host() ? session_.run_dir : ""));
         return all;
     }
 
@@ -289,11 +328,14 @@ class FirstHost {
             if (auto taken = take_new_addresses(files, other); !taken) return taken;
         }
         files_ = files;
-        if (is_made && wanted_.is_virtual)
+        if (is_for_this_host()) keep_units_running(wanted_.on_both);
+        write_certbot_files(certbot_);
+        if (is_made && wanted_.has_older_host) warn_of_older_host(other);
+        if (is_made && wanted_.tolerates_pauses())
             fmt::print(
                 "This host is a virtual machine, which a snapshot can pause. ha.cf therefore has "
                 "'deadtime {}': a failover begins after that time.\n",
-                kVirtualDeadtime);
+                to_string(kVirtualDeadtime));
         if (is_made) fmt::print("{}", files_lines_.said);
         if (session_.peer.empty()) fmt::print("{} has joined\n", other);
         if (is_made && !wanted_.witness.empty())
@@ -304,6 +346,17 @@ class FirstHost {
                 wanted_.witness, here_.name, other, witness_key_);
         std::fflush(stdout);
         return {};
+    }
+
+    void warn_of_older_host(const std::string& host) const {
+        if (!wanted_.on_both.empty() || !wanted_.ports.empty())
+            fmt::print(
+                "Warning: {} runs an older version of ha-suite, so nothing notices a hung service, "
+                "and a move ends open connections. After its upgrade, see "
+                "docs/guide/web-pair.md.\n",
+                host);
+        for (const std::string& unit : wanted_.on_both)
+            fmt::print("Run this on {}: systemctl enable --now {}\n", host, unit);
     }
 
     void warn_of_open_copies(const std::string& host) const {
@@ -322,9 +375,27 @@ class FirstHost {
     Files files_;                // empty: they are made when the other host is known
     config::Settings settings_;  // of those files, as far as they are known before that
     FirstFilesLines files_lines_;
+    std::vector<CertbotFile> certbot_;
     std::string keys_ = new_authkeys("xchacha20-poly1305", 1);
     std::string witness_key_ = wire::new_witness_key();
 };
+
+// They become words in ha.cf and parts of paths.
+std::vector<std::string> whole_unit_names(const std::vector<std::string>& words) {
+    std::vector<std::string> units;
+    for (const std::string& word : words) {
+        const auto checks = config::parse_ha_cf("health all unit " + word).settings.health;
+        if (checks.size() != 1 || !checks.front().target.starts_with(word) ||
+            !checks.front().target.ends_with(".service"))
+            fail(ExitCode::kUsage,
+                 fmt::format(
+                     "--on-both '{}' must be the name of a systemd service, such as nginx.service",
+                     config::printable(word)));
+        if (std::ranges::count(units, checks.front().target) == 0)
+            units.push_back(checks.front().target);
+    }
+    return units;
+}
 
 }  // namespace
 
@@ -334,7 +405,8 @@ ExitCode run_init(const Session& session) {
                   .label = session.group,
                   .heartbeats = session.heartbeats,
                   .witness = session.witness,
-                  .is_virtual = runs_in_virtual_machine()};
+                  .is_virtual = runs_in_virtual_machine(),
+                  .on_both = whole_unit_names(session.on_both)};
     const Files there = read_files(session.config_dir);
     if (there.contains("ha.cf")) {
         if (session.peer.empty())
@@ -355,6 +427,8 @@ ExitCode run_init(const Session& session) {
     FirstHost first(session, std::move(wanted), must(facts_of_this_host(session.config_dir)),
                     there.contains("ha.cf") ? there : Files{});
     if (!session.decide([&] { return first.plan(); })) return ExitCode::kDone;
+    first.look_at_services();
+    first.ask_about_certbot();
     session.peer.empty() ? first.wait_for_the_other_host() : first.write_without_peer();
     return session.no_start || !session.peer.empty() ? ExitCode::kDone : first.start();
 }

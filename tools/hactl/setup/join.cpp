@@ -33,7 +33,9 @@
 #include "tools/hactl/host/check_agents.hpp"
 #include "tools/hactl/host/known_services.hpp"
 #include "tools/hactl/host/this_host.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
+#include "tools/hactl/setup/certbot.hpp"
 #include "tools/hactl/setup/commands.hpp"
 #include "tools/hactl/setup/link_trial.hpp"
 #include "tools/hactl/setup/own_files.hpp"
@@ -115,6 +117,7 @@ Checked check_offer(const Offer& offer, const Session& session) {
     Checked checked = check_files(offer.files, session.config_dir, session.run_dir);
     for (const std::vector<std::string>& more :
          {write_problems(offer.files, session.config_dir, session.run_dir),
+          missing_units(units_on_both(checked.settings), session.config_dir),
           LinkTrial(checked.settings, offer.trial.tries_unicast).problems()})
         checked.problems.insert(checked.problems.end(), more.begin(), more.end());
     if (const auto status = control::present_status(session.run_dir);
@@ -211,20 +214,19 @@ Result<void> mark_group_files_as_new(const config::Settings& settings,
 
 // H8: nobody has seen the services work on this host, so they do not fail back to it.
 Result<void> mark_groups_as_untried(const config::Settings& settings, const std::string& self,
-                                    const std::string& run_dir) {
-    if (settings.auto_failback == config::AutoFailback::kOff) return {};
+                                    const std::string& state_dir) {
     std::string names;
     for (const config::Group& group : settings.groups) {
         if (group.preferred != settings.find_node(self)) continue;
         names += group.name + "\n";
         fmt::print(
-            "{0} prefers this host, but does not move here by itself before this host's next boot. "
-            "When the service is ready here, run: hactl move {0} --back\n",
+            "{0} prefers this host, but does not move here by itself. When the service is ready "
+            "here, run: hactl move {0} --back\n",
             group.shown());
     }
     if (names.empty()) return {};
-    if (::mkdir(run_dir.c_str(), 0755) == 0) ::chmod(run_dir.c_str(), 0755);  // whatever the umask
-    return runtime::replace_durably(state_path(run_dir, StateFile::kUntried), names);
+    if (auto made = make_closed_directory(state_dir); !made) return made;
+    return runtime::replace_durably(state_path(state_dir, StateFile::kUntried), names);
 }
 
 // The suite would stop a service that runs here without its address. While it did so, it would
@@ -256,6 +258,7 @@ struct Admission {
     Offer offer;
     config::Settings settings = {};
     std::vector<std::string> kept = {};  // of this host's own files
+    std::vector<CertbotFile> certbot = {};
     std::uint64_t change = 0;
 };
 
@@ -287,6 +290,7 @@ std::optional<Admission> seek_admission(const Session& session, control::Private
         fmt::print("To join, use the new command that the first host has printed.\n");
         return std::nullopt;
     }
+    agreed.certbot = wanted_certbot_files(session, agreed.settings, /*is_first_host=*/false);
     must(object({}), ExitCode::kLost);
     agreed.change = agree_to_start(line, agreed.offer, agreed.settings, here);
     return agreed;
@@ -310,7 +314,7 @@ ExitCode run_join(const Session& session) {
         std::move(socket), secret, control::LineEnd::kConnects, runtime::now() + kTalk));
     const std::optional<Admission> agreed = seek_admission(session, line, here, is_member());
     if (!agreed) return ExitCode::kDone;
-    const auto& [offer, settings, kept, change] = *agreed;
+    const auto& [offer, settings, kept, certbot, change] = *agreed;
     const Uninterrupted without_terminal({SIGHUP});
     warn_of_containers(settings, here.name, session.config_dir, "join");
     const bool is_new = !is_member();
@@ -318,13 +322,16 @@ ExitCode run_join(const Session& session) {
         // An order from an earlier cluster would stop a group of this one.
         ::unlink(state_path(session.state_dir, StateFile::kOrders).c_str());
         must(mark_group_files_as_new(settings, kept, session.state_dir));
-        must(mark_groups_as_untried(settings, here.name, session.run_dir));
+        must(mark_groups_as_untried(settings, here.name, session.state_dir));
     }
     if (change != 0) {
         must(note_change(session.state_dir, change, here.name, offer.files));
         stop_units(settings);
     }
     must(write_files(offer.files, session.config_dir));
+    write_certbot_files(certbot);
+    const std::vector<std::string> stopped =
+        is_new ? keep_units_running(units_on_both(settings)) : std::vector<std::string>();
     if (change != 0 && (session.no_start || !has_systemd()))
         fmt::print(
             "Start ha-suite on this host within {} s. After that, the other nodes go on without "
@@ -332,7 +339,7 @@ ExitCode run_join(const Session& session) {
             to_ms(config::change_patience(settings.deadtime)) / 1000);
     if (session.no_start) return ExitCode::kDone;
     if (is_new) stop_units_without_address(settings, here);
-    return start_suite(session, settings);
+    return start_suite(session, settings, stopped);
 }
 
 }  // namespace hb::hactl

@@ -67,6 +67,7 @@ std::string joiner_message(const HostFacts& facts) {
                        {"tries_links", true},
                        {"tries_unicast", true},
                        {"keeps_group_files", true},
+                       {"knows_web_pairs", true},
                        {"follows_changes", true}});
 }
 
@@ -77,7 +78,8 @@ Result<Joiner> parse_joiner(std::string_view message) try {
                   talk.value("tries_links", false),
                   talk.value("follows_changes", false),
                   talk.value("tries_unicast", false),
-                  talk.value("keeps_group_files", false)};
+                  talk.value("keeps_group_files", false),
+                  talk.value("knows_web_pairs", false)};
     if (!is_one_word(joiner.facts.name))
         return failure(
             "the name of the joining host must be a single word. Check it with 'uname -n'");
@@ -92,6 +94,12 @@ Result<Joiner> parse_joiner(std::string_view message) try {
 }
 
 Result<void> check_release(const Joiner& joiner, const config::Settings& settings) {
+    if (!joiner.knows_web_pairs && std::ranges::count(settings.health, config::CheckKind::kService,
+                                                      &config::HealthCheck::kind) > 0)
+        return failure(
+            joiner.facts.name +
+            " runs an older version of ha-suite, which does not know the 'service' checks "
+            "in ha.cf. Upgrade ha-suite on that host");
     if (joiner.keeps_group_files || settings.files.empty()) return {};
     return failure(joiner.facts.name +
                    " runs an older version of ha-suite, which does not know the 'files' lines in "

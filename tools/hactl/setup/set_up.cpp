@@ -11,6 +11,7 @@
 #include <cstring>
 #include <filesystem>
 #include <set>
+#include <utility>
 
 #include "common/base/secret_values.hpp"
 #include "common/config/checks/assess.hpp"
@@ -23,6 +24,7 @@
 #include "tools/hactl/change/node_edits.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/this_host.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
 #include "tools/hactl/show/show.hpp"
 
@@ -76,6 +78,13 @@ bool is_at_rest(ClusterStatus status) {
         for (GroupFilesState& files : node.record.group_files.groups)
             if (!files.is_new && !files.is_on_trial && !files.differences.empty()) files.digest = 1;
     return judge(status).in_progress.empty();
+}
+
+bool has_files_of_cluster(const ClusterStatus& status) {
+    const std::vector<GroupFilesState>& all = own_node(status).record.group_files.groups;
+    return !all.empty() && std::ranges::none_of(all, [](const GroupFilesState& files) {
+        return files.is_new || files.is_on_trial;
+    });
 }
 
 bool awaits_witness(const ClusterStatus& status) {
@@ -228,7 +237,8 @@ void stop_units(const config::Settings& settings) {
                     resource.word);
 }
 
-ExitCode start_suite(const Session& session, const config::Settings& settings) {
+ExitCode start_suite(const Session& session, const config::Settings& settings,
+                     std::vector<std::string> late_units) {
     if (!has_systemd()) {
         fmt::print(
             "systemd is not running on this host: start ha-suite with this host's service "
@@ -242,6 +252,7 @@ ExitCode start_suite(const Session& session, const config::Settings& settings) {
     std::optional<ClusterStatus> last;
     session.await(kGroupsRunWithin, [&](const ClusterStatus& now) {
         last = now;
+        if (has_files_of_cluster(now)) keep_units_running(std::exchange(late_units, {}));
         return (all_run(now) && is_at_rest(now) && !awaits_witness(now)) ||
                std::ranges::any_of(now.data, awaits_consent);
     });

@@ -46,7 +46,8 @@ void print_firewall_advice(const config::Settings& settings, unsigned set_up_por
 void stop_units(const config::Settings& settings);
 
 // Units of groups are no longer started at boot; the suite is, and now. Then waits for the groups,
-// and says how the cluster is.
-[[nodiscard]] ExitCode start_suite(const Session& session, const config::Settings& settings);
+// and says how the cluster is. `late_units` are started when the cluster's files have arrived.
+[[nodiscard]] ExitCode start_suite(const Session& session, const config::Settings& settings,
+                                   std::vector<std::string> late_units = {});
 
 }  // namespace hb::hactl

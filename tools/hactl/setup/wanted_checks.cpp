@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "common/config/check_target.hpp"
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/data_spec.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
 
 namespace hb::hactl {
 
@@ -36,6 +38,13 @@ std::vector<std::string> not_configured(const Wanted& wanted, const config::Sett
                 return std::ranges::count(group.resources, word, &config::Resource::word) > 0;
             }))
             missing.push_back(word);
+    for (const std::string& unit : wanted.on_both)
+        if (std::ranges::none_of(settings.health,
+                                 [&](const config::HealthCheck& check) {
+                                     return !check.on_owner && config::checked_unit(check) == unit;
+                                 }) ||
+            is_started_by_group(unit, settings))
+            missing.push_back("--on-both " + unit);
     const auto is_replicated = [&](const config::DataSpec& spec) {
         return (wanted.replicated + "::").starts_with(spec.name + "::");
     };

@@ -175,6 +175,8 @@ std::map<std::string, Scene> all_scenes() {
     s["change-open"].peer().record.change_phase = ChangePhase::kPrepared;
     s["leftover"].peer().leftover = "old";
     s["health-stale"].peer().checks = {{.check = "web", .stale = "it hangs"}};
+    s["health-port-gone"].peer().checks = {
+        {.check = "web", .answered = true, .said = "nothing listens", .lacks_port = true}};
     s["health-never-passed"].peer().checks = {{.check = "web", .fails = true, .is_untried = true}};
     s["fence-false"].peer().fence_trouble = "it has lied";
     s["fence-false"].peer().has_false_device = true;

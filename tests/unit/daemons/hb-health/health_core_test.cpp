@@ -342,5 +342,38 @@ TEST_F(CheckLives, ANewResourceDaemonThatFindsTheGroupIsNoNewStart) {
     EXPECT_EQ(groups_.failed[0].run, run);
 }
 
+TEST_F(CheckLives, AServiceThatIsNotRestartedMakesItsNodeIll) {
+    line_.kind = config::CheckKind::kService;
+    line_.on_owner = true;
+    start_daemon();
+    group_runs();
+    results(3, refused_);
+    EXPECT_TRUE(groups_.failed.at(0).only_restarts);
+    EXPECT_TRUE(groups_.ill.empty());
+    group_runs();
+    results(3, refused_);
+    EXPECT_TRUE(groups_.ill.empty()) << "it was restarted";
+    results(1, refused_);
+    EXPECT_EQ(groups_.ill.size(), 1U);
+    results(2, passes_);
+    EXPECT_EQ(groups_, kWell);
+    results(3, refused_);
+    EXPECT_TRUE(groups_.ill.empty()) << "a new failure begins with a restart";
+}
+
+TEST_F(CheckLives, APortThatStaysAwayIsOnlyReported) {
+    line_.kind = config::CheckKind::kService;
+    start_daemon();
+    const CheckResult without{.lacks_port = true};
+    results(2, without);
+    EXPECT_FALSE(shown_.lacks_port);
+    results(1, without);
+    start_daemon();
+    EXPECT_TRUE(shown_.lacks_port);
+    EXPECT_EQ(groups_, kWell);
+    results(1, passes_);
+    EXPECT_FALSE(shown_.lacks_port);
+}
+
 }  // namespace
 }  // namespace hb::health

@@ -58,6 +58,14 @@ TEST_F(CheckedGroup, RestartsItsServicesAndThenIsGivenUp) {
     EXPECT_TRUE(runner_.has_failed_start());
 }
 
+TEST_F(CheckedGroup, SaysWhetherARestartIsLeft) {
+    const MonoTime run = start();
+    EXPECT_TRUE(runner_.has_restart_left(now_));
+    fails(run);
+    EXPECT_FALSE(runner_.has_restart_left(now_));
+    EXPECT_TRUE(runner_.has_restart_left(now_ + 24h));
+}
+
 TEST_F(CheckedGroup, IsNotCheckedInMaintenance) {
     const MonoTime run = start();
     runner_.leave_alone(true, now_, out_);

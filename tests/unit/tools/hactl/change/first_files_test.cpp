@@ -3,6 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/config/parser.hpp"
+#include "common/config/web_servers.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
+#include "tools/hactl/host/web_advice.hpp"
+
 namespace hb::hactl {
 namespace {
 
@@ -79,6 +84,85 @@ TEST(FirstFiles, AVirtualMachineMayPauseForLonger) {
     EXPECT_THAT(first_files({}, kHere, kThere).value().ha_cf, HasSubstr("\ndeadtime 1s\n"));
     EXPECT_THAT(first_files({.is_virtual = true}, kHere, kThere).value().ha_cf_there,
                 HasSubstr("\ndeadtime 5s\n"));
+}
+
+config::Settings first_settings(const Wanted& wanted) {
+    const FirstFiles files = first_files(wanted, kHere, kThere).value();
+    config::Parsed parsed = config::parse_ha_cf(files.ha_cf);
+    config::parse_haresources(files.haresources, parsed.settings, parsed.diagnostics);
+    EXPECT_TRUE(parsed.ok()) << files.ha_cf << files.haresources;
+    return parsed.settings;
+}
+
+TEST(FirstFiles, NoClusterFailsBackAndFiveHeartbeatsMakeADeadtime) {
+    for (const bool is_virtual : {false, true}) {
+        const config::Settings made =
+            first_settings({.address = "10.0.0.5/24", .is_virtual = is_virtual});
+        EXPECT_EQ(made.auto_failback, config::AutoFailback::kOff);
+        EXPECT_EQ(made.deadtime, 5 * made.keepalive);
+    }
+}
+
+TEST(FirstFiles, AWebServerComesBeforeItsAddressAndIsCheckedOnTheOwner) {
+    Wanted wanted{.address = "10.0.0.5/24",
+                  .resources = {"nginx.service", "app.service"},
+                  .before_address = 1,
+                  .ports = {{"nginx.service", "127.0.0.1:80"}}};
+    const config::Settings made = first_settings(wanted);
+    EXPECT_THAT(config::addresses_after_web_server(made.groups.at(0)),
+                testing::ElementsAre("10.0.0.5"));
+    EXPECT_EQ(made.groups[0].resources.back().word, "app.service");
+    EXPECT_TRUE(made.health.at(0).on_owner);
+    wanted.has_older_host = true;
+    EXPECT_TRUE(first_settings(wanted).health.empty());
+}
+
+TEST(FirstFiles, OnlyTheAddressMovesIfTheServiceRunsOnBothHosts) {
+    Wanted wanted{.address = "10.0.0.5/24",
+                  .is_virtual = true,
+                  .on_both = {"nginx.service", "app.service"},
+                  .ports = {{"nginx.service", "[::1]:443"}}};
+    const config::Settings made = first_settings(wanted);
+    EXPECT_EQ(made.groups.at(0).label, "nginx");
+    EXPECT_EQ(made.groups[0].resources.size(), 1U);
+    EXPECT_EQ(made.deadtime, 1s);
+    EXPECT_EQ(units_on_both(made), wanted.on_both);
+    EXPECT_EQ(made.health.at(0).target, "nginx.service [::1]:443");
+    EXPECT_THAT(first_files(wanted, kHere, kThere).value().ha_cf, HasSubstr("\ndrain 30s\n"));
+
+    wanted.has_older_host = true;
+    EXPECT_EQ(first_settings(wanted).health.at(0).kind, config::CheckKind::kUnit);
+    EXPECT_THAT(first_files(wanted, kHere, kThere).value().ha_cf, HasSubstr("\n#drain 30s\n"));
+
+    wanted.resources = {"other.service"};
+    EXPECT_EQ(first_settings(wanted).deadtime, 5s);
+}
+
+TEST(FirstFiles, DataDoesNotSuitTheDeadtimeOfAWebPair) {
+    config::Settings made =
+        first_settings({.address = "10.0.0.5/24", .on_both = {"nginx.service"}});
+    EXPECT_FALSE(has_data_in_web_pair(made));
+    made.groups.push_back(
+        first_settings({.address = "10.0.0.6/24", .replicated = "postgresql::15/main"})
+            .groups.at(0));
+    EXPECT_TRUE(has_data_in_web_pair(made));
+    made.deadtime = kVirtualDeadtime;
+    EXPECT_FALSE(has_data_in_web_pair(made));
+}
+
+TEST(FirstFiles, OnlyAWebServerThatMovesGetsAdvice) {
+    const auto notes = [](const Wanted& wanted) {
+        config::Diagnostics found;
+        advise_on_web_servers(first_settings(wanted), found);
+        return found.sorted().size();
+    };
+    Wanted wanted{.address = "10.0.0.5/24", .resources = {"haproxy.service"}};
+    EXPECT_EQ(notes(wanted), 2U);
+    wanted.ports = {{"haproxy.service", "127.0.0.1:80"}};
+    EXPECT_EQ(notes(wanted), 1U);
+    wanted.resources.emplace_back("app.service");
+    EXPECT_EQ(notes(wanted), 0U);
+    EXPECT_EQ(notes({.address = "10.0.0.5/24", .on_both = {"haproxy.service"}}), 0U);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "common/config/files_lines.hpp"
+#include "common/config/host/bound_addresses.hpp"
 #include "common/config/parser.hpp"
 #include "tests/test_directory.hpp"
 
@@ -114,6 +115,54 @@ TEST_F(KnownServices, InitLeavesOutALineThatWouldNotWork) {
     EXPECT_EQ(first_lines_in_effect(""), 0U);
     EXPECT_THAT(first_files_lines(settings_of("nginx"), places_, "").said,
                 testing::HasSubstr("chmod o-w " + root_ + "/nginx/sites/open.conf"));
+}
+
+TEST_F(KnownServices, AServiceOnBothHostsIsReloadedOnBoth) {
+    EXPECT_EQ(missing("", "health web service nginx 127.0.0.1:80"),
+              R"(web /nginx test="nginx -t" reload=nginx.service on=all;)");
+}
+
+TEST(WebServers, ABindingIsFoundInEachSyntax) {
+    const IpAddress v4 = *IpAddress::parse("10.0.0.5");
+    for (const char* text :
+         {"server { listen 10.0.0.5:80; }", "listen 10.0.0.5;",
+          "Listen\t\"10.0.0.5:443\" https\r\n", "  bind :81,ipv4@10.0.0.5:80 ssl"})
+        EXPECT_TRUE(config::binds_address(text, v4)) << text;
+    for (const char* text :
+         {"", "listen 80; # listen 10.0.0.5", "listen 10.0.0.50:80;", "allow 10.0.0.5;",
+          "bind 10.0.0.5:80 transparent", "Listen 10.0.0.5:80 options=freebind"})
+        EXPECT_FALSE(config::binds_address(text, v4)) << text;
+    for (const char* text : {"listen [FD00:0::5]:80;", "bind fd00::5:80"})
+        EXPECT_TRUE(config::binds_address(text, *IpAddress::parse("fd00::5"))) << text;
+}
+
+TEST_F(KnownServices, OnlyAFileThatTheServerReadsBindsAnAddress) {
+    const auto found = [this] {
+        return config::file_that_binds(*config::web_server_named("apache2"), root_ + "/apache2",
+                                       *IpAddress::parse("10.0.0.5"));
+    };
+    put("apache2/sites-enabled/other.conf");
+    for (const char* name : {"apache2/sites-available/a.conf", "apache2/ports.conf.bak"}) {
+        put(name);
+        std::ofstream(root_ + "/" + name) << "Listen 10.0.0.5:80\n";
+    }
+    EXPECT_EQ(found(), "");
+    const std::string link = root_ + "/apache2/sites-enabled/a.conf";
+    std::filesystem::create_symlink("../sites-available/a.conf", link);
+    EXPECT_EQ(found(), link);
+}
+
+TEST(ServiceCheckLine, HasAUnitAndMayHaveAPort) {
+    const auto target = [](const std::string& words) {
+        const auto checks =
+            config::parse_ha_cf("health all timeout=2s service " + words).settings.health;
+        return checks.empty() ? "refused" : checks.front().target;
+    };
+    EXPECT_EQ(target("nginx"), "nginx.service");
+    EXPECT_EQ(target("nginx \t '[::1]:80'"), "nginx.service [::1]:80");
+    for (const char* words :
+         {"", "nginx 80", "nginx example.org:80", "a/b 127.0.0.1:80", "nginx 127.0.0.1:80 more"})
+        EXPECT_EQ(target(words), "refused") << words;
 }
 
 }  // namespace

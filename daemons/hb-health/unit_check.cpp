@@ -1,0 +1,141 @@
+#include "daemons/hb-health/unit_check.hpp"
+
+#include <fmt/format.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+// These come after the C library's, which define some of the same types.
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
+
+#include <cerrno>
+#include <cstring>
+#include <optional>
+#include <utility>
+
+#include "common/config/check_target.hpp"
+#include "common/runtime/events.hpp"
+#include "common/runtime/socket_address.hpp"
+#include "common/runtime/unique_fd.hpp"
+
+namespace hb::health {
+namespace {
+
+// The server's end of a connection within this host gets its inode from accept().
+bool is_taken_by_server(int client) {
+    runtime::SocketAddress own{};
+    runtime::SocketAddress server{};
+    socklen_t own_size = sizeof own;
+    socklen_t server_size = sizeof server;
+    if (::getsockname(client, &own.any, &own_size) != 0 ||
+        ::getpeername(client, &server.any, &server_size) != 0)
+        return false;
+    struct {
+        nlmsghdr header;
+        inet_diag_req_v2 request;
+    } question{{.nlmsg_len = sizeof question,
+                .nlmsg_type = SOCK_DIAG_BY_FAMILY,
+                .nlmsg_flags = NLM_F_REQUEST},
+               {.sdiag_family = static_cast<std::uint8_t>(own.any.sa_family),
+                .sdiag_protocol = IPPROTO_TCP}};
+    inet_diag_sockid& id = question.request.id;
+    id.idiag_sport = server.v4.sin_port;
+    id.idiag_dport = own.v4.sin_port;
+    std::memcpy(id.idiag_src, runtime::ip_address(server).bytes.data(), sizeof id.idiag_src);
+    std::memcpy(id.idiag_dst, runtime::ip_address(own).bytes.data(), sizeof id.idiag_dst);
+    id.idiag_cookie[0] = id.idiag_cookie[1] = INET_DIAG_NOCOOKIE;
+    struct {
+        nlmsghdr header;
+        inet_diag_msg socket;
+    } answer{};
+    const runtime::UniqueFd kernel(
+        ::socket(AF_NETLINK, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
+    // Without such a connection, the kernel describes the listener, which has no client's port.
+    return kernel && ::send(kernel.get(), &question, sizeof question, 0) > 0 &&
+           std::cmp_equal(::recv(kernel.get(), &answer, sizeof answer, 0), sizeof answer) &&
+           answer.header.nlmsg_type == SOCK_DIAG_BY_FAMILY &&
+           answer.socket.id.idiag_dport == id.idiag_dport && answer.socket.idiag_inode != 0;
+}
+
+class UnitCheck final : public RunningCheck {
+  public:
+    UnitCheck(runtime::EventLoop& loop, UnitStates& units, std::uint64_t id,
+              const config::HealthCheck& check, Made made)
+        : units_(units),
+          id_(id),
+          unit_(config::checked_unit(check)),
+          server_(config::server_of(check)),
+          made_(std::move(made)),
+          event_(loop, [this](runtime::Readiness) noexcept { ready(); }) {
+        if (server_)
+            connect();
+        else
+            ask_systemd();
+    }
+    ~UnitCheck() override { units_.forget(id_); }
+
+    // A TCP proxy keeps the connection for as long as its backend does.
+    [[nodiscard]] CheckResult overdue() const override {
+        if (stage_ == Stage::kAsksSystemd) return {"systemd did not answer in time", false};
+        if (is_taken_by_server(socket_.get())) return {};
+        return {.problem = fmt::format("{} takes no connection on {}", unit_, server_->endpoint())};
+    }
+
+  private:
+    enum class Stage : std::uint8_t { kConnects, kAwaitsServer, kAsksSystemd };
+
+    void connect() {
+        const runtime::SocketAddress to = runtime::socket_address(server_->endpoint());
+        socket_.reset(::socket(to.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+        if (socket_ &&
+            (::connect(socket_.get(), &to.any, size_of(to)) == 0 || errno == EINPROGRESS))
+            event_.watch(socket_.get(), runtime::Interest::kWrite);
+        else
+            ask_systemd();
+    }
+
+    // A server that finds the connection ended closes it too. A greeting or a reset is as good.
+    void ready() {
+        event_.cancel();
+        int error = 0;
+        socklen_t size = sizeof error;
+        ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
+        if (stage_ == Stage::kAwaitsServer || error == ECONNRESET || error == EPIPE)
+            return made_({});
+        if (error != 0) return ask_systemd();
+        stage_ = Stage::kAwaitsServer;
+        ::shutdown(socket_.get(), SHUT_WR);
+        event_.watch(socket_.get(), runtime::Interest::kRead);
+    }
+
+    void ask_systemd() {
+        stage_ = Stage::kAsksSystemd;
+        units_.ask(id_, unit_, [this](CheckResult result) {
+            result.lacks_port = server_ && result.problem.empty();
+            if (result.lacks_port)
+                result.output =
+                    fmt::format("{} runs, but does not listen on {}", unit_, server_->endpoint());
+            made_(std::move(result));
+        });
+    }
+
+    UnitStates& units_;
+    std::uint64_t id_;
+    std::string unit_;
+    std::optional<config::CheckedServer> server_;
+    Made made_;
+    Stage stage_ = Stage::kConnects;
+    runtime::UniqueFd socket_;
+    runtime::FdEvent event_;
+};
+
+}  // namespace
+
+std::unique_ptr<RunningCheck> start_unit_check(runtime::EventLoop& loop, UnitStates& units,
+                                               std::uint64_t id, const config::HealthCheck& check,
+                                               Made made) {
+    return std::make_unique<UnitCheck>(loop, units, id, check, std::move(made));
+}
+
+}  // namespace hb::health

@@ -1,0 +1,21 @@
+// The checks `unit` and `service`. With a port, the second one asks whether the server takes a
+// connection. It sends no byte, so it reaches no application and leaves no line in an access log.
+// systemd is asked only if the port is closed.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "common/runtime/event_loop.hpp"
+#include "daemons/hb-health/running_check.hpp"
+#include "daemons/hb-health/unit_states.hpp"
+
+namespace hb::health {
+
+// `id` names the question to `units`.
+[[nodiscard]] std::unique_ptr<RunningCheck> start_unit_check(runtime::EventLoop& loop,
+                                                             UnitStates& units, std::uint64_t id,
+                                                             const config::HealthCheck& check,
+                                                             Made made);
+
+}  // namespace hb::health

@@ -1,0 +1,81 @@
+#include "tools/hactl/host/web_advice.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/config/address_spec.hpp"
+#include "common/config/data_spec.hpp"
+#include "common/config/shared_disks.hpp"
+#include "common/config/web_servers.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
+
+namespace hb::hactl {
+namespace {
+
+bool is_web_server(const config::Resource& resource) {
+    return config::web_server_named(resource.type) != nullptr;
+}
+
+bool has_health_check(const config::Settings& settings, const config::Group& group) {
+    return std::ranges::any_of(settings.health, [&](const config::HealthCheck& check) {
+        return std::ranges::count(settings.groups_of(check), group.name) > 0;
+    });
+}
+
+}  // namespace
+
+// A restart ends all connections, so it waits until the server has been deaf for ten seconds.
+std::string owner_health_line(const std::string& group, const std::string& unit,
+                              const std::string& endpoint) {
+    return fmt::format("health {} on=owner interval=2s fall=5 service {} {}", group, unit,
+                       endpoint);
+}
+
+bool could_run_on_both(const config::Group& group) {
+    const auto is_address = [](const config::Resource& r) {
+        return config::is_address_type(r.type);
+    };
+    return std::ranges::any_of(group.resources, is_web_server) &&
+           std::ranges::any_of(group.resources, is_address) &&
+           std::ranges::all_of(group.resources, [&](const config::Resource& resource) {
+               return is_address(resource) || is_web_server(resource);
+           });
+}
+
+void advise_on_web_servers(const config::Settings& settings, config::Diagnostics& to) {
+    for (const config::Group& group : settings.groups) {
+        const auto server = std::ranges::find_if(group.resources, is_web_server);
+        if (server == group.resources.end()) continue;
+        if (could_run_on_both(group))
+            to.note(server->position,
+                    fmt::format("{} could run on all nodes, so that a move or a reboot breaks no "
+                                "connection. See 'Changing over' in docs/guide/web-pair.md",
+                                server->type));
+        if (server->type.ends_with(".service") && !has_health_check(settings, group))
+            to.note(server->position,
+                    fmt::format("nothing would notice if {} hung. To change that, add this line to "
+                                "ha.cf, with the server's port: {}",
+                                server->type,
+                                owner_health_line(group.shown(), server->type, "127.0.0.1:80")));
+    }
+}
+
+bool has_data_in_web_pair(const config::Settings& settings) {
+    return settings.deadtime < kVirtualDeadtime && !units_on_both(settings).empty() &&
+           (!config::data_specs(settings).empty() ||
+            std::ranges::any_of(settings.groups, config::holds_storage));
+}
+
+void warn_of_short_deadtime(const config::Loaded& loaded, config::Diagnostics& to) {
+    to.warning(
+        loaded.places.directives.at("deadtime"),
+        fmt::format("'deadtime {}' suits addresses, whose needless move costs little. This "
+                    "cluster also has data, which would fail over whenever a snapshot pauses "
+                    "this virtual machine. Write 'deadtime {}', 'warntime {}' and "
+                    "'keepalive {}'",
+                    to_string(loaded.settings.deadtime), to_string(kVirtualDeadtime),
+                    to_string(kVirtualDeadtime / 2), to_string(kVirtualDeadtime / 5)));
+}
+
+}  // namespace hb::hactl

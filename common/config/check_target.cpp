@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "common/base/text.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/values.hpp"
@@ -80,6 +82,14 @@ std::optional<CheckedServer> server_of(const HealthCheck& check) {
 std::string checked_unit(const HealthCheck& check) {
     if (check.kind == CheckKind::kService) return check.target.substr(0, check.target.find(' '));
     return check.kind == CheckKind::kUnit ? check.target : "";
+}
+
+bool belongs_on_all_nodes(const Resource& resource, const Settings& settings) {
+    return std::ranges::any_of(settings.health, [&](const HealthCheck& check) {
+        const std::string unit = checked_unit(check);
+        return check.kind == CheckKind::kService && !check.on_owner &&
+               (unit == resource.word || unit == resource.word + ".service");
+    });
 }
 
 std::string target_at(const HealthCheck& check, const CheckedServer& server) {

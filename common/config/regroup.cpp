@@ -9,6 +9,7 @@
 
 #include "common/base/fingerprint.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
 
 namespace hb::config {
@@ -102,7 +103,7 @@ Regrouping regroup(const Settings& before, const Settings& after) {
         for (const Resource& resource : group.resources) {
             if (const auto same = more.find(resource.word); same != more.end())
                 more.erase(same);
-            else
+            else if (!belongs_on_all_nodes(resource, after))
                 part.resources.push_back(resource);
         }
         change.gains = !more.empty();

@@ -7,6 +7,7 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/canonical_text.hpp"
+#include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/regroup.hpp"
 
@@ -224,7 +225,8 @@ class Planner {
     // `skipped`: so many of its first resources do not count.
     void note_stops(const Group& old, const Group& fresh, std::size_t skipped) {
         for (std::size_t i = skipped; i < old.resources.size(); ++i)
-            if (std::ranges::count(fresh.resources, old.resources[i].word, &Resource::word) == 0)
+            if (std::ranges::count(fresh.resources, old.resources[i].word, &Resource::word) == 0 &&
+                !belongs_on_all_nodes(old.resources[i], fresh_.settings))
                 found_.back().stops = old.name;
     }
 
@@ -273,11 +275,13 @@ class Planner {
             if (const Group* const former = under_other_name(group, after, before);
                 former != nullptr && is_readdressed(*former, before, after)) {
                 if (loses_first_service(*former, group)) {
+                    const bool runs_on = belongs_on_all_nodes(former->resources.front(), after);
                     add_group(group, group.label, words_of(before, *former), words_of(after, group),
-                              "the group's first resource will be stopped");
+                              runs_on ? "the group's first resource leaves it, and keeps running"
+                                      : "the group's first resource will be stopped");
                     found_.back().refused = fmt::format(
-                        "{} would be stopped, and the nodes know the group by this resource",
-                        former->resources.front().type);
+                        "{} would {}, and the nodes know the group by this resource",
+                        former->resources.front().type, runs_on ? "leave the group" : "be stopped");
                     note_stops(*former, group, 0);
                     found_.back().gained = new_addresses(group, layout_before);
                     continue;

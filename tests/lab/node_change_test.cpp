@@ -117,6 +117,11 @@ TEST_F(NodeChange, a_replaced_host_keeps_the_witness_and_does_not_take_the_servi
     hactl(1, {"node", "replace", "node2", "node3", "--dry-run"});
     replace("node2 node3", "10.77.1.2");
     hactl(1, {"node", "replace", "node2", "node3"});
+    node(3).power_off();
+    node(3).boot();
+    cluster().start(3);
+    wait_well(3);
+    EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
     hactl(3, {"move", "web", "--back"});
     cluster().wait_owner(3);
     cluster().wait("node3 has been tried", [&] {

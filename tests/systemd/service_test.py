@@ -17,6 +17,7 @@ import cluster as c
 import everyday
 import machine
 import recipes
+import web_pair
 from cases import check
 
 CASES = []
@@ -685,9 +686,9 @@ def the_first_five_minutes_work_as_the_readme_says(cluster):
 
 @case
 def a_new_site_survives_a_failover_unless_the_service_dies_of_it(cluster):
-    owner, standby = sorted(cluster.nodes.values(), key=lambda node: node.show('nginx', 'ActiveState'))
+    owner, standby = web_pair.owner_and_standby(cluster)
     site, dies = '/etc/nginx/conf.d/added.conf', '/run/systemd/system/nginx.service.d/dies.conf'
-    # The standby cannot bind to this address, and its test must pass all the same.
+    # nginx also listens on all addresses, so it does not bind this one.
     recipes.append(owner, site, f'server {{ listen {c.ADDRESS}:80; return 200 added; }}')
     owner.run('mkdir', '-p', dies.rpartition('/')[0])
     recipes.append(owner, dies, '[Service]\nExecReload=\nExecReload=/usr/bin/systemd-run --on-active=200ms '
@@ -704,6 +705,9 @@ def a_new_site_survives_a_failover_unless_the_service_dies_of_it(cluster):
     standby.run(*everyday.WAIT_UNTIL_WELL)
     standby.run('sh', '-c', f'rm {site}; hactl apply')
     check(owner.call('test', '-e', site)[0] != 0, 'the removal has not travelled')
+
+
+CASES += web_pair.CASES
 
 
 @case

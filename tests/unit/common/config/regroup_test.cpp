@@ -117,5 +117,15 @@ TEST(Regroup, TheFingerprintIsOfGroupsAndResources) {
     EXPECT_NE(one, print("a 10.0.0.5 web\n"));
 }
 
+TEST(Regroup, AServiceThatNowRunsOnAllNodesIsNotStopped) {
+    Settings after = groups("a web = 10.0.0.5/24\n");
+    after.health = parse_ha_cf("health web service nginx").settings.health;
+    EXPECT_THAT(regroup(groups("a web = 10.0.0.5/24 nginx\n"), after).retired, IsEmpty());
+    const Settings before = groups("a web = nginx.service 10.0.0.5/24\n");
+    EXPECT_THAT(left_behind(before, after), IsEmpty());
+    after.health.at(0).on_owner = true;
+    EXPECT_EQ(left_behind(before, after).size(), 1U);
+}
+
 }  // namespace
 }  // namespace hb::config

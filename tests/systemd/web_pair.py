@@ -1,0 +1,183 @@
+"""What `hactl init` sets up for a web server, on both hosts or on the owner only."""
+import json
+import time
+
+import cluster as c
+import recipes
+from cases import check
+from everyday import WAIT_UNTIL_WELL
+
+PAGE = 'docs/guide/web-pair.md'
+SITE = '/etc/nginx/conf.d/bound.conf'
+BOUND_SITE = f'server {{ listen {c.ADDRESS}:8080; return 200 bound; }}\n'
+DROP_INS = '/etc/systemd/system/nginx.service.d'
+# It notes whether its host still has the address when it is stopped.
+WITNESS = '''[Service]
+{kind}
+ExecStop=
+ExecStop=/bin/sh -c 'echo %n $(ip -o address show to {address} scope global | wc -l) >>/srv/test/stops'
+[Install]
+WantedBy=multi-user.target
+'''
+
+
+def problems(node):
+    return {problem['id'] for problem in json.loads(node.run('hactl', 'status', '--json'))['problems']}
+
+
+def line_of(node, name, begins):
+    return next(line for line in node.run('cat', f'/etc/ha.d/{name}').splitlines() if line.startswith(begins))
+
+
+def start_afresh(cluster):
+    recipes.forget_pair(cluster)
+    for node in cluster.nodes.values():
+        node.run('sh', '-c', f'systemctl disable --now --quiet nginx; rm -rf {DROP_INS}; systemctl daemon-reload')
+    return cluster.nodes.values()
+
+
+def owner_and_standby(cluster):
+    owner = cluster.wait_for_owner()
+    return cluster.nodes[owner], cluster.nodes[cluster.other(owner)]
+
+
+def refuses_binding(node):
+    node.write(SITE, BOUND_SITE)
+    code, said = node.call('hactl', 'apply', '--files', 'nginx')
+    check(code != 0 and 'ip_nonlocal_bind' in said, f'{code}: {said}')
+    node.run('sh', '-c', f'rm {SITE}; systemctl reload nginx')
+
+
+def a_server_that_binds_the_address_starts_after_it(cluster):
+    first, _ = start_afresh(cluster)
+    init = ['hactl', 'init', '--address', f'{c.ADDRESS}/24', '--peer', 'node2']
+    first.write(SITE, BOUND_SITE)
+    code, said = first.call(*init, '--on-both', 'nginx')
+    check(code == 6 and 'ip_nonlocal_bind' in said, f'{code}: {said}')
+    first.run(*init, 'nginx.service')
+    first.run('rm', SITE)
+    check(line_of(first, 'haresources', 'node1').endswith('/24 nginx.service'), 'nginx starts before its address')
+
+
+def a_server_that_moves_starts_first_and_is_restarted_if_it_hangs(cluster):
+    start_afresh(cluster)
+    recipes.create_pair(cluster, recipes.Recipe('A web server and its address'))
+    owner, standby = owner_and_standby(cluster)
+    check(line_of(owner, 'haresources', 'node1').endswith(f'nginx.service {c.ADDRESS}/24'), 'the address comes first')
+    check(standby.show('nginx', 'ActiveState') == 'inactive', 'nginx runs on the standby')
+    refuses_binding(owner)
+    # The test need not wait as long as a real server may.
+    owner.run('sh', '-c', "sed -i 's/interval=2s fall=5/interval=500ms fall=4/' /etc/ha.d/ha.cf; hactl apply")
+    owner.run(*WAIT_UNTIL_WELL)
+    began = time.monotonic()
+    owner.run('systemctl', 'kill', '--signal=STOP', 'nginx')
+    cluster.journal(owner.name, 'resource-failed', began)
+    recipes.wait_for_page(cluster, standby, '/', 'nginx')
+    check(cluster.wait_for_owner() == owner.name, 'the group has moved')
+
+
+def the_pair_changes_over_without_a_restart_of_its_server(cluster):
+    owner, standby = owner_and_standby(cluster)
+    run = owner.show('nginx', 'InvocationID')
+    owner.run('sed', '-i', r'/^health /d; /^files /d', '/etc/ha.d/ha.cf')
+    recipes.append(owner, '/etc/ha.d/ha.cf', recipes.Recipe('Setting it up', PAGE).shows('health nginx'))
+    owner.run('hactl', 'apply', '--restart')  # as 'hactl edit' does
+    owner.run('sed', '-i', 's/ nginx.service / /', '/etc/ha.d/haresources')
+    owner.run('hactl', 'apply', '--restart')
+    prepare = recipes.Recipe('Changing over', PAGE).shows('hactl init').split()[:-1]
+    for node, other in (owner, standby), (standby, owner):
+        check('--on-both nginx.service' in node.run('hactl', 'check'), 'hactl check misses the disabled unit')
+        node.run(*prepare, other.name)
+        check('--on-both' not in node.run('hactl', 'check'), 'the unit is not prepared')
+    owner.run(*WAIT_UNTIL_WELL)
+    check(owner.show('nginx', 'InvocationID') == run, 'nginx was restarted')
+
+
+def init_and_join_prepare_the_server_on_both_hosts(cluster):
+    first, second = start_afresh(cluster)
+    recipe = recipes.Recipe('Setting it up', PAGE)
+    init = recipe.shows('hactl init').split()
+    first.run(*init, '--dry-run')
+    check(first.call('hactl', 'init', '--address', f'{c.ADDRESS}/24', '--on-both', 'nothing')[0] == 6, 'no such unit')
+    check(first.call(*init, '--on-both', '../x')[0] == 2, 'a path is taken for a unit')
+    first.run('test', '!', '-e', DROP_INS)
+    check(first.show('nginx', 'ActiveState') == 'inactive', 'nginx was started')
+    for node in first, second:
+        node.run('sh', '-c', ': >/var/log/nginx/access.log; : >/var/log/nginx/error.log')
+    recipes.create_pair(cluster, recipe)
+    for node in first, second:
+        lines = node.run('cat', '/etc/ha.d/ha.cf').splitlines()
+        check(all(line in lines for line in recipe.shows('health nginx').splitlines()), lines)
+        state = [node.show('nginx', name) for name in ('ActiveState', 'UnitFileState', 'Restart')]
+        check(state == ['active', 'enabled', 'on-failure'], f'{node.name}: {state}')
+        check(not node.run('cat', '/var/log/nginx/access.log'), 'the check is in the access log')
+    first.run(*init, '--peer', second.name)
+    check(first.call('hactl', 'init', '--peer', second.name, 'nginx.service')[0] == 6, 'the other form was accepted')
+    refuses_binding(owner_and_standby(cluster)[0])
+
+
+def systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported(cluster):
+    owner, standby = owner_and_standby(cluster)
+    standby.run('systemctl', 'kill', '--signal=KILL', 'nginx')
+    cluster.poll(lambda: standby.show('nginx', 'NRestarts') == '1' or None, c.PATIENCE, 'systemd restarts nginx')
+    owner.run(*WAIT_UNTIL_WELL)
+    change_port = "sed -i --follow-symlinks 's/{} default/{} default/' /etc/nginx/sites-enabled/*; nginx -s reload"
+    owner.run('sh', '-c', change_port.format(80, 81))
+    cluster.poll(lambda: 'health-port-gone' in problems(standby) or None, c.PATIENCE, 'the port is missed')
+    check(cluster.wait_for_owner() == owner.name, 'the address has moved')
+    owner.run('sh', '-c', change_port.format(81, 80))
+    owner.run(*WAIT_UNTIL_WELL)
+
+
+def the_address_leaves_a_server_that_hangs(cluster):
+    owner, standby = owner_and_standby(cluster)
+    began = time.monotonic()
+    owner.run('systemctl', 'kill', '--signal=STOP', 'nginx')
+    cluster.address('+', began, standby.name)
+    owner.run('systemctl', 'kill', '--signal=CONT', 'nginx')
+    owner.run(*WAIT_UNTIL_WELL)
+
+
+def at_a_shutdown_the_address_leaves_before_the_server_and_its_backend(cluster):
+    owner, standby = owner_and_standby(cluster)
+    owner.write(f'{DROP_INS}/test.conf', WITNESS.format(kind='', address=c.ADDRESS))
+    owner.write('/etc/systemd/system/backend.service', WITNESS.format(kind='ExecStart=sleep 1d', address=c.ADDRESS))
+    owner.run('systemctl', 'enable', '--now', '--quiet', 'backend')
+    owner.call('systemctl', 'poweroff')
+    owner.wait_gone()
+    stops = sorted(standby.run('cat', '/srv/test/stops').splitlines())
+    check(stops == ['backend.service 0', 'nginx.service 0'], stops)
+    cluster.boot(owner.name)
+    owner.run(*WAIT_UNTIL_WELL)
+    check(cluster.wait_for_owner() == standby.name, 'the address has failed back')
+    owner.run('sh', '-c', f'systemctl disable --now --quiet backend; rm {DROP_INS}/test.conf; systemctl daemon-reload')
+    for node in cluster.nodes['node2'], cluster.nodes['node1']:
+        owner.run('hactl', 'move', 'nginx', '--back' if node.name == 'node1' else node.name)
+        check(cluster.wait_for_owner() == node.name, f'the address is not on {node.name}')
+
+
+def certbot_renews_only_on_the_owner(cluster):
+    owner, standby = owner_and_standby(cluster)
+    for node in owner, standby:
+        node.run('mkdir', '-p', '/etc/letsencrypt')
+        node.write('/etc/systemd/system/certbot.service', '[Service]\nType=oneshot\n'
+                   'ExecStart=touch /etc/letsencrypt/%H\nExecStart=/etc/letsencrypt/renewal-hooks/deploy/ha-suite\n')
+    owner.run('sh', '-c', "sed -i 's,^files nginx,& /etc/letsencrypt,' /etc/ha.d/ha.cf; hactl apply")
+    owner.run(*WAIT_UNTIL_WELL)
+    prepare = recipes.Recipe('Renewing certificates', 'docs/guide/files.md').shows('hactl init --certbot').split()
+    for node, other in (owner, standby), (standby, owner):
+        node.run(*prepare[:-1], other.name)
+    for node in standby, owner:
+        node.run('systemctl', 'start', 'certbot')
+    check(standby.run('ls', '/etc/letsencrypt').split() == [owner.name, 'renewal-hooks'], 'the wrong host has renewed')
+    start_afresh(cluster)
+    standby.run('systemctl', 'start', 'certbot')
+    standby.run('test', '-e', f'/etc/letsencrypt/{standby.name}')
+    for node in owner, standby:
+        node.run('sh', '-c', 'rm -r /etc/letsencrypt /etc/systemd/system/certbot.service*')
+
+
+CASES = [a_server_that_binds_the_address_starts_after_it, a_server_that_moves_starts_first_and_is_restarted_if_it_hangs,
+         the_pair_changes_over_without_a_restart_of_its_server, init_and_join_prepare_the_server_on_both_hosts,
+         systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported, the_address_leaves_a_server_that_hangs,
+         at_a_shutdown_the_address_leaves_before_the_server_and_its_backend, certbot_renews_only_on_the_owner]

@@ -19,7 +19,6 @@ class Bench {
     explicit Bench(BenchTable& table) : table_(table) {}
 
     void run() {
-        planned_moves();
         power_off("power-off, deadtime 1 s", 2, "250ms", "1s", 1020);
         power_off("power-off, deadtime 100 ms", 2, "25ms", "100ms", 120);
         // A view of the two that are left (docs/internals/protocol.md, 12), that is frames, not
@@ -32,9 +31,9 @@ class Bench {
         public_cable("public cable pulled, carrier kept", Carrier::kKept, 1030);
         split_healed();
         many_scripts();
-        // The rows above have the outages of the other scenarios.
-        for (const char* name : {"all-cables", "cables-in-turn", "kill-master", "kill-watchdog",
-                                 "freeze", "rolling-restart", "rolling-change"})
+        // The other scenarios are planned moves, or have their outages in the rows above.
+        for (const char* name :
+             {"all-cables", "cables-in-turn", "kill-master", "kill-watchdog", "freeze"})
             scenario(name);
     }
 
@@ -59,26 +58,6 @@ class Bench {
         Cluster cluster(lab, config);
         cluster.run();
         table_.repeat(rows, [&] { cycle(cluster); });
-    }
-
-    void planned_moves() {
-        Measurement stop{"orderly stop of the owner", 10, {}, 0, {}};
-        Measurement failback{"automatic failback", 10, {}, 0, {}};
-        Measurement standby{"hactl standby", 10, {}, 0, {}};
-        Measurement takeover{"hactl takeover", 10, {}, 0, {}};
-        series({&stop, &failback}, {}, [&](Cluster& cluster) {
-            measure(cluster, stop, 2, [&] { cluster.stop(1); });
-            measure(cluster, failback, 1, [&] { cluster.start(1); });
-            cluster.wait_settled();
-        });
-        series({&standby, &takeover}, {}, [&](Cluster& cluster) {
-            measure(cluster, standby, 2, [&] { cluster.ask(1, {"standby"}); });
-            measure(cluster, takeover, 1, [&] { cluster.ask(1, {"takeover"}); });
-        });
-        table_.keep(std::move(stop));
-        table_.keep(std::move(standby));
-        table_.keep(std::move(takeover));
-        table_.keep(std::move(failback));
     }
 
     void power_off(const std::string& name, unsigned nodes, const std::string& keepalive,
@@ -267,6 +246,7 @@ class Bench {
 
 BenchTable measure_all(const BenchOptions& options, const std::string& programs) {
     BenchTable table(options, programs);
+    if (programs.empty()) measure_web_pair(table);
     Bench(table).run();
     measure_many_addresses(table);
     measure_many_nodes(table);

@@ -25,6 +25,9 @@
 //     ratio, promised       of the two medians; `more_is_better` says which way the promise goes;
 //                           `promised` is 0 if the other is a release (--beside), but for the idle
 //                           database beside 0.3.0
+//   web_pair      the README's pair beside keepalived, as tests/packaging/web_bench.py describes
+//   it;
+//                 null if it was not measured
 #pragma once
 
 #include <string>
@@ -38,6 +41,7 @@ struct BenchOptions {
     std::vector<std::string> only;     // measurements whose name contains one of these; none: all
     std::vector<std::string> without;  // and none of these
     std::string beside;                // an unpacked release that is measured, too; empty: none
+    std::string packages;              // for the web pair; empty: those of tools/check
 };
 
 // Prints a table of medians, writes the JSON; returns an exit code.

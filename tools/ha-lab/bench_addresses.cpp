@@ -89,17 +89,12 @@ void wait_all_at(Cluster& cluster, unsigned node, const Addresses& all) {
     });
 }
 
-struct Promise {
-    double power_off_ms = 0;
-    double move_ms = 0;
-};
-
 void power_off_and_move(BenchTable& table, const std::string& what, const Addresses& all,
-                        unsigned per_group, Promise promise) {
-    Measurement lost{what + ", power-off, deadtime 1 s", promise.power_off_ms, {}, 0, {}};
+                        unsigned per_group, double promise_ms) {
+    Measurement lost{what + ", power-off, deadtime 1 s", promise_ms, {}, 0, {}};
     // The row above also depends on how long before the power-off the last frame left.
     Measurement taken{what + ", power-off: after 'is dead'", 0, {}, 0, {}};
-    Measurement moved{what + ", orderly move", promise.move_ms, {}, 0, {}};
+    Measurement moved{what + ", orderly move", 0, {}, 0, {}};
     if (!table.wanted(lost.name) && !table.wanted(taken.name) && !table.wanted(moved.name)) return;
     Lab lab(table.lab());
     Cluster cluster(lab, configuration(all, per_group));
@@ -173,9 +168,9 @@ void keepalived(BenchTable& table) {
 }  // namespace
 
 void measure_many_addresses(BenchTable& table) {
-    power_off_and_move(table, "1,000 addresses", make_addresses(1000), 1000, {1060, 60});
-    power_off_and_move(table, "200 groups of 5 addresses", make_addresses(1000), 5, {1060, 60});
-    power_off_and_move(table, "1,000 IPv6 addresses", make_addresses_v6(1000), 1000, {});
+    power_off_and_move(table, "1,000 addresses", make_addresses(1000), 1000, 1060);
+    power_off_and_move(table, "200 groups of 5 addresses", make_addresses(1000), 5, 1060);
+    power_off_and_move(table, "1,000 IPv6 addresses", make_addresses_v6(1000), 1000, 0);
     keepalived(table);
 }
 

@@ -1,4 +1,4 @@
-// Planned moves and power failures at a deadtime of 100 ms, for `--runs 1000`. keepalived sends an
+// Power failures at a deadtime of 100 ms, for `--runs 1000`. keepalived sends an
 // advertisement every 30 ms, and so takes over after the same time.
 #include <thread>
 
@@ -17,17 +17,6 @@ class PercentileBench {
         start(1);
         start(2);
         wait_for_node1();
-    }
-
-    void move(Measurement& row) {
-        const unsigned to = row.values.size() % 2 == 0 ? 2 : 1;
-        const Probe probe(lab_.client(), kVip);
-        if (is_keepalived_)
-            move_keepalived(cluster_.node(1), to);
-        else
-            cluster_.ask(1, {to == 2 ? "standby" : "takeover"});
-        cluster_.wait_moved(to, probe);
-        row.take(probe.report());
     }
 
     void power_off(Measurement& row) {
@@ -59,17 +48,15 @@ class PercentileBench {
 }  // namespace
 
 void measure_percentiles(BenchTable& table) {
-    for (const bool is_move : {true, false})
-        for (const bool is_keepalived : {false, true}) {
-            Measurement row{fmt::format("percentiles: {}, {}",
-                                        is_move ? "planned move" : "power-off",
-                                        is_keepalived ? "keepalived" : "ha-suite")};
-            if (!table.wanted(row.name) || (is_keepalived && !has_keepalived())) continue;
-            if (!is_keepalived) row.promise_ms = is_move ? 10 : 120;
-            PercentileBench bench(table, is_keepalived);
-            table.repeat({&row}, [&] { is_move ? bench.move(row) : bench.power_off(row); });
-            table.keep(std::move(row));
-        }
+    for (const bool is_keepalived : {false, true}) {
+        Measurement row{
+            fmt::format("percentiles: power-off, {}", is_keepalived ? "keepalived" : "ha-suite")};
+        if (!table.wanted(row.name) || (is_keepalived && !has_keepalived())) continue;
+        if (!is_keepalived) row.promise_ms = 120;
+        PercentileBench bench(table, is_keepalived);
+        table.repeat({&row}, [&] { bench.power_off(row); });
+        table.keep(std::move(row));
+    }
 }
 
 }  // namespace hb::lab

@@ -103,7 +103,7 @@ void measure_routed_pair(BenchTable& table, const BgpOptions& options, bool is_k
     const std::string who =
         fmt::format("routed, {}, {}{}: ", options.daemon, is_keepalived ? "keepalived" : "ha-suite",
                     options.bfd ? " with BFD" : "");
-    Measurement move{who + "planned move", is_keepalived ? 0.0 : 50};
+    Measurement move{who + "planned move"};
     if (table.wanted(move.name) && !options.bfd) {
         RoutedBench bench(table, options, is_keepalived);
         table.repeat({&move}, [&] { bench.move(move); });

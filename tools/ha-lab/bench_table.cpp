@@ -66,6 +66,7 @@ void BenchTable::show_progress(const std::string& text) {
 bool BenchTable::all_kept() const {
     return std::all_of(rows_.begin(), rows_.end(),
                        [&](const Measurement& m) { return m.kept(options_.runs); }) &&
+           (web_pair_.is_null() || web_pair_.at("kept").get<bool>()) &&
            std::ranges::all_of(at_rest_, &RestFigure::kept) &&
            std::ranges::all_of(comparisons_,
                                [&](const Comparison& c) { return c.kept(options_.runs); });
@@ -115,6 +116,7 @@ void BenchTable::print_comparisons() const {
 }
 
 void BenchTable::print() const {
+    if (!web_pair_.is_null()) fmt::print("{}\n", web_pair_.at("table").get<std::string>());
     print_rest();
     print_comparisons();
     if (rows_.empty()) return;
@@ -159,7 +161,8 @@ void BenchTable::write_json() const {
                           {"runs", options_.runs},
                           {"measurements", nlohmann::json::array()},
                           {"at_rest", nlohmann::json::array()},
-                          {"comparisons", nlohmann::json::array()}};
+                          {"comparisons", nlohmann::json::array()},
+                          {"web_pair", web_pair_}};
     for (const Measurement& m : rows_)
         all["measurements"].push_back({{"name", m.name},
                                        {"median", m.at(0.5)},

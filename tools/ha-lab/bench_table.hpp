@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <vector>
@@ -73,6 +74,7 @@ class BenchTable {
     }
 
     [[nodiscard]] const std::string& beside() const { return options_.beside; }
+    [[nodiscard]] const std::string& packages() const { return options_.packages; }
     [[nodiscard]] unsigned runs() const { return options_.runs; }
     [[nodiscard]] bool wanted(const std::string& name) const {
         const auto is_in_name = [&](const std::string& text) { return name.contains(text); };
@@ -101,9 +103,10 @@ class BenchTable {
 
     void keep(RestFigure figure);  // the newest of each name
     void keep(Comparison row) { comparisons_.push_back(std::move(row)); }
+    void keep_web_pair(nlohmann::json figures) { web_pair_ = std::move(figures); }
 
     [[nodiscard]] bool empty() const {
-        return rows_.empty() && at_rest_.empty() && comparisons_.empty();
+        return rows_.empty() && at_rest_.empty() && comparisons_.empty() && web_pair_.is_null();
     }
     [[nodiscard]] bool all_kept() const;
     void print() const;
@@ -121,6 +124,7 @@ class BenchTable {
     std::vector<Measurement> rows_;
     std::vector<RestFigure> at_rest_;
     std::vector<Comparison> comparisons_;
+    nlohmann::json web_pair_;
 };
 
 // bench_addresses.cpp: groups of very many addresses.
@@ -141,6 +145,8 @@ void measure_postgresql(BenchTable& table);
 void measure_percentiles(BenchTable& table);
 // bench_routed.cpp: an address that BGP announces, beside keepalived.
 void measure_routed(BenchTable& table);
+// bench_web_pair.cpp: what the clients of the README's pair see, beside keepalived.
+void measure_web_pair(BenchTable& table);
 // bench_witness.cpp: two nodes and a third machine.
 void measure_witness(BenchTable& table);
 

@@ -207,6 +207,8 @@ void add_measuring_commands(CLI::App& app, Arguments& a, Action& chosen) {
         ->add_option("--beside", a.bench.beside,
                      "measure this unpacked package, too; print the ratios")
         ->type_name("DIR");
+    bench->add_option("--packages", a.bench.packages, "the web pair installs the .deb files there")
+        ->type_name("DIR");
     bench->add_option("--json", a.bench.json_file, "write all values there")->type_name("FILE");
     bench->add_option("--only", a.bench.only, "those whose name contains one of these")
         ->type_name("TEXT");
@@ -239,7 +241,7 @@ void add_chaos_command(CLI::App& app, chaos::CampaignOptions& o, Action& chosen)
            "pair, witness, three, nodes, routed, fenced, watchdog or fenced-watchdog; all if none "
            "is named");
     option("--workload", o.workloads, "NAME",
-           "services, postgresql or shared-disk; all if none is named");
+           "services, postgresql, shared-disk or on-both; all if none is named");
     option("--theme", o.theme, "NAME",
            "of every round: plain, cut, rollback, rescue, strain, fencing or any")
         ->capture_default_str();

@@ -34,7 +34,8 @@ constexpr std::array kThemes = {
 // Returns why the workload cannot run here, or nothing.
 std::string cannot_run(const Workload& workload, const CampaignOptions& options,
                        const Programs& programs) {
-    if (workload.has_disk && !programs.are_at_least(kVersionWithSelfTests))
+    if ((workload.has_disk && !programs.are_at_least(kVersionWithSelfTests)) ||
+        (workload.has_drains && !programs.are_at_least(kVersionWithDrains)))
         return options.programs + " is too old for it";
     if (!workload.has_database || options.only_plan) return {};
     if (!programs.are_at_least(kVersionWithData)) return options.programs + " has no hb-postgresql";
@@ -43,7 +44,8 @@ std::string cannot_run(const Workload& workload, const CampaignOptions& options,
 
 std::string_view workload_of(const Profile& profile) {
     const auto is_its = [&](const Workload& workload) {
-        return workload.suits(profile) && workload.has_database == profile.has_database;
+        return workload.suits(profile) && workload.has_database == profile.has_database &&
+               workload.has_drains == profile.has_drains;
     };
     return std::ranges::find_if(kWorkloads, is_its)->name;
 }
@@ -78,7 +80,7 @@ class Agenda {
                 if (workload.suits(profile) &&
                     (!options.profiles.empty() || programs_.are_at_least(kVersionWithData) ||
                      !(profile.changes_nodes || profile.is_routed)))
-                    profiles_.push_back(profile.with_database(workload.has_database));
+                    profiles_.push_back(workload.on(profile));
         }
         if (profiles_.empty()) throw std::invalid_argument("no workload suits these profiles");
     }

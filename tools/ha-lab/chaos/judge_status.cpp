@@ -188,6 +188,8 @@ std::vector<std::string> what_is_amiss(const Scene& scene) {
         amiss.push_back(fmt::format("haresources of node{} lacks the last edit", node));
     for (const unsigned node : scene.with_other_site)
         amiss.push_back(fmt::format("node{} lacks the last files of {}", node, kFilesGroup));
+    for (const unsigned node : scene.draining)
+        amiss.push_back(fmt::format("node{} still has a rule or the address of a drain", node));
     for (const std::string& words : scene.unfinished)
         amiss.push_back(fmt::format("'hactl {}' does not get through", words));
     return amiss;

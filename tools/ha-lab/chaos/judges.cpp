@@ -24,7 +24,7 @@ Violations all_findings(const Record& record) {
         Judge{"two primaries", judge_primaries}, Judge{"bare mount point", judge_mount_points},
         Judge{"witness aside", judge_witness},   Judge{"two writers", judge_writers},
         Judge{"lost write", judge_writes},       Judge{"both off", judge_races},
-        Judge{"wrong victim", judge_outages}};
+        Judge{"wrong victim", judge_outages},    Judge{"bad drain", judge_drains}};
     Violations all;
     for (const Judge& one : kJudges)
         for (const Violation& found : one.look_at(record))

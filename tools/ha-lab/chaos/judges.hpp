@@ -79,6 +79,10 @@ struct Tally {
 // With nothing else amiss, DROP TABLE gets through while data volumes are full, and writes follow.
 [[nodiscard]] Violations judge_way_out(const Record& record);
 
+// A node that drains answers no ARP request and takes no new connection, and its drain ends in
+// time.
+[[nodiscard]] Violations judge_drains(const Record& record);
+
 // Two nodes never have the shared disk mounted at once.
 [[nodiscard]] Violations judge_writers(const Record& record);
 // Each acknowledged write is on the shared disk.

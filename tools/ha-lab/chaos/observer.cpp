@@ -97,6 +97,8 @@ std::set<std::string> lines_with_meaning(const std::string& text) {
 Look Observer::look(unsigned node) {
     Look look{.node = node, .span = {clock_.now(), clock_.now()}};
     look.is_due = stage_.is_in_service(node);
+    if (stage_.traffic() != nullptr && stage_.node(node).is_on())
+        look.clients = stage_.traffic()->clients_of(node);
     if (!stage_.master(node) || !stage_.is_awake(node)) return look;
     const lab::CommandResult said = stage_.node(node).run({kHactl, "status", "--json"}, kPatience);
     look.span.until = clock_.now();
@@ -145,6 +147,9 @@ std::vector<Run> Observer::runs() {
         for (const lab::Holding& held : stage_.lab().addresses().holdings(stage_.address(group))) {
             const Span span{clock_.of(held.from), clock_.of(held.until)};
             all.push_back({std::string(group.name), true, held.node, span, span.until});
+            // Where the server runs on every node, to have the address is to serve.
+            if (stage_.traffic() != nullptr)
+                all.push_back({std::string(group.name), false, held.node, span});
         }
     }
     return all;
@@ -188,6 +193,9 @@ Scene Observer::scene() {
         if (stage_.read(node, kSitePage) != stage_.last_page() ||
             stage_.node(node).has_file(kSiteMistake))
             scene.with_other_site.insert(node);
+        if (stage_.traffic() != nullptr && stage_.node(node).is_on() &&
+            stage_.traffic()->has_traces_of_drain(node))
+            scene.draining.insert(node);
     }
     for (const Run& run : runs())
         if (run.span.until == kNever)

@@ -425,10 +425,10 @@ Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds, Them
     std::uint64_t salt = std::uint64_t{profile.nodes} * 2 + (profile.witness ? 1 : 0);
     if (profile.has_database) salt += profile.changes_nodes || profile.is_routed ? 32U : 16U;
     if (profile.has_disk()) salt += profile.has_devices ? 8U : 48U;
-    sim::Prng prng(seed * 64 + salt);
+    sim::Prng prng(profile.has_drains ? ~(seed * 64 + salt) : seed * 64 + salt);
     Plan plan{.profile = profile,
               .seed = seed,
-              .auto_failback = prng.chance(400) || !profile.has_database};
+              .auto_failback = prng.chance(400) || !(profile.has_database || profile.has_drains)};
     for (unsigned n = 0; n < rounds; ++n) {
         RoundPlanner round(profile, prng.next(), theme);
         const Effects change = n % 2 == 0 ? kRemovesGuest : kAddsGuest;

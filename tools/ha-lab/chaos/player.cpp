@@ -62,6 +62,8 @@ class Player {
             stage_.open(plan_, programs);
             finish_round();
             history_.is_played = history_.violations.empty() || !record_.runs.empty();
+            if (stage_.traffic() != nullptr && history_.violations.empty())
+                stage_.traffic()->bring_clients();
             for (const std::vector<Step>& steps : plan_.rounds)
                 back_up(steps, kFirstBackup);
             for (std::vector<Step> steps : plan_.rounds) {
@@ -261,6 +263,10 @@ class Player {
             record_.commits = database->commits();
             record_.works = database->works();
             record_.drops = database->drops();
+        }
+        if (const Traffic* const traffic = stage_.traffic()) {
+            record_.drains = traffic->drains();
+            record_.choruses = traffic->choruses();
         }
         history_.violations = judge(record_);
     }

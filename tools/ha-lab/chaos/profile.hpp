@@ -17,6 +17,7 @@ inline constexpr Time kNever = std::chrono::hours(1'000'000);
 inline constexpr std::string_view kVersionWithData = "0.2.0";
 inline constexpr std::string_view kVersionWithSelfTests = "0.3.0";
 inline constexpr std::string_view kVersionWithPairWatchdog = "0.4.0";
+inline constexpr std::string_view kVersionWithDrains = "0.4.0";
 
 struct Profile {
     std::string_view name;
@@ -27,6 +28,8 @@ struct Profile {
     bool has_database = false;   // the workload: kDataGroup begins with a replicated PostgreSQL
     bool has_devices = false;    // for fencing
     bool has_watchdogs = false;  // and they count as evidence
+    bool has_drains =
+        false;  // the workload: kDataGroup is an address, whose server runs everywhere
 
     // The workload: kDataGroup mounts a shared disk, which needs one of these two proofs.
     [[nodiscard]] constexpr bool has_disk() const { return has_devices || has_watchdogs; }
@@ -42,13 +45,20 @@ struct Workload {
     std::string_view name;
     bool has_database = false;
     bool has_disk = false;
+    bool has_drains = false;
 
     [[nodiscard]] constexpr bool suits(const Profile& profile) const {
-        return has_disk == profile.has_disk();
+        return has_disk == profile.has_disk() && !(has_drains && profile.is_routed);
+    }
+    [[nodiscard]] constexpr Profile on(Profile profile) const {
+        profile.has_database = has_database;
+        profile.has_drains = has_drains;
+        return profile;
     }
 };
 inline constexpr std::array kWorkloads = {Workload{"services"}, Workload{"postgresql", true},
-                                          Workload{.name = "shared-disk", .has_disk = true}};
+                                          Workload{.name = "shared-disk", .has_disk = true},
+                                          Workload{.name = "on-both", .has_drains = true}};
 
 inline constexpr std::array kProfiles = {
     Profile{"pair", 2, false},
@@ -83,6 +93,7 @@ inline constexpr Time kHandover = 2s;
 // These are shorter than the defaults, so that a round takes seconds and not minutes.
 inline constexpr Time kSickTimeout = 9s;
 inline constexpr Time kFailbackDelay = 3s;
+inline constexpr Time kDrainTime = 3s;
 // The time limit for a start or a stop of the database, and the length of a strain, which exceeds
 // it even if the hosts have to boot first.
 inline constexpr Time kDataTimeout = 15s;

@@ -40,6 +40,18 @@ struct Run {
     Time stop_began = kNever;  // never: it still runs, died, or lost power
 };
 
+// A node kept the address on lo, for the connections that it had.
+struct Drain {
+    unsigned node = 0;
+    Span span;
+};
+
+// These nodes all answered one ARP request for the address.
+struct Chorus {
+    Time at{};
+    std::set<unsigned> nodes;
+};
+
 // A commit, from its sending until its acknowledgement.
 struct Commit {
     long number = 0;
@@ -143,6 +155,7 @@ struct Look {
     std::set<std::string> stopped;  // by an admin
     bool is_due = true;  // the suite runs there, and the lab is not stopping or freezing it
     std::vector<Advice> advice = {};
+    std::set<std::string> clients = {};  // that the node's kernel has connections with
 };
 
 // The whole cluster at one time.
@@ -156,6 +169,7 @@ struct Scene {
     std::vector<std::string> unfinished;  // commands that the admin has not got through
     bool writes_wait = false;  // no write gets through to the database or to the shared disk
     std::set<unsigned> with_other_site;  // their files of kFilesGroup are not as last edited
+    std::set<unsigned> draining = {};    // they have the address on lo, or a rule of the suite
 };
 
 // A daemon, or hb-master, at one time.
@@ -204,6 +218,8 @@ struct Record {
     std::vector<Span> drops;  // of the large table, from the first try until the acknowledgement
     std::vector<Outage> outages;
     std::vector<Lie> lies;
+    std::vector<Drain> drains;
+    std::vector<Chorus> choruses;
     std::optional<SecondMount> second_mount;
 };
 

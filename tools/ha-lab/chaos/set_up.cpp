@@ -9,6 +9,7 @@
 #include "tools/ha-lab/chaos/service.hpp"
 #include "tools/ha-lab/chaos/storage.hpp"
 #include "tools/ha-lab/lab/replicated_postgresql.hpp"
+#include "tools/ha-lab/lab/waiting_clients.hpp"
 #include "tools/ha-lab/lab/watchdog_stand_in.hpp"
 
 namespace hb::chaos {
@@ -79,6 +80,10 @@ std::string edited_ha_cf(lab::Cluster& cluster, const Plan& plan, const Programs
     if (plan.profile.has_database && programs.are_at_least(kVersionWithSelfTests))
         for (const char* action : {"start", "stop"})
             text += fmt::format("agent_timeout {} {}ms Replicated\n", action, kDataTimeout.count());
+    // `hactl init --on-both` needs systemd, so the lab writes the lines of that form.
+    if (plan.profile.has_drains)
+        text += fmt::format("drain {}ms\nhealth {} interval=500ms fall=2 tcp 127.0.0.1:{}\n",
+                            kDrainTime.count(), kDataGroup, lab::kSilentPort);
     if (plan.profile.has_devices) text += Controllers::line_for(1) + Controllers::line_for(2);
     if (plan.profile.has_disk())
         text += fmt::format("agent_timeout stop {}ms service\n", kStopTimeout.count());
@@ -93,6 +98,10 @@ std::string edited_groups(std::string text, const Profile& profile) {
         const std::size_t at = text.rfind(kFirstGroup.address);
         text.replace(at, text.find_first_of(" \n", at) - at,
                      fmt::format("RoutedAddress::{}", address_of(kFirstGroup, profile)));
+    }
+    if (profile.has_drains) {
+        const std::string service = fmt::format(" service::{}", kFirstGroup.name);
+        text.erase(text.rfind(service), service.size());
     }
     if (profile.has_disk())
         text.insert(text.rfind("service::"), fmt::format("{} ", Storage::kResources));

@@ -71,11 +71,14 @@ Stage::Stage(const Plan& plan, const Clock& clock, const Programs& programs)
     }
     if (plan.profile.has_database)
         database_ = std::make_unique<Database>(cluster_, disks_, clock_, address(kGroups.front()));
+    if (plan.profile.has_drains)
+        traffic_ = std::make_unique<Traffic>(lab_, clock_, address(kGroups.front()));
 }
 
 // A host needs this after each boot.
 void Stage::equip(unsigned n) {
     disks_.mount(node(n), kState, kStatePath);
+    if (traffic_) traffic_->note_boot(n);
     if (storage_) storage_->connect(n);
     if (hosts_.at(n).path_hangs) storage_->hang(n, true);
     if (profile_.has_watchdogs)
@@ -130,6 +133,7 @@ std::optional<int> Stage::master(unsigned n) const {
 
 void Stage::start(unsigned n) {
     Host& host = hosts_.at(n);
+    if (traffic_) traffic_->keep_server(n);
     cluster_.start(n);
     node(n).remove_file(kRestartWish);
     host.is_started = true;
@@ -151,6 +155,7 @@ std::vector<Death> Stage::supervise() {
 
 void Stage::supervise(unsigned n, std::vector<Death>& deaths) {
     Host& host = hosts_.at(n);
+    if (traffic_) traffic_->keep_server(n);
     if (bgp_ && host.wants_bird && host.bird_due.value_or(kNever) <= clock_.now()) {
         host.bird_due.reset();
         bgp_->start_daemon(n);
@@ -488,7 +493,10 @@ void Stage::hang_stops(unsigned n, bool hang) {
 }
 
 void Stage::call_service(unsigned n, const std::string& group, const std::string& verb) {
-    if (is_awake(n))
+    if (!is_awake(n)) return;
+    if (traffic_ && group == kDataGroup)
+        has_missed_ = verb != "die" || !traffic_->kill_server(n);
+    else
         has_missed_ = node(n).run({kScriptPath, group, verb}, kPatience).exit_code != 0;
 }
 

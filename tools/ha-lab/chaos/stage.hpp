@@ -17,6 +17,7 @@
 #include "tools/ha-lab/chaos/record.hpp"
 #include "tools/ha-lab/chaos/set_up.hpp"
 #include "tools/ha-lab/chaos/storage.hpp"
+#include "tools/ha-lab/chaos/traffic.hpp"
 #include "tools/ha-lab/lab/bgp_network.hpp"
 #include "tools/ha-lab/lab/cluster.hpp"
 #include "tools/ha-lab/lab/watchdog_stand_in.hpp"
@@ -63,6 +64,7 @@ class Stage final : public Hands {
     [[nodiscard]] const std::string& last_page() const { return last_page_; }
     // Null if the workload has none.
     [[nodiscard]] Database* database() { return database_.get(); }
+    [[nodiscard]] Traffic* traffic() { return traffic_.get(); }
     [[nodiscard]] const std::vector<Erasure>& erasures() const { return erasures_; }
     [[nodiscard]] Storage* storage() { return storage_.get(); }
     [[nodiscard]] const std::vector<Outage>& outages() const { return outages_; }
@@ -164,6 +166,7 @@ class Stage final : public Hands {
     std::unique_ptr<lab::WitnessHost> witness_;
     std::unique_ptr<lab::BgpNetwork> bgp_;
     std::unique_ptr<Database> database_;
+    std::unique_ptr<Traffic> traffic_;
     std::unique_ptr<Storage> storage_;
     std::unique_ptr<Controllers> controllers_;
     std::vector<Outage> outages_;

@@ -94,6 +94,10 @@ std::string tell_history(const Record& record, const Violations& violations) {
         tell_step(act.step, act.span, lines);
     for (const Run& run : record.runs)
         tell_run(run, lines);
+    for (const Drain& drain : record.drains) {
+        lines.push_back({drain.span.from, fmt::format("    node{} begins to drain", drain.node)});
+        lines.push_back({drain.span.until, fmt::format("    node{} has drained", drain.node)});
+    }
     tell_primaries(record, lines);
     for (const Work& work : record.works)
         tell_work(work, lines);

@@ -30,6 +30,7 @@ constexpr Time kBetweenDatabases = 2s;
 
 std::string figures_of(const Record& record) {
     if (record.profile.has_database) return fmt::format("{} commits, ", record.commits.size());
+    if (record.profile.has_drains) return fmt::format("{} drains, ", record.drains.size());
     if (!record.profile.has_disk()) return {};
     const std::optional<Writes>& writes = record.rounds.back().writes;
     const auto resets = std::ranges::count(record.outages, 0U, &Outage::by);

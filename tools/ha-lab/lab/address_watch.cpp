@@ -25,6 +25,7 @@ HB_VALUES(AddressEvent::What, kAdded, kPowerOff)
 namespace {
 
 constexpr Duration kPause = 1ms;
+constexpr unsigned kIndexOfLoopback = 1;
 
 std::string address_text(const char* data, int family) {
     char text[INET6_ADDRSTRLEN] = {};
@@ -193,6 +194,8 @@ void AddressWatch::take_address(const void* message, bool added, Life& life) {
         if (a.rta_type == IFA_ADDRESS && event.address.empty())
             event.address = address_text(data, info->ifa_family);
     });
+    if (info->ifa_index == kIndexOfLoopback && (info->ifa_flags & IFA_F_PERMANENT) == 0)
+        event.address = drained(event.address);
     auto& places = life.places[event.address];
     const std::size_t before = places.size();
     if (added)
@@ -269,7 +272,7 @@ std::vector<Overlap> AddressWatch::overlaps(const std::string& address) const {
 std::string AddressWatch::text(const std::string& address) const {
     std::string shown;
     for (const AddressEvent& e : events())
-        if (e.address == address || e.address.empty())
+        if (e.address == address || e.address == drained(address) || e.address.empty())
             shown += fmt::format("{:9.3f} node{:<12} {} {} {}\n", log_.seconds(e.at), e.node,
                                  e.address, words(e.what), e.interface);
     return shown;

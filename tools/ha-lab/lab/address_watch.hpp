@@ -54,6 +54,12 @@ class AddressWatch {
     AddressWatch(const AddressWatch&) = delete;
     AddressWatch& operator=(const AddressWatch&) = delete;
 
+    // During a drain, the old owner has the address on lo, and for a limited time. That is no
+    // holding of the address, so the record has it under this name.
+    [[nodiscard]] static std::string drained(const std::string& address) {
+        return address + " (drained)";
+    }
+
     // A place in the record: "from here on".
     [[nodiscard]] std::size_t mark() const;
     [[nodiscard]] std::vector<AddressEvent> events(std::size_t from = 0) const;

@@ -53,15 +53,15 @@ exec nsenter --net=/run/netns/box python3 "$@"
 
 }  // namespace
 
-void start_silent_server(Node& node, bool in_container) {
+std::shared_ptr<Process> start_silent_server(Node& node, bool in_container) {
     if (in_container) node.network().sysctl("ipv4/ip_forward", "1");
     node.write_file("/run/silent-server.py", kSilentServer);
-    const auto server =
-        node.spawn({"sh", "-ec", in_container ? kIntoContainer : "exec python3 \"$@\"", "sh",
-                    "/run/silent-server.py", std::to_string(kSilentPort)},
-                   "server");
+    auto server = node.spawn({"sh", "-ec", in_container ? kIntoContainer : "exec python3 \"$@\"",
+                              "sh", "/run/silent-server.py", std::to_string(kSilentPort)},
+                             "server");
     for (; !node.has_file("/run/silent-server"); std::this_thread::sleep_for(10ms))
         if (server->has_ended()) throw LabError("the silent server has ended");
+    return server;
 }
 
 void drop_invalid_packets(const NetNamespace& network) {

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <deque>
+#include <memory>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -18,7 +19,7 @@ inline constexpr std::uint16_t kSilentPort = 7000;
 
 // It greets each client on kSilentPort, in both families, and then says nothing. `in_container`
 // puts it behind a bridge and DNAT, as Docker and Podman do; then it has only IPv4.
-void start_silent_server(Node& node, bool in_container = false);
+std::shared_ptr<Process> start_silent_server(Node& node, bool in_container = false);
 // As most firewalls do, the host or router drops what its conntrack calls invalid.
 void drop_invalid_packets(const NetNamespace& network);
 

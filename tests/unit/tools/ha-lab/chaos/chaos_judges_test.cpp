@@ -122,6 +122,43 @@ TEST(ChaosJudges, a_witness_that_was_lost_promises_nothing) {
     EXPECT_EQ(aside.verdict(), "");
 }
 
+// The address moves from node1 at 12 s.
+Case drained_until(Time end) {
+    Case c(kWorkloads.back().on(kPair));
+    c.did("move", 1, {11s, 11s});
+    c.record.runs.push_back({"web", true, 1, {1s, 12s}, 12s});
+    c.record.drains = {{1, {12s - 1ms, end}}};
+    return c;
+}
+
+TEST(ChaosJudges, a_drain_ends_in_time_and_leaves_nothing) {
+    EXPECT_EQ(drained_until(12s + kDrainTime).verdict(), "");
+    EXPECT_EQ(drained_until(30s).verdict(), "bad drain");
+    EXPECT_EQ(drained_until(30s).did("freeze", 1, {13s, 30s}).verdict(), "");
+    EXPECT_EQ(drained_until(30s).did("freeze", 2, {13s, 30s}).verdict(), "bad drain");
+    Case left = drained_until(13s);
+    left.record.rounds[1].last.draining = {2};
+    EXPECT_EQ(left.verdict(), "no recovery");
+}
+
+TEST(ChaosJudges, a_node_that_drains_answers_no_arp_request) {
+    Case c = drained_until(15s);
+    c.record.choruses = {{12s, {1, 2}}, {13s, {2, 3}}};
+    EXPECT_EQ(c.verdict(), "");
+    c.record.choruses.push_back({14s, {1, 2}});
+    EXPECT_EQ(c.verdict(), "bad drain");
+}
+
+TEST(ChaosJudges, a_node_that_drains_gets_no_new_client) {
+    Case c = drained_until(15s);
+    c.record.looks = {{.node = 1, .span = {11s, 11s}, .is_due = false, .clients = {"a"}},
+                      {.node = 1, .span = {13s, 13s}, .is_due = false, .clients = {"a", "b"}},
+                      {.node = 1, .span = {14s, 14s}, .is_due = false, .clients = {"b"}}};
+    EXPECT_EQ(c.verdict(), "");
+    c.record.looks.back().clients.insert("c");
+    EXPECT_EQ(c.verdict(), "bad drain");
+}
+
 TEST(ChaosJudges, a_short_cut_leaves_the_witness_in_use) {
     const auto aside_after = [](const char* fault, Time until) {
         Case c(kWithWitness);

@@ -47,8 +47,7 @@ TEST(ChaosPlan, uses_every_kind_that_fits_and_no_other) {
     std::vector<Profile> profiles;
     for (const Profile& profile : kProfiles)
         for (const Workload& workload : kWorkloads)
-            if (workload.suits(profile))
-                profiles.push_back(profile.with_database(workload.has_database));
+            if (workload.suits(profile)) profiles.push_back(workload.on(profile));
     for (const Profile& profile : profiles) {
         std::set<const Kind*> used;
         for (const std::vector<Step>& round : make_plan(profile, 1, 2 * kRounds).rounds)

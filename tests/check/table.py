@@ -1,4 +1,4 @@
-"""All tests: the steps of the default check, and the jobs. A job takes about 20 minutes at most, its builds aside."""
+"""All tests: the steps of the default check, and the jobs. Most jobs take 20 minutes at most, their builds aside."""
 import builds as b
 from builds import BUILD, SANITIZED
 from rows import Program, Row, Suites
@@ -71,6 +71,11 @@ JOBS = [
     Row('services', 15, 'the recipes for containers and providers', HOSTS, [on_hosts('services_test')]),
     Row('no-harm', 20, 'an ordinary year of a web pair, beside a host without the suite', HOSTS,
         [on_hosts('no_harm_test')]),
+    Row('no-harm-on-both', 15, 'the same year with nginx on both hosts', HOSTS, [on_hosts('on_both_test')]),
+    Row('web-pair', 10, '100 planned moves and 10 reboots break no connection', HOSTS, [on_hosts('web_pair_test')]),
+    Row('full-load', 62, 'an hour of full CPU and disk load moves nothing', HOSTS, [on_hosts('full_load_test')]),
+    Row('soak', 125, 'two hours of planned events lose no commit, raise no alarm and leak nothing', HOSTS,
+        [on_hosts('soak_test')]),
     *(Row(f'upgraded-{release}', 15, 'four kinds of pairs behave after the upgrade as before it',
           [*HOSTS, b.old_releases], [on_hosts('upgraded_test', f'{BUILD}/releases/{release}.deb')])
       for release in ('aea21af0', '942283ed')),
@@ -82,6 +87,7 @@ JOBS = [
     in_vm('nfs', 5, 'the recipe for NFS'),
     in_vm('shared-disk', 15, 'a shared disk with a witness and watchdogs'),
     in_vm('lvs', 5, 'a pair of LVS directors'),
+    in_vm('web-pair', 10, "drains with Debian 12's kernel"),
     in_vm('postgresql', 10, 'power failures of PostgreSQL'),
     in_vm('sick', 5, 'sick hosts'),
     in_vm('drbd', 20, 'DRBD 8.4'),

@@ -3,6 +3,7 @@ import base64
 import pathlib
 import re
 import shutil
+import subprocess
 import textwrap
 
 import drbd_pair
@@ -59,9 +60,12 @@ def manual(page, title, begins):
 
 
 class Image:
-    """A disk with Debian, the suite, and more packages and files. Its files stay in `root`, for a client."""
+    """A disk with Debian, the suite, and more packages and files. Its files stay in `root`, for a client.
 
-    def __init__(self, debs, kernel, suite, scratch, packages, modules, files=()):
+    `modules` are loaded at boot. The kernel loads those in the directories `more_modules` when it needs them.
+    """
+
+    def __init__(self, debs, kernel, suite, scratch, packages, modules, files=(), more_modules=()):
         self.scratch, self.saved, self.root = scratch, scratch / 'saved', scratch / 'root'
         for deb in debs.glob('*.deb'):
             call('dpkg-deb', '-x', deb, scratch / 'programs')
@@ -73,6 +77,11 @@ class Image:
         call(TREE / 'tools/packaging/make-root', self.root, suite, 'amd64', *PACKAGES, *packages)
         for name, text in [*HOST_FILES.items(), *files]:
             write(self.root, name, text)
+        if more_modules:
+            source = next((kernel / 'lib/modules').iterdir())
+            for directory in more_modules:
+                shutil.copytree(source / directory, self.root / 'lib/modules' / source.name / directory)
+            call('depmod', '--basedir', self.root, source.name, stderr=subprocess.DEVNULL)
         shutil.copy(next(debs.glob('ha-suite_*.deb')), self.root / 'root/suite.deb')
         call(TREE / 'tools/packaging/in-root', self.root, 'sh', '-ec', '''exec 2>&1
             apt-get install --yes --no-install-recommends /root/suite.deb

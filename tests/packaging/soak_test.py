@@ -1,0 +1,182 @@
+#!/usr/bin/env python3
+"""A pair with a witness, nginx and PostgreSQL runs for two hours, with clients and a planned event every minute.
+
+No commit may be lost, no request may fail, and no alert may call anything wrong. No event restarts the suite, so that
+its memory, descriptors and state have time to grow. The last line is "N passed, N failed"; exit code 77, with the
+reason, where this machine cannot do it.
+"""
+import collections
+import contextlib
+import http.server
+import itertools
+import json
+import pathlib
+import re
+import sys
+import threading
+import time
+
+from admin_hosts import OUTSIDE, PACKAGES, SUITE, c, check, install, machine, shell, status
+from web_hosts import arguments, make_hosts
+from web_moves import Moves, other
+from year_test import NEW, SCHEMA, WRITER, sql
+
+import recipes
+
+WEB = recipes.SECOND_ADDRESS
+WEBHOOK_PORT = 8001
+# By how much the least figure of the last quarter may exceed that of the second one. The first is for warming up.
+# The state has records of the latest events, which fill up to a limit.
+SLACK = {'descriptors': 0, 'kB of memory': 512, 'files': 0, 'kB of files': 64}
+
+
+class Webhook(http.server.BaseHTTPRequestHandler):
+    alerts = []
+
+    def do_POST(self):
+        self.alerts.append(json.loads(self.rfile.read(int(self.headers['Content-Length']))))
+        self.send_response(204)
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+def set_up(hosts):
+    first = hosts.nodes['node1']
+    hosts.start_with(SUITE)
+    install(hosts.outside, f'{PACKAGES}/ha-suite-witness_*.deb')
+    recipes.append(first, f'/etc/postgresql/{NEW}/main/postgresql.conf', "listen_addresses = '*'")
+    recipes.append(first, f'/etc/postgresql/{NEW}/main/pg_hba.conf', 'hostssl all shop 10.77.0.0/24 scram-sha-256')
+    hosts.on_both(f'systemctl start postgresql@{NEW}-main')
+    sql(first, SCHEMA)
+    hosts.create_pair('--replicated', 'postgresql', '--witness', OUTSIDE)
+    hosts.wait_well()
+    server = http.server.HTTPServer((hosts.client_address, WEBHOOK_PORT), Webhook)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    recipes.append(first, '/etc/ha.d/haresources', f'node1 nginx = {WEB}/24')
+    recipes.append(first, '/etc/ha.d/ha.cf', f'''drain 60s
+health nginx http http://127.0.0.1/name
+files nginx /etc/nginx on=all test='nginx -t' reload='systemctl reload nginx'
+notify /usr/lib/ha-suite/hb-message webhook http://{hosts.client_address}:{WEBHOOK_PORT}/''')
+    first.run('hactl', 'apply', '--restart')
+    hosts.wait_well()
+    first.run('hactl', 'notify', 'test')
+    check(Webhook.alerts, 'no alert can arrive')
+    Webhook.alerts.clear()
+    (hosts.shared / 'acknowledged').touch()
+    hosts.outside.write('/root/writer', WRITER)
+    hosts.outside.run('systemd-run', 'sh', '/root/writer')
+
+
+def primary(hosts):
+    return status(hosts.nodes['node1'])['data'][0]['primary']
+
+
+def check_commits(hosts):
+    """Returns how many were acknowledged."""
+    def acknowledged():
+        return set((hosts.shared / 'acknowledged').read_text().split())
+
+    before = acknowledged()
+    hosts.wait(lambda: len(acknowledged()) > len(before), 'the client writes')
+    wanted = acknowledged()
+    lost = wanted - set(sql(hosts.nodes[primary(hosts)], 'select n from orders').split())
+    check(not lost, f'these commits are lost: {sorted(lost)}')
+    return len(wanted)
+
+
+def move_nginx(_hosts, moves):
+    moves.move('nginx')
+
+
+def move_the_database(hosts, _moves):
+    hosts.sh('node1', f'hactl move db {other(primary(hosts))}')
+
+
+def put_a_node_on_standby(hosts, moves):
+    moves.play(lambda owner: hosts.sh(owner, 'hactl standby --stay; hactl active'))
+
+
+def change_the_files_of_nginx(hosts, _moves):
+    hosts.sh('node2', 'echo "# $(date)" >/etc/nginx/conf.d/note.conf; hactl apply')
+
+
+def rotate_the_key(hosts, _moves):
+    hosts.sh('node1', 'hactl key rotate')
+
+
+def do_maintenance(hosts, _moves):
+    hosts.sh('node2', 'hactl maintenance on; sleep 3; hactl maintenance off')
+
+
+EVENTS = [move_nginx, move_the_database, put_a_node_on_standby, change_the_files_of_nginx, rotate_the_key,
+          do_maintenance]
+
+
+def measure(host, unit, directories):
+    """Yields (what, unit of measure, figure) for the daemons and the state of a host."""
+    for pid in machine.processes(host.unit_group(unit)):
+        process = pathlib.Path(f'/proc/{pid}')
+        with contextlib.suppress(OSError, TypeError):  # it has ended meanwhile
+            name = (process / 'comm').read_text().strip()
+            if name.startswith('hb-'):
+                yield f'{name}[{pid}]', 'descriptors', len(list((process / 'fd').iterdir()))
+                yield f'{name}[{pid}]', 'kB of memory', int(re.search(r'RssAnon:\s*(\d+)',
+                                                                      (process / 'status').read_text())[1])
+    for directory in directories:
+        sizes = list(map(int, shell(host, f'find {directory}/ -ignore_readdir_race -type f -printf "%s\\n"').split()))
+        yield directory, 'files', len(sizes)
+        yield directory, 'kB of files', sum(sizes) // 1024
+
+
+def take_figures(hosts, figures):
+    places = [(node, c.UNIT, ['/var/lib/ha-suite', '/run/ha-suite', '/etc/ha.d']) for node in hosts.nodes.values()]
+    for host, unit, directories in [*places, (hosts.outside, 'hb-witness', ['/var/lib/hb-witness'])]:
+        for what, measured, figure in measure(host, unit, directories):
+            figures[host.name, what, measured].append(figure)
+
+
+def check_growth(quarters):
+    """A call or a client holds descriptors for a moment, so the least figure of a quarter counts."""
+    early, late = quarters[1], quarters[3]
+    grown = []
+    for key in sorted(early.keys() & late.keys()):
+        line = f'{key[0]} {key[1]}: from {min(early[key])} to {min(late[key])} {key[2]}'
+        print(f'       {line}')
+        if min(late[key]) > min(early[key]) + SLACK[key[2]]:
+            grown.append(line)
+    for daemon in 'hb-master', 'hb-comm', 'hb-membership', 'hb-resource', 'hb-witness':
+        lasting = {key[0] for key in quarters[0].keys() & late.keys() if key[1].startswith(f'{daemon}[')}
+        check(len(lasting) == (1 if daemon == 'hb-witness' else 2), f'{daemon} has lasted only on {lasting}')
+    check(not grown, f'this has grown: {grown}')
+
+
+def hours_of_planned_events_leave_no_trace(hosts):
+    set_up(hosts)
+    count = hosts.given.events
+    quarters = [collections.defaultdict(list) for _ in range(4)]
+    with Moves(hosts, WEB, 20) as moves:
+        for number, event in zip(range(count), itertools.cycle(EVENTS)):
+            next_one = time.monotonic() + hosts.given.seconds
+            event(hosts, moves)
+            hosts.wait_well()
+            commits = check_commits(hosts)
+            time.sleep(max(0, next_one - time.monotonic()))
+            take_figures(hosts, quarters[4 * number // count])
+            moves.judge_requests()
+            alarms = [alert for alert in Webhook.alerts if alert['health'] != 'good']
+            check(not alarms, f'there were alarms by {event.__name__}: {alarms}')
+    print(f'       {count} events, {commits} commits, {len(Webhook.alerts)} alerts with good news')
+    check_growth(quarters)
+
+
+def main():
+    parser = arguments(__doc__)
+    parser.add_argument('--events', type=int, default=120, help='at least 4')
+    parser.add_argument('--seconds', type=float, default=60, help='from one event to the next')
+    return make_hosts(parser.parse_args()).play([hours_of_planned_events_leave_no_trace], [])
+
+
+if __name__ == '__main__':
+    sys.exit(main())

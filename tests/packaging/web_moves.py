@@ -6,6 +6,7 @@ WHY), and the client's `interface` and `client_address`.
 import collections
 import concurrent.futures
 import math
+import re
 import time
 
 from cases import check
@@ -14,7 +15,7 @@ from web_clients import Download, Load, WebSocket, has_failed, who_answers
 NAMES = ('node1', 'node2')
 # From the order until the first answer of the new owner. The old one may reset connections after `deadline`.
 Move = collections.namedtuple('Move', 'began ended deadline owner')
-TRACES = "nft list tables | grep ' ha_suite'; ip -o address show dev lo | grep -v ' 127.0.0.1/\\| ::1/'; true"
+TRACE = re.compile(r'^table \S+ ha_suite| inet6? (?!127\.0\.0\.1/|::1/)', re.M)
 
 
 def other(name):
@@ -22,7 +23,7 @@ def other(name):
 
 
 def wait_drained(pair):
-    pair.wait(lambda: not any(pair.sh(name, TRACES).strip() for name in NAMES),
+    pair.wait(lambda: not any(TRACE.search(pair.sh(name, 'nft list tables && ip address show lo')) for name in NAMES),
               'no host has a rule of the suite, or an address on lo')
 
 

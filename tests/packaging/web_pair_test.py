@@ -48,6 +48,16 @@ def move_often(hosts, count, group='nginx', address=c.ADDRESS, **options):
             moves.move(group)
 
 
+def reboot_often(hosts, count):
+    def reboot(name):
+        hosts.reboot(name)
+        hosts.wait_well()
+
+    with Moves(hosts, c.ADDRESS) as moves:
+        for _ in range(count):
+            moves.play(reboot)
+
+
 @with_nginx
 def planned_moves(hosts):
     move_often(hosts, hosts.given.moves)
@@ -55,13 +65,7 @@ def planned_moves(hosts):
 
 @with_nginx
 def reboots(hosts):
-    def reboot(name):
-        hosts.reboot(name)
-        hosts.wait_well()
-
-    with Moves(hosts, c.ADDRESS) as moves:
-        for _ in range(hosts.given.reboots):
-            moves.play(reboot)
+    reboot_often(hosts, hosts.given.reboots)
 
 
 @with_nginx
@@ -102,6 +106,7 @@ def moves_with_firewalld(hosts):
 
 
 def moves_with_haproxy(hosts):
+    """Its back end is on the same host, and has to outlast the drain of a shutdown."""
     hosts.is_sound = False
     hosts.start_with(SUITE)
     for node in hosts.nodes.values():
@@ -113,6 +118,7 @@ def moves_with_haproxy(hosts):
     hosts.create_pair(*(word.replace('nginx', 'haproxy') for word in words_of_the_readme()))
     hosts.wait_well()
     move_often(hosts, SOME, 'haproxy')
+    reboot_often(hosts, 2)
 
 
 def main():

@@ -126,8 +126,7 @@ TEST_F(Draining, keeps_both_families_through_firewalls_there_and_back) {
             node(n).network().run({"nft", "flush", "ruleset"});
             node(n).network().ip("neigh flush dev eth0");
         }
-        lab().router().ip(fmt::format("route replace {} via {} mtu lock {}", Lab::kFarAddress,
-                                      Lab::kFarAddress, to == 2 ? 1400 : 1300));
+        lab().router().ip(fmt::format("route replace {} dev eth1 mtu lock {}", Lab::kFarAddress, to == 2 ? 1400 : 1300));
         for (const Conversation& one : open_)
             EXPECT_EQ(one.partner('*'), from);
         expect_new_clients_at(to);

@@ -10,6 +10,7 @@
 #include "common/runtime/sanitized.hpp"
 #include "daemons/skeleton/program_table.hpp"
 #include "tests/lab/cluster_test.hpp"
+#include "tools/ha-lab/lab/waiting_clients.hpp"
 
 namespace hb::lab {
 namespace {
@@ -106,11 +107,13 @@ class Privileges : public ClusterTest {
 
 TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     ClusterConfig config;
-    config.groups = {{.resources = "10.77.0.100/24/eth0 Lingering RoutedAddress::192.0.2.10"}};
+    config.groups = {{.resources = "10.77.0.100/24/eth0 Lingering RoutedAddress::192.0.2.10"},
+                     {.resources = "10.77.0.101/24/eth0"}};
     config.more = {fmt::format("ping {}", kRouter),
                    "respawn hacluster /usr/lib/heartbeat/ipfail",
                    "stonith_host * /run/bin/fence nodes=node2",
                    "status_page 127.0.0.1:80",
+                   "drain 10min",
                    "files 10.77.0.100/24/eth0 /etc/web test='! ls /etc/web || /run/bin/of-test 29'",
                    "health all interval=600s script /run/bin/of-check 500",
                    "health all interval=600s user=daemon script /run/bin/of-user-check 500",
@@ -135,6 +138,9 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                            "#!/bin/sh\nexec /run/bin/of-driver 600\n");
     shell("echo 'node1 Replicated::slow::x' >>/etc/ha.d/haresources");
     hactl(1, {"apply", "haresources"});
+    start_silent_server(node(1));
+    const WaitingClients draining(lab().client(), "10.77.0.101", 1);
+    hactl(1, {"move", "10.77.0.101", "node2"});
     node(1).spawn({"flock", "/run/ha-suite/rehearsal.lock", "sh", "-c",
                    "touch /run/ha-suite/rehearsal; pkill -URG -x hb-master; sleep 600"},
                   "rehearsal");
@@ -172,6 +178,7 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                                                  {"hb-ipfail", Role::kIpfail},
                                                  {"hb-bgp", Role::kBgp},
                                                  {"hb-connections", Role::kConnections},
+                                                 {"hb-drain", Role::kDrain},
                                                  {"hb-selftest", Role::kSelfTest},
                                                  {"hb-files", Role::kGroupFiles},
                                                  {"hb-fence", Role::kFence},

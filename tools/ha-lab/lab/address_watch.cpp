@@ -199,7 +199,7 @@ void AddressWatch::take_address(const void* message, bool added, Life& life) {
     constexpr std::uint32_t kOfDrain = IFA_F_NOPREFIXROUTE | IFA_F_DEPRECATED;
     if ((flags & kOfDrain) == kOfDrain &&
         info->ifa_prefixlen == (info->ifa_family == AF_INET ? 32 : 128))
-        return;
+        event.address = drained(event.address);
     auto& places = life.places[event.address];
     const std::size_t before = places.size();
     if (added)
@@ -276,7 +276,7 @@ std::vector<Overlap> AddressWatch::overlaps(const std::string& address) const {
 std::string AddressWatch::text(const std::string& address) const {
     std::string shown;
     for (const AddressEvent& e : events())
-        if (e.address == address || e.address.empty())
+        if (e.address == address || e.address == drained(address) || e.address.empty())
             shown += fmt::format("{:9.3f} node{:<12} {} {} {}\n", log_.seconds(e.at), e.node,
                                  e.address, words(e.what), e.interface);
     return shown;

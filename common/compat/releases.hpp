@@ -2,8 +2,10 @@
 // node whose version is not known is taken for a current one.
 #pragma once
 
+#include <cstdint>
 #include <cstring>
 #include <string>
+#include <string_view>
 
 #include "common/model/release.hpp"
 
@@ -15,6 +17,26 @@ namespace hb {
 
 [[nodiscard]] inline bool is_same_release(const Release& one, const Release& other) {
     return one.version == other.version;
+}
+
+// A version as the witness tells it: 1.2.3 is 1002003. What follows the three numbers is ignored.
+[[nodiscard]] constexpr std::uint32_t release_number(std::string_view version) {
+    std::uint32_t number = 0;
+    for (int part = 0; part < 3; ++part) {
+        std::uint32_t value = 0;
+        for (; !version.empty() && version.front() >= '0' && version.front() <= '9';
+             version.remove_prefix(1))
+            value = 10 * value + static_cast<std::uint32_t>(version.front() - '0');
+        number = 1000 * number + value;
+        if (version.starts_with('.')) version.remove_prefix(1);
+    }
+    return number;
+}
+
+// Whether a witness that tells this number is older than the node that has heard it. Up to 0.3.0,
+// a witness tells nothing, and a node passes nothing on.
+[[nodiscard]] inline bool is_witness_older(std::uint32_t told, const Release& node) {
+    return !is_older(node, "0.4.0") && told < release_number(node.version);
 }
 
 // Whether another node can send this one new files or keys, and restart it.

@@ -203,11 +203,13 @@ struct WitnessSummary {
     bool hears_both = false;
     bool bars_peer = false;  // it would keep the absent peer from starting alone
     bool peer_ignores_vote = false;
+    std::uint32_t release = 0;  // as in WitnessFrame
     [[nodiscard]] bool counts() const { return word.step() == WitnessWord::Step::kWith && !behind; }
     HB_FIELDS(WitnessSummary, HB_F(host, Name{limits::kEventTextBytes}), HB_F(heard),
               HB_F(word, Spread{}), HB_F(vote), HB_F(doubt), HB_F(round_trip),
               HB_F(longest_round_trip), HB_F(silence, OrUnknown{}), HB_F(behind),
-              HB_F(cannot_write), HB_F(hears_both), HB_F(bars_peer), HB_F(peer_ignores_vote))
+              HB_F(cannot_write), HB_F(hears_both), HB_F(bars_peer), HB_F(peer_ignores_vote),
+              HB_F(release))
 };
 
 // The means by which a replica may replace a primary that is gone (D5).

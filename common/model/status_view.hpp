@@ -50,6 +50,7 @@ struct WitnessView {
     bool hears_both = false;
     bool bars_peer = false;
     bool peer_ignores_vote = false;
+    std::uint32_t release = 0;
 };
 struct StatusView {
     NodeId self{};

@@ -85,11 +85,12 @@ struct WitnessFrame {
     std::uint64_t claimed_round = 0;  // of a node whose peer is lost (Q14); 0: none
     bool vote_ignored = false;        // of the witness: the lost peer holds groups all the same
     bool declared_lost = false;       // of the witness: the peer's claim is waiting for the disk
-    bool hears_peer = false;  // of the witness: unlike `hears_both`, also if it cannot write
+    bool hears_peer = false;    // of the witness: unlike `hears_both`, also if it cannot write
+    std::uint32_t release = 0;  // of the witness: its release_number(); 0: not told
     HB_FIELDS(WitnessFrame, HB_F(deadtime, DeadtimeOrNone{}), HB_F(session), HB_F(sequence),
               HB_F(age), HB_F(word, Spread{}), HB_F(alone), HB_F(vote), HB_F(hears_both),
               HB_F_AS(is_idle, idle), HB_F(waits), HB_F(cannot_write), HB_F(claimed_round),
-              HB_F(vote_ignored), HB_F(declared_lost), HB_F(hears_peer))
+              HB_F(vote_ignored), HB_F(declared_lost), HB_F(hears_peer), HB_F(release))
 };
 
 [[nodiscard]] std::string to_string(WitnessWord word);  // "with 3"

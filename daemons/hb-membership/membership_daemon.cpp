@@ -147,7 +147,8 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) const {
                                         .cannot_write = view.witness->cannot_write,
                                         .hears_both = view.witness->hears_both,
                                         .bars_peer = view.witness->bars_peer,
-                                        .peer_ignores_vote = view.witness->peer_ignores_vote};
+                                        .peer_ignores_vote = view.witness->peer_ignores_vote,
+                                        .release = view.witness->release};
     status.data = summarize_data(view, setup_.settings);
     status.pings = pings_here_.summaries(now);
     status.readiness = readiness_;

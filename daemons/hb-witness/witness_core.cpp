@@ -4,11 +4,14 @@
 
 #include <algorithm>
 
+#include "common/base/version.hpp"
+#include "common/compat/releases.hpp"
 #include "common/model/probe_window.hpp"
 
 namespace hb::witness {
 
 namespace {
+constexpr std::uint32_t kOwnRelease = release_number(kVersion);
 constexpr Duration kKeepAgain = 1s;  // a ballot that the disk did not take
 // Less than ha.cf allows. With nanoseconds, every wake-up would count as a pause and call for the
 // next one at once: one cluster could keep the witness of all others busy.
@@ -182,7 +185,7 @@ void WitnessCore::send(std::size_t node, MonoTime now, Out& out) {
                              .session = self_.session,
                              .sequence = times_.newest() + 1};
     times_.sent(header.sequence, now);
-    WitnessFrame frame{.deadtime = deadtime_};
+    WitnessFrame frame{.deadtime = deadtime_, .release = kOwnRelease};
     nodes_[node].talk.answer(frame, now);
     frame.word = ballot_.round;
     frame.vote = ballot_.vote;

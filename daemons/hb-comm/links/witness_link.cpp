@@ -33,7 +33,7 @@ std::optional<ipc::WitnessSeen> WitnessLink::heard(const FrameHeader& header,
 bool WitnessLink::is_told(const ipc::WitnessSeen& seen, Duration interval) {
     const auto says = [](const WitnessFrame& f) {
         return std::tuple(f.word, f.vote, f.hears_both, f.cannot_write, f.vote_ignored,
-                          f.declared_lost, f.hears_peer);
+                          f.declared_lost, f.hears_peer, f.release);
     };
     if (told_ && says(told_->frame) == says(seen.frame) &&
         seen.received - told_->received < interval)

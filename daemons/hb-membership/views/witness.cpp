@@ -325,7 +325,8 @@ std::optional<WitnessView> Witness::view() const {
         .cannot_write = is_answered && seen_->frame.cannot_write,
         .hears_both = is_answered && (seen_->frame.hears_both || seen_->frame.hears_peer),
         .bars_peer = bars_other(),
-        .peer_ignores_vote = is_answered && seen_->frame.vote_ignored};
+        .peer_ignores_vote = is_answered && seen_->frame.vote_ignored,
+        .release = is_answered ? seen_->frame.release : 0};
 }
 
 MonoTime Witness::next_deadline() const {

@@ -17,6 +17,8 @@
 namespace hb::hactl {
 namespace {
 
+constexpr Duration kWitnessPatience = 3s;
+
 class UpgradeRun {
   public:
     explicit UpgradeRun(const Session& session) : session_(session), own_restart_(session) {}
@@ -29,6 +31,10 @@ class UpgradeRun {
         finish_earlier_call();
         restart();
         if (has_skipped_step_) return;
+        // Daemons that have just started may not have heard the witness yet.
+        session_.await(kWitnessPatience, [](const ClusterStatus& status) {
+            return !status.witness || status.witness->heard;
+        });
         look();
         if (!session_.dry_run) forget_errand(session_, kUpgradeErrand);
         say_what_is_left();
@@ -180,6 +186,18 @@ class UpgradeRun {
         }
     }
 
+    // An older witness works with newer nodes, so the upgrade of the nodes has not failed.
+    void name_old_witness() const {
+        if (plan_.has_old_witness)
+            fmt::print(
+                "The witness {} still runs an older version. Install ha-suite-witness {} there. "
+                "The groups keep running meanwhile.\n",
+                status_.witness->host, self().release.version);
+        else if (status_.witness && !status_.witness->heard)
+            fmt::print("The witness {} does not answer, so its version is not known.\n",
+                       status_.witness->host);
+    }
+
     void say_what_is_left() const {
         std::string left = what_is_missing();
         if (left.empty() && !plan_.to_restart.empty())
@@ -190,6 +208,7 @@ class UpgradeRun {
         if (!is_due_here())
             fmt::print("ha-suite {} runs on {}.\n", self().release.version,
                        left.empty() ? "all nodes, and no restart is due" : self().name);
+        name_old_witness();
         if (left.empty() || (session_.only_this_node && !is_due_here())) return;
         fail(ExitCode::kNotYet, left);
     }

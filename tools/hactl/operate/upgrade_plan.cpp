@@ -46,6 +46,9 @@ UpgradePlan plan_upgrade(const ClusterStatus& status, const std::string& install
             plan.without_package.push_back(node.name);
     }
     plan.why_one_by_one = why_no_common_restart(status);
+    plan.has_old_witness =
+        status.witness && status.witness->heard &&
+        is_witness_older(status.witness->release, status.nodes.at(rank(status.self)).release);
     return plan;
 }
 

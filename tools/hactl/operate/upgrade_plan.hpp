@@ -15,6 +15,7 @@ struct UpgradePlan {
     std::vector<std::string> to_restart;  // also those whose daemons are too old to tell
     // Why each node has to be restarted by a command of its own. Empty: a change can restart all.
     std::string why_one_by_one;
+    bool has_old_witness = false;  // it answers, and is older than this node's daemons
 };
 
 // `installed` is the version of the programs on this node's disk.

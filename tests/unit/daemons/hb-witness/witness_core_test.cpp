@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/base/version.hpp"
+#include "common/compat/releases.hpp"
 #include "daemons/hb-witness/read_pace.hpp"
 
 namespace hb::witness {
@@ -260,6 +262,13 @@ TEST(WitnessCore, DoesNotOfferItselfWhileItCannotBeginARound) {
     EXPECT_TRUE(w.ends[0].heard.hears_peer) << "so hactl lost is refused";
     w.talk(2s, {0}, kWith1);
     EXPECT_FALSE(w.ends[0].heard.hears_peer);
+}
+
+TEST(WitnessCore, TellsItsRelease) {
+    static_assert(release_number("1.2.30~rc4") == 1'002'030);
+    Witnessed w;
+    w.talk(2s, {0, 1}, kWith1);
+    EXPECT_EQ(w.ends[0].heard.release, release_number(kVersion));
 }
 
 TEST(WitnessCore, JudgesNoNodeByAPauseOfItsOwn) {

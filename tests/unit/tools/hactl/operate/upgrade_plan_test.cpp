@@ -32,6 +32,20 @@ TEST(PlanUpgrade, NamesTheNodesWithoutTheNewPackage) {
     EXPECT_THAT(lacking({"0.9.0", false}, {"0.10.0", true}, "0.9.0"), IsEmpty()) << "a downgrade";
 }
 
+TEST(PlanUpgrade, NamesAWitnessOnlyIfItIsKnownToBeOlder) {
+    const auto is_named = [](const char* node, std::uint32_t witness, bool heard = true) {
+        ClusterStatus status = pair_of_releases({node, false}, {node, false});
+        status.witness = WitnessSummary{.host = "far", .heard = heard, .release = witness};
+        return plan_upgrade(status, node).has_old_witness;
+    };
+    EXPECT_TRUE(is_named("0.4.0", 0)) << "it is too old to tell";
+    EXPECT_TRUE(is_named("0.10.0", 9'001));
+    EXPECT_FALSE(is_named("0.10.0+rebuilt", 10'000));
+    EXPECT_FALSE(is_named("0.4.0", 1'000'000));
+    EXPECT_FALSE(is_named("0.4.0", 0, /*heard=*/false));
+    EXPECT_FALSE(is_named("0.3.0", 0)) << "such a node passes no version on";
+}
+
 TEST(PlanUpgrade, TheFirstReleaseIsRestartedNodeByNode) {
     ClusterStatus status = pair_of_releases({"0.3.0", false}, {kUntoldVersion, std::nullopt});
     EXPECT_THAT(plan_upgrade(status, "0.3.0").to_restart, ElementsAre("peer"));

@@ -16,6 +16,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <tuple>
 
 #include "common/base/assert.hpp"
 #include "common/runtime/exec_child.hpp"
@@ -176,6 +177,8 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(EventLoop& loop, const
         if (!made) return std::unexpected(made.error());
         output = std::move(*made);
         ::fcntl(output.read.get(), F_SETFL, O_NONBLOCK);  // ours; the child's end stays ordinary
+        if (spec.owns_output && spec.identity)
+            std::ignore = ::fchown(output.write.get(), spec.identity->uid, spec.identity->gid);
     }
     UniqueFd input;
     if (!spec.input.empty()) {

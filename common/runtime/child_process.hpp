@@ -66,6 +66,7 @@ struct ChildSpec {
     std::vector<PassedFd> fds;   // besides 0, 1 and 2
     bool capture_output = true;  // false: `inherit_output`, else /dev/null
     bool inherit_output = false;
+    bool owns_output = false;  // the pipe belongs to `identity`, so that it can open /dev/stderr
     int death_signal = 0;  // sent to it when we die; 0: none
     Duration timeout{};    // zero: none
     Duration grace = 5s;

@@ -20,6 +20,7 @@
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-master/client_output.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
 #include "daemons/hb-master/serial_device.hpp"
 #include "daemons/skeleton/arguments.hpp"
@@ -280,13 +281,15 @@ void MasterDaemon::act(const StartClient& action) {
     if (client.has_memory && suite_.prepared.client_memory)
         start.fds.push_back({.fd = suite_.prepared.client_memory.get(), .as = kMemoryFd});
     if (channel) start.fds.push_back({.fd = channel.get(), .as = skeleton::kMasterFd});
-    auto started = runtime::ChildProcess::start(
-        suite_.loop, start,
-        {.on_exit = [this, index = action.client](const runtime::ExitStatus& status) noexcept {
+    runtime::ChildProcess::Callbacks callbacks{
+        .on_exit = [this, index = action.client](const runtime::ExitStatus& status) noexcept {
             checkers_.erase(index);
             troubles_.client_ended(index);
             supervisor_.handle(ClientExited{index, exit_of(status)});
-        }});
+        }};
+    if (start.capture_output)
+        callbacks.on_line = ClientOutput(client.name, suite_.prepared.options.log);
+    auto started = runtime::ChildProcess::start(suite_.loop, start, std::move(callbacks));
     if (started) {
         clients_[action.client] = std::move(*started);
         return;

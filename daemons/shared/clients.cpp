@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <cstdlib>
+#include <limits>
 #include <optional>
 #include <set>
 #include <utility>
@@ -96,10 +97,15 @@ class ClientList {
 
     void add_respawn(const config::RespawnLine& line) {
         if (line.is_ipfail || line.is_heartbeat_client) return;
-        if (std::optional<runtime::Identity> user = runtime::login_of(line.user))
+        std::optional<runtime::Identity> user = runtime::login_of(line.user);
+        if (!user) return;
+        RespawnClient& client =
             add(line.user, line.command,
-                {.argv = {"/bin/sh", "-c", "exec " + line.command}, .identity = std::move(user)})
-                .name = config::first_program(line.command);
+                {.argv = {"/bin/sh", "-c", "exec " + line.command}, .identity = std::move(user)});
+        client.name = config::first_program(line.command);
+        // It runs for months, so hb-master limits the rate of its lines, and not their number.
+        client.start.capture_output = client.start.owns_output = true;
+        client.start.most_lines = std::numeric_limits<std::size_t>::max();
     }
 
     void add_notifier(std::size_t number) {

@@ -269,6 +269,19 @@ TEST_F(Reload, starts_and_ends_programs_of_changed_lines_only) {
     EXPECT_EQ(sleepers().at("1002"), stays_there);
 }
 
+TEST_F(Reload, logs_the_output_of_a_new_program_under_its_name) {
+    ClusterConfig config;
+    run_cluster(config);
+    cluster().write_script("/etc/ha.d/talker",
+                           "#!/bin/sh -e\necho by name >/dev/stderr\nseq 5000\nexit 100\n");
+    config.more = {"respawn hacluster /etc/ha.d/talker"};
+    reload(1, config);
+    const LogLine line = cluster().wait_log(1, "info: by name");
+    EXPECT_TRUE((line.source + line.text).contains("talker")) << line.source << line.text;
+    cluster().wait_log(1, "return code 100");
+    unsaid({"info: 5000"});
+}
+
 TEST_F(Reload, of_the_preferred_node_lets_the_group_go_there) {
     ClusterConfig config;
     run_cluster(config);

@@ -182,8 +182,11 @@ TEST_F(AdminOrders, lost_rolls_back_a_change_that_waits_for_the_host) {
 
 TEST_F(AdminOrders, every_help_fits_80_columns) {
     prepare_cluster();
-    const std::string list = hactl(1, {"--help"});
-    std::string all = list;
+    const std::string list = hactl(1, {"help"});
+    std::string all = hactl(1, {"--help"});
+    EXPECT_FALSE(all.contains("\n  failback")) << "older forms are left to 'hactl help'";
+    EXPECT_THAT(list, HasSubstr("\n  failback"));
+    all += list;
     for (std::string_view line : split(list, '\n'))
         if (line.size() > 2 && line.starts_with("  ") && line[2] >= 'a') {
             line.remove_prefix(2);

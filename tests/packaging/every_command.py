@@ -38,7 +38,7 @@ CALLS = [
 
 
 def commands_below(node, words):
-    text = re.sub(r'^Positionals:\n(.+\n)*', '', node.run('hactl', *words, '--help'), flags=re.M)
+    text = re.sub(r'^Positionals:\n(.+\n)*', '', node.run('hactl', 'help', *words), flags=re.M)
     names = re.findall(r'^  ([a-z]+)', text, re.M)
     return [command for name in names for command in commands_below(node, [*words, name])] or [words]
 
@@ -48,7 +48,7 @@ def play(node):
     check(len(commands) > 30, f'the help names only {commands}')
     text = node.run('hactl', '--help')
     check(commands[0] == ['status'] and max(map(len, text.splitlines())) <= 80, text)
-    check(node.run('hactl', 'help') == text, "'hactl help' does not list the commands")
+    check('\n  status' in text and '\n  failback' not in text, "'hactl --help' lists an older form")
     wrong = [f'nothing runs {words}' for words in commands
              if not any(line.split()[:len(words)] == words for _, line in CALLS)]
     node.write('/root/keepalived.conf', KEEPALIVED)

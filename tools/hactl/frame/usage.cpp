@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <map>
 #include <string_view>
+#include <utility>
 
 #include "common/base/text.hpp"
 #include "common/config/suggest.hpp"
@@ -55,6 +56,10 @@ constexpr CommandsOfTask kTasks[] = {
     {"Looking things up", "help explain"},
 };
 
+// Commands of other tools. By its spelling, the nearest to "list" would be "lost".
+constexpr std::pair<std::string_view, std::string_view> kHabits[] = {
+    {"list", "status"}, {"ls", "status"}, {"show", "status"}, {"version", "--version"}};
+
 std::string help_entry(const std::string& name, const std::string& description) {
     constexpr std::string_view kIndent = "                 ";
     if (description.empty()) return "  " + name + "\n";
@@ -81,7 +86,7 @@ class NarrowFormatter final : public CLI::Formatter {
 };
 
 // The help of hactl itself: its commands by task, beginning with those of everyday work.
-std::string list_of_commands(const CLI::App& app) {
+std::string list_of_commands(const CLI::App& app, bool with_older_forms = false) {
     std::string text = wrapped(app.get_description(), "") +
                        fmt::format("Usage: {} COMMAND [OPTIONS]\n", app.get_name());
     std::vector<const CLI::App*> left = app.get_subcommands([](const CLI::App*) { return true; });
@@ -93,12 +98,15 @@ std::string list_of_commands(const CLI::App& app) {
                 std::erase(left, command);
             }
     }
-    text += "\nSingle steps and older forms:\n";
-    for (const CLI::App* command : left)
-        text += help_entry(command->get_name(), command->get_description());
+    if (with_older_forms) {
+        text += "\nSingle steps and older forms:\n";
+        for (const CLI::App* command : left)
+            text += help_entry(command->get_name(), command->get_description());
+    }
     text += "\nOptions:\n";
     for (const CLI::Option* option : app.get_options())
         text += help_entry(option->get_name(), option->get_description());
+    if (!with_older_forms) text += "\n'hactl help' also lists single steps and older forms.\n";
     return text;
 }
 
@@ -113,7 +121,7 @@ std::unexpected<ExitCode> print_help(const CLI::App& app, const std::vector<std:
         found = subcommand(*found, word);
         if (found == nullptr) return wrong_usage("hactl help: there is no such command\n");
     }
-    fmt::print("{}", found == &app ? list_of_commands(app)
+    fmt::print("{}", found == &app ? list_of_commands(app, /*with_older_forms=*/true)
                                    : found->help(whole_name(*found->get_parent())));
     return std::unexpected(ExitCode::kDone);
 }
@@ -218,6 +226,10 @@ std::string unexpected_word(const CLI::App& app) {
         return fmt::format(
             "{}: the option '{}' must come after the command that it belongs to, as in: {} {}",
             app.get_name(), option, whole_name(*owner), option);
+    for (const auto& [habit, ours] : kHabits)
+        if (word == habit && !known.empty())
+            return fmt::format("{}: there is no command '{}'; did you mean '{} {}'?", name, word,
+                               app.get_name(), ours);
     if (!word.starts_with('-') && !known.empty())
         return fmt::format("{}: there is no command '{}'{}", name, word,
                            config::did_you_mean(word, names));

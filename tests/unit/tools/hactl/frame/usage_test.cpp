@@ -62,6 +62,9 @@ TEST(Usage, a_word_without_a_place) {
     EXPECT_EQ(said_of("go --whither x --timeuot 1"),
               "tool go: '--timeuot' is not expected here; did you mean '--timeout'?");
     EXPECT_EQ(said_of("sty"), "tool: there is no command 'sty'; did you mean 'stay'?");
+    EXPECT_EQ(said_of("list"), "tool: there is no command 'list'; did you mean 'tool status'?");
+    EXPECT_TRUE(said_of("more list").ends_with("'tool status'?"));
+    EXPECT_TRUE(said_of("version").ends_with("'tool --version'?"));
 }
 
 }  // namespace

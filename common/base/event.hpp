@@ -1,6 +1,6 @@
 // What a core has to say to people: a fact, logged once by the shell that owns the core.
 //
-// The id is stable (HB_EVENT= in the journal, `hactl events`, docs/reference/log-messages.md); the
+// The id is stable (HB_EVENT= in the journal, `hactl events`, the journal's catalogue); the
 // text is Heartbeat's wording where Heartbeat has a line for it. Fields are for machines: HB_NODE,
 // HB_LINK, HB_GROUP, HB_TRANSITION (of the group), HB_REASON, HB_VIEW, HB_ADDRESS, HB_MAC, HB_FILE.
 #pragma once
@@ -22,7 +22,7 @@ HB_VALUES(Severity, kError, kNote)
 [[nodiscard]] const char* to_string(Severity severity);
 
 struct Event {
-    std::string id;  // "node-dead": lower case words, documented in docs/reference/log-messages.md
+    std::string id;  // "node-dead": lower case words, with a row in the journal's catalogue
     Level level = Level::kInfo;
     std::string text;
     std::vector<std::pair<std::string, std::string>> fields;  // {"HB_NODE", "node1"}

@@ -262,9 +262,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .syntax = "majority|off",
      .form = value<&Settings::quorum>(),
      .fallback = "majority, if the cluster has three or more nodes",
-     .on_reload =
-         needs_restart("quorum is safe only if all nodes follow the same rule. Stop ha-suite on "
-                       "all nodes, change ha.cf, and then start ha-suite again"),
+     .on_reload = needs_restart("quorum is safe only if all nodes follow the same rule"),
      .help = "With `majority`, a node must be connected to more than half of the configured nodes, "
              "counting itself. A node that loses this majority stops its groups, and does not take "
              "over from unreachable nodes. With `off`, a node can take over without a majority. "

@@ -38,7 +38,7 @@ class Logger {
 
     void log(const Event& event) noexcept;
     void log(const Event& event, const runtime::WallTime& said) noexcept;
-    // id: lower case words, in docs/reference/log-messages.md.
+    // id: lower case words, in tools/hb-manual/journal-catalog.md.
     void log(Level level, std::string id, std::string text,
              std::vector<std::pair<std::string, std::string>> fields = {}) noexcept;
 

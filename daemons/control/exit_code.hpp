@@ -1,4 +1,4 @@
-// What the exit code of hactl says (docs/man/hactl.8), and why a question to the suite failed.
+// What the exit code of hactl says (docs/man/hactl.8.in), and why a question to the suite failed.
 #pragma once
 
 namespace hb::control {

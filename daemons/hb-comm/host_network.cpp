@@ -210,7 +210,7 @@ void HostNetwork::interface_changed(const std::string& name) {
 }
 
 // `why` becomes a label of the metric bad_frames_total. Queries select by it, so the texts that
-// callers pass must not be reworded. docs/reference/log-messages.md explains each of them.
+// callers pass must not be reworded. tools/hb-manual/journal-catalog.md explains each of them.
 void HostNetwork::bad_frame(LinkId link, const std::optional<IpAddress>& from,
                             const std::string& why) {
     if (!logs_bad_frames_) return;

@@ -12,10 +12,12 @@
 #include <tuple>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/base/version.hpp"
 #include "common/base/words.hpp"
 #include "common/status/data_problems.hpp"
 #include "common/status/downtime.hpp"
+#include "common/status/metric_table.hpp"
 #include "common/status/verdict.hpp"
 
 namespace hb::web {
@@ -66,20 +68,21 @@ const char* cause_label(CauseKind kind) {
 
 class Exposition {
   public:
-    using Labels = std::initializer_list<std::pair<const char*, std::string_view>>;
+    using Labels = std::initializer_list<std::string_view>;  // values, in the order of the row
 
     // Begins a metric; its values follow.
-    void metric(const char* name, const char* type, const char* help) {
-        name_ = name;
-        text_ +=
-            fmt::format("# HELP ha_suite_{0} {2}\n# TYPE ha_suite_{0} {1}\n", name, type, help);
+    void metric(MetricName name) {
+        row_ = name.row;
+        text_ += fmt::format("# HELP ha_suite_{0} {2}\n# TYPE ha_suite_{0} {1}\n", row_->name,
+                             row_->type(), row_->help);
     }
     // A status has thousands of them.
     void value(double value, Labels labels = {}) {
-        text_.append("ha_suite_").append(name_);
+        text_.append("ha_suite_").append(row_->name);
         char before = '{';
-        for (const auto& [key, of] : labels) {
-            text_.append(1, before).append(key).append("=\"");
+        std::string_view keys = row_->labels;
+        for (const std::string_view of : labels) {
+            text_.append(1, before).append(take_until(keys, ' ')).append("=\"");
             escape(of);
             text_ += '"';
             before = ',';
@@ -100,40 +103,31 @@ class Exposition {
         }
     }
 
-    const char* name_ = "";
+    const MetricRow* row_ = nullptr;
     std::string text_;
 };
 
 void write_nodes(const ClusterStatus& status, Exposition& out) {
-    const auto each = [&](const char* name, const char* help, auto of) {
-        out.metric(name, "gauge", help);
+    const auto each = [&](MetricName name, auto of) {
+        out.metric(name);
         for (const NodeSummary& node : status.nodes)
-            out.value(of(node) ? 1 : 0, {{"node", node.name}});
+            out.value(of(node) ? 1 : 0, {node.name});
     };
-    each("node_active", "Whether the node is a member of the cluster.",
-         [](const NodeSummary& n) { return n.status == NodeStatus::kActive; });
-    each("node_standby", "Whether the node is on standby and accepts no groups.",
-         [](const NodeSummary& n) { return n.standby; });
-    each("node_files_differ",
-         "Whether the node's configuration differs from the local configuration.",
-         [](const NodeSummary& n) { return n.config_differs.any(); });
-    each("node_fence_trouble", "Whether one of the node's fence devices is not responding.",
-         [](const NodeSummary& n) { return !n.fence_trouble.empty(); });
-    out.metric("node_info", "gauge", "The version of ha-suite that runs on the node.");
+    each("node_active", [](const NodeSummary& n) { return n.status == NodeStatus::kActive; });
+    each("node_standby", [](const NodeSummary& n) { return n.standby; });
+    each("node_files_differ", [](const NodeSummary& n) { return n.config_differs.any(); });
+    each("node_fence_trouble", [](const NodeSummary& n) { return !n.fence_trouble.empty(); });
+    out.metric("node_info");
     for (const NodeSummary& node : status.nodes)
-        if (!node.release.version.empty())
-            out.value(1, {{"node", node.name}, {"version", node.release.version}});
-    out.metric("node_restart_due", "gauge",
-               "Whether ha-suite needs a restart on the node, because the programs on disk differ "
-               "from the running programs.");
+        if (!node.release.version.empty()) out.value(1, {node.name, node.release.version});
+    out.metric("node_restart_due");
     for (const NodeSummary& node : status.nodes)
-        if (node.release.restart_due)
-            out.value(*node.release.restart_due ? 1 : 0, {{"node", node.name}});
+        if (node.release.restart_due) out.value(*node.release.restart_due ? 1 : 0, {node.name});
 }
 
 void write_links(const ClusterStatus& status, Exposition& out) {
-    const auto each = [&](const char* name, const char* help, auto write) {
-        out.metric(name, "gauge", help);
+    const auto each = [&](MetricName name, auto write) {
+        out.metric(name);
         for (const NodeSummary& node : status.nodes) {
             // Two media on one interface would give one series twice.
             std::map<std::string_view, unsigned> seen;
@@ -141,67 +135,54 @@ void write_links(const ClusterStatus& status, Exposition& out) {
                 const unsigned number = ++seen[link.name];
                 const std::string label =
                     number == 1 ? link.name : fmt::format("{}#{}", link.name, number);
-                write(link, Exposition::Labels{{"node", node.name}, {"link", label}});
+                write(link, Exposition::Labels{node.name, label});
             }
         }
     };
-    each("link_up", "Whether the node's heartbeats arrive over the link.",
-         [&](const LinkStatus& l, Exposition::Labels labels) {
-             out.value(l.state.up ? 1 : 0, labels);
-         });
-    each("link_lost_ratio", "Fraction of the node's recent packets that were lost on the link.",
-         [&](const LinkStatus& l, Exposition::Labels labels) {
-             if (l.quality.judged > 0)
-                 out.value(static_cast<double>(l.quality.lost) / l.quality.judged, labels);
-         });
-    each("link_round_trip_seconds", "Round-trip time to the node.",
-         [&](const LinkStatus& l, Exposition::Labels labels) {
-             if (l.quality.round_trip)
-                 out.value(std::chrono::duration<double>(*l.quality.round_trip).count(), labels);
-         });
+    each("link_up", [&](const LinkStatus& l, Exposition::Labels labels) {
+        out.value(l.state.up ? 1 : 0, labels);
+    });
+    each("link_lost_ratio", [&](const LinkStatus& l, Exposition::Labels labels) {
+        if (l.quality.judged > 0)
+            out.value(static_cast<double>(l.quality.lost) / l.quality.judged, labels);
+    });
+    each("link_round_trip_seconds", [&](const LinkStatus& l, Exposition::Labels labels) {
+        if (l.quality.round_trip)
+            out.value(std::chrono::duration<double>(*l.quality.round_trip).count(), labels);
+    });
 }
 
 void write_groups(const ClusterStatus& status, Exposition& out) {
-    out.metric("group_running", "gauge", "Whether the group runs on the node.");
+    out.metric("group_running");
     for (const GroupSummary& g : status.groups)
         for (std::size_t r = 0; r < status.nodes.size(); ++r)
             out.value(g.state == GroupState::kRunning && g.owner == node_id(r) ? 1 : 0,
-                      {{"group", g.shown()}, {"node", status.nodes[r].name}});
-    const auto each = [&](const char* name, const char* help, auto of) {
-        out.metric(name, "gauge", help);
+                      {g.shown(), status.nodes[r].name});
+    const auto each = [&](MetricName name, auto of) {
+        out.metric(name);
         for (const GroupSummary& g : status.groups)
-            out.value(of(g) ? 1 : 0, {{"group", g.shown()}});
+            out.value(of(g) ? 1 : 0, {g.shown()});
     };
-    out.metric("group_state", "gauge",
-               "Always 1. The state label shows the state of the group on the node.");
+    out.metric("group_state");
     for (const GroupSummary& g : status.groups)
         for (const auto& [node, state] : g.by_node)
-            out.value(1, {{"group", g.shown()},
-                          {"node", status.nodes.at(rank(node)).name},
-                          {"state", to_string(state)}});
-    out.metric(
-        "group_blocked", "gauge",
-        "1 if a safety rule prevents the group from starting. The rule label shows which rule.");
+            out.value(1, {g.shown(), status.nodes.at(rank(node)).name, to_string(state)});
+    out.metric("group_blocked");
     for (const GroupSummary& g : status.groups)
-        if (!g.blocked_by.empty()) out.value(1, {{"group", g.shown()}, {"rule", g.blocked_by}});
-    each("group_reachable", "Whether the group runs on a node that clients can reach.",
+        if (!g.blocked_by.empty()) out.value(1, {g.shown(), g.blocked_by});
+    each("group_reachable",
          [](const GroupSummary& g) { return g.state == GroupState::kRunning && !g.unreachable; });
-    each("group_failed", "Whether the group has failed, in which case no node will start it.",
-         [](const GroupSummary& g) { return g.state == GroupState::kFailed; });
-    each("group_maintenance", "Whether the group is in maintenance.",
-         [](const GroupSummary& g) { return g.maintenance; });
-    each("group_stopped", "Whether an admin has stopped the group.",
-         [](const GroupSummary& g) { return g.is_stopped; });
-    out.metric("group_excluded", "gauge",
-               "Whether the node refuses to run the group, because the group failed to start or "
-               "failed a health check on that node.");
+    each("group_failed", [](const GroupSummary& g) { return g.state == GroupState::kFailed; });
+    each("group_maintenance", [](const GroupSummary& g) { return g.maintenance; });
+    each("group_stopped", [](const GroupSummary& g) { return g.is_stopped; });
+    out.metric("group_excluded");
     for (const GroupSummary& g : status.groups)
         for (std::size_t r = 0; r < status.nodes.size(); ++r)
             out.value(g.on(node_id(r)).has(ConditionKind::kStartFailed) ||
                               g.on(node_id(r)).has(ConditionKind::kIll)
                           ? 1
                           : 0,
-                      {{"group", g.shown()}, {"node", status.nodes[r].name}});
+                      {g.shown(), status.nodes[r].name});
 }
 
 // The label `nodes` lets the alert rules tell clusters apart whose targets have no label of their
@@ -211,29 +192,25 @@ void write_verdict(const ClusterStatus& status, const Verdict& verdict, Expositi
     for (const NodeSummary& node : status.nodes)
         names.insert(node.name);
     const std::string nodes = fmt::to_string(fmt::join(names, "+"));
-    out.metric("cluster_info", "gauge",
-               "Always 1. The nodes label names the cluster by its nodes.");
-    out.value(1, {{"nodes", nodes}});
-    out.metric("group_served", "gauge", "Whether the group's service is available to clients.");
+    out.metric("cluster_info");
+    out.value(1, {nodes});
+    out.metric("group_served");
     std::map<std::string_view, std::string_view> shown;
     for (const GroupSummary& g : status.groups) {
-        out.value(verdict.of(g).is_served() ? 1 : 0, {{"group", g.shown()}});
+        out.value(verdict.of(g).is_served() ? 1 : 0, {g.shown()});
         shown[g.name] = g.shown();
     }
-    out.metric("group_takeover", "gauge",
-               "Whether the node could take the group over: 1 is yes, 0.5 is maybe, and 0 is no.");
+    out.metric("group_takeover");
     for (const GroupSummary& g : status.groups)
         for (const auto& [node, spare] : verdict.of(g).spares)
             out.value(spare.answer == Takeover::kYes  ? 1
                       : spare.answer == Takeover::kNo ? 0
                                                       : 0.5,
-                      {{"group", g.shown()}, {"node", status.nodes.at(rank(node)).name}});
-    out.metric("group_failover", "gauge",
-               "1 if the group would fail over automatically. The mode label says why not.");
+                      {g.shown(), status.nodes.at(rank(node)).name});
+    out.metric("group_failover");
     for (const GroupSummary& g : status.groups) {
         const Failover mode = verdict.of(g).failover;
-        out.value(mode == Failover::kAutomatic ? 1 : 0,
-                  {{"group", g.shown()}, {"mode", to_string(mode)}});
+        out.value(mode == Failover::kAutomatic ? 1 : 0, {g.shown(), to_string(mode)});
     }
     std::map<std::string_view, int> by_id;
     std::map<std::tuple<std::string_view, Harm, std::string_view>, int> by_severity;
@@ -241,20 +218,18 @@ void write_verdict(const ClusterStatus& status, const Verdict& verdict, Expositi
         ++by_id[problem.id];
         ++by_severity[{problem.id, problem.harm, shown[problem.about]}];
     }
-    out.metric("problems", "gauge", "The problems that 'hactl status' reports, by problem id.");
+    out.metric("problems");
     for (const auto& [id, count] : by_id)
-        out.value(count, {{"id", id}});
-    out.metric("problems_by_severity", "gauge",
-               "The same problems, with their severity and group.");
+        out.value(count, {id});
+    out.metric("problems_by_severity");
     for (const auto& [key, count] : by_severity) {
         const auto& [id, harm, group] = key;
-        out.value(count,
-                  {{"id", id}, {"severity", to_string(harm)}, {"group", group}, {"nodes", nodes}});
+        out.value(count, {id, to_string(harm), group, nodes});
     }
 }
 
 void write_checks(const ClusterStatus& status, Exposition& out) {
-    out.metric("health_check_passes", "gauge", "Whether the health check passes on the node.");
+    out.metric("health_check_passes");
     for (const NodeSummary& node : status.nodes) {
         std::map<std::string_view, bool> passes;  // earlier releases give two lines one name
         for (const CheckState& check : node.checks)
@@ -263,24 +238,23 @@ void write_checks(const ClusterStatus& status, Exposition& out) {
                 all = all && !check.fails;
             }
         for (const auto& [check, all] : passes)
-            out.value(all ? 1 : 0, {{"node", node.name}, {"check", check}});
+            out.value(all ? 1 : 0, {node.name, check});
     }
 }
 
 void write_evidence(const ClusterStatus& status, Exposition& out) {
     if (status.quorum) {
-        out.metric("quorum_held", "gauge",
-                   "Whether this node is in contact with a majority of the nodes.");
+        out.metric("quorum_held");
         out.value(status.quorum->held() ? 1 : 0);
     }
     if (status.witness) {
-        out.metric("witness_heard", "gauge", "Whether the witness answers.");
+        out.metric("witness_heard");
         out.value(status.witness->heard ? 1 : 0);
     }
     if (status.pings.empty()) return;
-    out.metric("ping_node_up", "gauge", "Whether the ping node replies to pings from this node.");
+    out.metric("ping_node_up");
     for (const PingSummary& ping : status.pings)
-        out.value(ping.status == PingState::kPing ? 1 : 0, {{"ping_node", ping.name}});
+        out.value(ping.status == PingState::kPing ? 1 : 0, {ping.name});
 }
 
 void write_counters(const ClusterStatus& status, const Incidents& incidents, Exposition& out) {
@@ -299,89 +273,69 @@ void write_counters(const ClusterStatus& status, const Incidents& incidents, Exp
     auto restarts_of = incidents.started_again();
     for (const char* program : {"hb-comm", "hb-resource", "hb-membership"})
         restarts_of.try_emplace(program);
-    out.metric("group_starts_total", "counter",
-               "Number of times that the group was started on this node.");
+    out.metric("group_starts_total");
     for (const auto& [group, starts] : starts_of)
-        out.value(static_cast<double>(starts.count), {{"group", shown(group)}});
-    out.metric("group_outage_seconds_total", "counter",
-               "Total downtime of the group. Each outage is counted by the node that started the "
-               "group again.");
+        out.value(static_cast<double>(starts.count), {shown(group)});
+    out.metric("group_outage_seconds_total");
     for (const auto& [group, starts] : starts_of)
-        out.value(starts.seconds_without, {{"group", shown(group)}});
-    out.metric("group_moves_total", "counter",
-               "Number of times that the group moved to another node, by cause.");
+        out.value(starts.seconds_without, {shown(group)});
+    out.metric("group_moves_total");
     for (const auto& [move, count] : incidents.moves())
-        out.value(static_cast<double>(count), {{"group", shown(move.first)},
-                                               {"cause", cause_label(move.second)},
-                                               {"kind", to_string(move.second)}});
-    const auto each = [&](const char* name, const char* help, const char* label,
-                          const Incidents::Counts& counts) {
-        out.metric(name, "counter", help);
+        out.value(static_cast<double>(count),
+                  {shown(move.first), cause_label(move.second), to_string(move.second)});
+    const auto each = [&](MetricName name, const Incidents::Counts& counts) {
+        out.metric(name);
         for (const auto& [of, count] : counts)
-            out.value(static_cast<double>(count), {{label, of}});
+            out.value(static_cast<double>(count), {of});
     };
-    each("late_heartbeats_total",
-         "Number of heartbeats from the node that arrived later than warntime.", "node", late_of);
-    each("bad_frames_total", "Number of packets that this node rejected, by reason.", "reason",
-         incidents.bad_frames());
-    each("program_restarts_total",
-         "Number of times that the program exited and was restarted by ha-suite.", "program",
-         restarts_of);
+    each("late_heartbeats_total", late_of);
+    each("bad_frames_total", incidents.bad_frames());
+    each("program_restarts_total", restarts_of);
 }
 
 void write_data(const ClusterStatus& status, Exposition& out) {
-    out.metric("data_copies_in_sync", "gauge",
-               "Number of copies of the replicated data that are in sync.");
+    out.metric("data_copies_in_sync");
     for (const DataSummary& data : status.data)
         out.value(static_cast<double>(data.record.set.size()),
-                  {{"group", shown_name(status, data)}, {"data", data.name}});
-    out.metric("data_writes_wait", "gauge",
-               "1 if writes to the replicated data are blocked, or if the data has no primary.");
+                  {shown_name(status, data), data.name});
+    out.metric("data_writes_wait");
     for (const DataSummary& data : status.data) {
         const CopySummary* const primary = data.primary();
         out.value(primary == nullptr || primary->report->is_blocked ? 1 : 0,
-                  {{"group", shown_name(status, data)}, {"data", data.name}});
+                  {shown_name(status, data), data.name});
     }
-    const auto each_copy = [&](const char* name, const char* help, auto of) {
-        out.metric(name, "gauge", help);
+    const auto each_copy = [&](MetricName name, auto of) {
+        out.metric(name);
         for (const DataSummary& data : status.data)
             for (const CopySummary& copy : data.copies)
                 if (const std::optional<double> value = of(data, copy))
-                    out.value(*value, {{"group", shown_name(status, data)},
-                                       {"data", data.name},
-                                       {"node", status.nodes.at(rank(copy.node)).name}});
+                    out.value(*value, {shown_name(status, data), data.name,
+                                       status.nodes.at(rank(copy.node)).name});
     };
-    each_copy("data_in_sync", "1 if the node's copy of the data is in sync.",
-              [](const DataSummary& data, const CopySummary& copy) {
-                  return data.is_in_sync(copy) ? 1.0 : 0.0;
-              });
-    each_copy("data_lag_bytes",
-              "Replication lag: bytes not yet confirmed by the replica, rounded down.",
-              [](const DataSummary& data, const CopySummary& copy) {
-                  return data.lag_of(copy).transform(
-                      [](std::uint64_t bytes) { return static_cast<double>(bytes); });
-              });
-    each_copy("data_replay_lag_bytes",
-              "Bytes that the replica has stored and not yet replayed, rounded down.",
-              [](const DataSummary&, const CopySummary& copy) {
-                  return copy.report && copy.report->role == DataRole::kReplica
-                             ? std::optional(static_cast<double>(copy.report->server.unapplied))
-                             : std::nullopt;
-              });
-    each_copy("data_rebuild_ratio", "Progress of rebuilding the node's copy of the data.",
-              [](const DataSummary&, const CopySummary& copy) {
-                  const auto percent = copy.report ? copy.report->progress : std::nullopt;
-                  return percent.transform([](std::uint32_t done) { return done / 100.0; });
-              });
+    each_copy("data_in_sync", [](const DataSummary& data, const CopySummary& copy) {
+        return data.is_in_sync(copy) ? 1.0 : 0.0;
+    });
+    each_copy("data_lag_bytes", [](const DataSummary& data, const CopySummary& copy) {
+        return data.lag_of(copy).transform(
+            [](std::uint64_t bytes) { return static_cast<double>(bytes); });
+    });
+    each_copy("data_replay_lag_bytes", [](const DataSummary&, const CopySummary& copy) {
+        return copy.report && copy.report->role == DataRole::kReplica
+                   ? std::optional(static_cast<double>(copy.report->server.unapplied))
+                   : std::nullopt;
+    });
+    each_copy("data_rebuild_ratio", [](const DataSummary&, const CopySummary& copy) {
+        const auto percent = copy.report ? copy.report->progress : std::nullopt;
+        return percent.transform([](std::uint32_t done) { return done / 100.0; });
+    });
 }
 
 }  // namespace
 
 std::string metrics(const ClusterStatus& status, const Incidents& incidents) {
     Exposition out;
-    out.metric("info", "gauge",
-               "The version of ha-suite, and the name of the node that reports these metrics.");
-    out.value(1, {{"version", kVersion}, {"node", status.nodes.at(rank(status.self)).name}});
+    out.metric("info");
+    out.value(1, {kVersion, status.nodes.at(rank(status.self)).name});
     write_nodes(status, out);
     write_links(status, out);
     write_groups(status, out);
@@ -399,10 +353,9 @@ std::string outage_metrics(const ClusterStatus& status, std::int64_t now_ms) {
     const DowntimeSummary summary = summarize_downtimes(
         downtimes_of(recorded_incidents(*status.outages, status.groups, week)), week);
     Exposition out;
-    out.metric("recent_outages", "gauge", "Number of outages in the last seven days.");
+    out.metric("recent_outages");
     out.value(static_cast<double>(summary.outages.size()));
-    out.metric("recent_downtime_seconds", "gauge",
-               "Time without service in the last seven days, including planned moves.");
+    out.metric("recent_downtime_seconds");
     out.value(static_cast<double>(summary.total_ms) / 1000);
     return out.take();
 }

@@ -1,4 +1,4 @@
-// The status as Prometheus reads it (docs/guide/monitoring.md has the names). Pure.
+// The status as Prometheus reads it (common/status/metric_table.hpp has the names). Pure.
 #pragma once
 
 #include <string>

@@ -5,6 +5,4 @@ test('config', config_golden, args: [meson.current_source_dir() / 'config'], sui
 import_golden = executable('import_golden', 'import_main.cpp', dependencies: tool_dep, build_by_default: false)
 test('import', import_golden, args: [meson.current_source_dir() / 'keepalived'], suite: 'golden',
      timeout: 120)  # it imports each case again for each word
-test('problems-page', find_program('sh'), suite: 'golden',
-     args: ['-c', '"$0" --problems | diff -u "$1" -', hb_manual.full_path(), files('../../docs/reference/problems.md')],
-     depends: hb_manual)
+test('generated-pages', hb_manual, args: ['--check', meson.project_source_root() / 'docs'], suite: 'golden')

@@ -108,9 +108,9 @@ std::string text_of(const Article& article, const char* file, unsigned node) {
     return in_words(article.lab, node == 2 ? in_words(article.lab2, text) : text);
 }
 
-// What docs/reference/heartbeat-log-lines.md calls the same under that heading.
+// What tests/golden/heartbeat-logs/verdicts.md calls the same under that heading.
 std::vector<std::string> same_lines(const std::string& heading) {
-    std::istringstream page(read_source("docs/reference/heartbeat-log-lines.md"));
+    std::istringstream page(read_source("tests/golden/heartbeat-logs/verdicts.md"));
     std::vector<std::string> same;
     bool there = false;
     for (std::string line; std::getline(page, line);) {
@@ -120,7 +120,7 @@ std::vector<std::string> same_lines(const std::string& heading) {
             same.push_back(line.substr(3, end - 3));
     }
     if (same.empty())
-        throw LabError("docs/reference/heartbeat-log-lines.md: nothing under " + heading);
+        throw LabError("tests/golden/heartbeat-logs/verdicts.md: nothing under " + heading);
     return same;
 }
 
@@ -199,7 +199,7 @@ INSTANTIATE_TEST_SUITE_P(Each, Articles, ::testing::ValuesIn(articles()), [](con
     return name;
 });
 
-// What docs/reference/heartbeat-log-lines.md says of these logs, with the real daemons: each line
+// What tests/golden/heartbeat-logs/verdicts.md says of these logs, with the real daemons: each line
 // that it calls the same comes, on that node, at that moment.
 class ArticleLogs : public ArticleTest {
   protected:

@@ -38,7 +38,7 @@ def check_text(name, text, complain):
         complain(name, 'no #pragma once')
 
 
-# Every event has its row in docs/reference/log-messages.md, of which the journal's catalogue is made.
+# Every event has its row in tools/hb-manual/journal-catalog.md, of which the catalogue is made.
 EVENTS = [
     re.compile(r'Level::k[A-Z]\w+,\s*"([a-z][a-z0-9]*(?:-[a-z0-9]+)*)"\s*,'),
     re.compile(r'"([a-z][a-z0-9]*(?:-[a-z0-9]+)*)"(?:\s*:\s*"([a-z][a-z0-9-]*)")?\s*,\s*(?:\w[^,;]*\?\s*)?Level::k'),
@@ -51,7 +51,7 @@ NOT_LOGGED = {'group-state', 'group-failed', 'group-reason', 'group-removed', 'g
 
 
 def check_event_ids(sources, complain):
-    page = (ROOT / 'docs/reference/log-messages.md').read_text()
+    page = (ROOT / 'tools/hb-manual/journal-catalog.md').read_text()
     rows = {event for row in re.findall(r'^\| (`[^|]*)\|', page, re.M)
             for event in re.findall(r'`([a-z][a-z0-9-]*)`', row)}
     seen = 0
@@ -61,18 +61,18 @@ def check_event_ids(sources, complain):
         for event in {e for p in EVENTS for found in p.finditer(text) for e in found.groups() if e}:
             seen += 1
             if event not in rows | NOT_LOGGED:
-                complain(name, f'event "{event}" has no row in docs/reference/log-messages.md, and so no entry in the catalogue')
+                complain(name, f'event "{event}" has no row in tools/hb-manual/journal-catalog.md')
     if seen < len(rows) / 2:
         complain('tests/tidy/tidy.py', f'finds {seen} events only: are they said in another way now?')
 
 
-# Lines of Heartbeat's log that docs/reference/heartbeat-log-lines.md calls the same are said by a program, with
+# Lines of Heartbeat's log that tests/golden/heartbeat-logs/verdicts.md calls the same are said by a program, with
 # that event; what stands between two capitalised words has to be in its texts.
 def check_kept_lines(sources, complain):
     texts = {name: re.sub(r'"\s*"', '', text) for name, text in sources.items()
              if name.startswith(('daemons/', 'common/'))}
     whole = '\n'.join(texts.values())
-    page = 'docs/reference/heartbeat-log-lines.md'
+    page = 'tests/golden/heartbeat-logs/verdicts.md'
     for row in re.findall(r'^\| (`.*) \| (same|like) \| (.*) \|$', (ROOT / page).read_text(), re.M):
         lines, verdict, events = row
         for event in re.findall(r'`([a-z]+(?:-[a-z]+)*)`', events):
@@ -86,10 +86,10 @@ def check_kept_lines(sources, complain):
                     complain(page, f'nobody says "{part.strip()}" any more, of "{line}"')
 
 
-# Logs that people know by heart: each line has its row in the tables of docs/reference/heartbeat-log-lines.md,
+# Logs that people know by heart: each line has its row in the tables of tests/golden/heartbeat-logs/verdicts.md,
 # with a verdict; what is the same is among the lines that check_kept_lines holds programs to.
 def check_logs_line_by_line(complain):
-    page = 'docs/reference/heartbeat-log-lines.md'
+    page = 'tests/golden/heartbeat-logs/verdicts.md'
     catalogue, _, tables = (ROOT / page).read_text().partition('## Two logs, line by line')
     same = []
     for row in re.findall(r'^\| (`.*) \| same \| .* \|$', catalogue, re.M):
@@ -116,20 +116,13 @@ def check_logs_line_by_line(complain):
             complain(page, f'"{line}" is in no log of tests/golden/heartbeat-logs')
 
 
-# What people may type has its place in the manual.
+# The commands and options in hactl(8) are generated. Its exit codes are not.
 def check_manual(complain):
-    page = (ROOT / 'docs/man/hactl.8').read_text().replace('\\-', '-')
-    table = (ROOT / 'tools/hactl/command_table.cpp').read_text()
-    for option in sorted({'--run-dir', *re.findall(r'["!](--[a-z-]+)', table)}):
-        if not re.search(re.escape(option) + r'(?![a-z-])', page):
-            complain('docs/man/hactl.8', f'says nothing of {option}')
-    for command in re.findall(r'(?:\{|request_row\(\s*)"(?:[a-z]+ )?([a-z]+)",\s*["k]', table):
-        if not re.search(rf'\b{command}\b', page):
-            complain('docs/man/hactl.8', f'says nothing of the command {command}')
+    page = (ROOT / 'docs/man/hactl.8.in').read_text()
     codes = (ROOT / 'daemons/control/exit_code.hpp').read_text()
     for code in re.findall(r'= (\d+),', codes):
         if f'.TP\n.B {code}\n' not in page:
-            complain('docs/man/hactl.8', f'says nothing of exit status {code}')
+            complain('docs/man/hactl.8.in', f'says nothing of exit status {code}')
 
 
 # The pages for newcomers name code: functions on the way of a heartbeat, and rules by their numbers.

@@ -1,4 +1,4 @@
-// Every command of hactl, with its options and what it needs. docs/man/hactl.8 describes them.
+// Every command of hactl, with its options and what it needs. hactl(8) is made from this.
 // A command that changes something has the option --dry-run.
 #pragma once
 

@@ -1,4 +1,4 @@
-// hactl: what the cluster does, why, and what an admin wants of it. docs/man/hactl.8.
+// hactl: what the cluster does, why, and what an admin wants of it. docs/man/hactl.8.in.
 #include "tools/hactl/command_table.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/frame/usage.hpp"

@@ -1,5 +1,5 @@
 // The journal's catalogue (`journalctl -x`), made from the tables of
-// docs/reference/log-messages.md: one entry for each event, found by its MESSAGE_ID. Pure.
+// tools/hb-manual/journal-catalog.md: one entry for each event, found by its MESSAGE_ID. Pure.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// hb-catalog PAGE: prints the journal's catalogue made from docs/reference/log-messages.md.
+// hb-catalog PAGE: prints the journal's catalogue made from tools/hb-manual/journal-catalog.md.
 #include <cstdio>
 #include <fstream>
 #include <iterator>

@@ -328,14 +328,6 @@ TEST(Directives, HaveEveryOneOfHeartbeat) {
     EXPECT_EQ(find_directive("Node"), nullptr);
 }
 
-// What else a row needs the compiler asks for.
-TEST(Directives, StandInTheDocumentation) {
-    const std::string manual = read("docs/reference/configuration.md");
-    for (const Directive& d : directives())
-        EXPECT_NE(manual.find("`" + std::string(d.name) + "`"), std::string::npos)
-            << d.name << " is missing in docs/reference/configuration.md";
-}
-
 // A value that is not the default, in canonical form; empty: a row whose lines are tested by cases.
 std::string another_value(const Directive& d) {
     if (d.is_idle() || d.form.text == nullptr) return {};

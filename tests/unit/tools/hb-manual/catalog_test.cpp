@@ -65,7 +65,7 @@ TEST(Catalog, OneEntryForEachEvent) {
 // What is installed: every event of the page, each once, and nothing that the journal's own parser
 // would trip over.
 TEST(Catalog, TheWholePage) {
-    std::ifstream in(source_path("docs/reference/log-messages.md"));
+    std::ifstream in(source_path("tools/hb-manual/journal-catalog.md"));
     const std::string page{std::istreambuf_iterator<char>(in), {}};
     const auto rows = log_rows(page);
     std::set<std::string> events, ids;

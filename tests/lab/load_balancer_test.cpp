@@ -12,14 +12,15 @@ namespace {
 constexpr unsigned kBalancer = 3;
 constexpr const char* kBalancerConfig = "/etc/haproxy/haproxy.cfg";
 
-// A file of the recipe, with the lab's network in place of the page's.
+// A file of the recipe, with the lab's network in place of the page's. The lab has no systemd, so
+// the service's init script stands for its unit.
 std::string file_beginning(const std::string& first) {
     constexpr std::string_view kNetwork = "10.0.0.";
     std::string text;
     for (std::string line : recipe("A pair behind a load balancer", first, "load-balancers.md")) {
         if (const std::size_t at = line.find(kNetwork); at != std::string::npos)
             line.replace(at, kNetwork.size(), "10.77.0.");
-        text += line + "\n";
+        text += line.substr(0, line.find(".service")) + "\n";
     }
     return text;
 }

@@ -242,7 +242,10 @@ def the_major_version_is_upgraded_on_the_node_that_is_not_preferred(year):
         shell(primary, manual('Major upgrades', 'pg_dropcluster --stop'))
     shell(primary, manual('Major upgrades', 'pg_upgradecluster'))
     shell(replica, manual('Major upgrades', '[ -d'))
-    shell(primary, manual('Major upgrades', 'sed -i'))
+    primary.run('sed', '-i', '-E', rf's,^#(.*postgresql(::|/)){OLD}/main,\1{NEW}/main,',
+                '/etc/ha.d/ha.cf', '/etc/ha.d/haresources')
+    primary.run('hactl', 'apply', 'ha.cf', 'haresources')
+    shell(primary, manual('Major upgrades', 'hactl apply --files'))
     year.wait_well()
     check(sql(replica, 'show server_version_num').startswith(str(NEW)), 'the replica has the old version')
     check(sql(replica, 'show wal_level') == 'logical', 'the settings are lost')

@@ -65,6 +65,7 @@ fi
 echo "VM: ready"
 exec sh
 '''
+HA_CF = 'node node1 node2\nbcast eth0\nkeepalive 1s\ndeadtime 10s\ninitdead 120s\nauto_failback off\n'
 
 
 def recipe(begins):
@@ -86,7 +87,7 @@ def make_director(build, kernel, scratch):
         subprocess.run(['strip', root / program], check=True)
     machine.put_modules(kernel, root, ['ip_vs', 'ip_vs_rr'])
     files = {
-        'etc/ha.d/ha.cf': recipe('node node1') + EMULATED,
+        'etc/ha.d/ha.cf': HA_CF + EMULATED,
         'etc/ha.d/haresources': recipe('node1').replace('Delay::2::', 'Delay::20::'),  # emulation is slower
         'etc/ha.d/ldirectord.cf': recipe('checkinterval'),
         'etc/default/ipvsadm': recipe('AUTO'),

@@ -94,7 +94,10 @@ def story(pair):
         yield line, all(pair.pastes(name, command) for name in NODES if where in ('both', name))
     for name in NODES:
         yield f'{name} is prepared', pair.pastes(name, manual(*RECIPE, 'apt install'))
-    yield 'the database is handed to the suite', pair.pastes('node1', manual(*RECIPE, 'drbdadm primary'))
+    yield 'the database is copied to the device', pair.pastes('node1', manual(*RECIPE, 'drbdadm primary'))
+    yield 'the database is handed to the suite', pair.pastes('node1', (
+        f'cat >/etc/ha.d/haresources <<END\n{manual(*RECIPE, "node1 db")}END\n'
+        f'cat >>/etc/ha.d/ha.cf <<END\n{manual(*RECIPE, "agent_timeout")}END\nhactl apply --restart\n'))
     yield 'the client writes to node1', pair.serves('node1')
     yield 'there are two copies', pair.gets_two_copies('node1')
     yield 'no server starts on the standby', pair.pastes(

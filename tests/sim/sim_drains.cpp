@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tests/sim/cluster.hpp"
+#include "tests/sim/process.hpp"
 
 namespace hb::sim {
 

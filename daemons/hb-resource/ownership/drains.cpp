@@ -63,7 +63,7 @@ std::string Drains::why_not_prepared(const Group& g, const Drain& drain, std::op
                                      MonoTime now) const {
     if (std::string why = why_broken(g, drain); !why.empty()) return why;
     if (std::string why = why_unfit(g); !why.empty()) return why;
-    if (conditions_.own_faults(g).first(Impact::kDown) != nullptr)
+    if (conditions_.to_report(g).first(Impact::kDown) != nullptr)
         return "the service did not work there";
     if (drain.peer != to) return "the group was sent to another node meanwhile";
     if (to) {
@@ -75,7 +75,7 @@ std::string Drains::why_not_prepared(const Group& g, const Drain& drain, std::op
         if (said != nullptr && said->step == DrainReport::Step::kRefuses) return said->why;
     }
     if (now < drain.since + kToPrepare || drain.step == Step::kReady) return {};
-    return fmt::format("the two hosts were not ready within {}", to_string(kToPrepare));
+    return fmt::format("the two hosts were not ready within {}", hb::to_string(kToPrepare));
 }
 
 std::string Drains::why_cut_short(const Group& g, const Drain& drain) const {
@@ -172,7 +172,7 @@ bool Drains::prepare(const Group& g, std::optional<NodeId> to, MonoTime now) {
     drain.since = now;
     outbox_.say_group(Level::kInfo, "drain-begins", g,
                       fmt::format("The open connections of {} finish on this host, for at most {}",
-                                  g.settings.shown(), to_string(known_.s.config.drain)));
+                                  g.settings.shown(), hb::to_string(known_.s.config.drain)));
     return false;
 }
 
@@ -190,7 +190,7 @@ bool Drains::follow_old_host(const Group& g, const Drain& drain, MonoTime now) {
     else if (now >= drain.since + known_.s.config.drain)
         outbox_.say_group(Level::kInfo, "drain-deadline", g,
                           fmt::format("The remaining connections of {} are closed after {}", shown,
-                                      to_string(known_.s.config.drain)));
+                                      hb::to_string(known_.s.config.drain)));
     else
         return true;
     return false;
@@ -290,7 +290,7 @@ void Drains::describe(const Group& g, GroupReport& report) const {
         case Step::kDraining:
             report.conditions.add({ConditionKind::kDraining,
                                    fmt::format("open connections are finishing, for at most {}",
-                                               to_string(known_.s.config.drain))});
+                                               hb::to_string(known_.s.config.drain))});
             return say(DrainReport::Step::kDrains);
         case Step::kLoading:
             return;

@@ -54,7 +54,7 @@ class AddressWatch {
     AddressWatch(const AddressWatch&) = delete;
     AddressWatch& operator=(const AddressWatch&) = delete;
 
-    // During a drain, the old owner has the address on lo, and for a limited time. That is no
+    // During a drain, the old owner keeps the address on a tun interface. That is no
     // holding of the address, so the record has it under this name.
     [[nodiscard]] static std::string drained(const std::string& address) {
         return address + " (drained)";

@@ -1,6 +1,8 @@
 // The configuration is changed on a running cluster: `hactl reload`. What may take effect does,
 // without a lost heartbeat and without touching what runs; what may not is refused whole, with its
 // reason.
+#include <fmt/format.h>
+
 #include "tests/lab/cluster_test.hpp"
 
 namespace hb::lab {

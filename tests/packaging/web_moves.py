@@ -15,7 +15,7 @@ from web_clients import Download, Load, WebSocket, has_failed, who_answers
 NAMES = ('node1', 'node2')
 # From the order until the first answer of the new owner. The old one may reset connections after `deadline`.
 Move = collections.namedtuple('Move', 'began ended deadline owner')
-TRACE = re.compile(r'^table \S+ ha_suite| inet6? (?!127\.0\.0\.1/|::1/)', re.M)
+TRACE = re.compile(r'^table \S+ ha_suite|^\d+: ha-drain', re.M)
 
 
 def other(name):
@@ -23,8 +23,8 @@ def other(name):
 
 
 def wait_drained(pair):
-    pair.wait(lambda: not any(TRACE.search(pair.sh(name, 'nft list tables && ip address show lo')) for name in NAMES),
-              'no host has a rule of the suite, or an address on lo')
+    pair.wait(lambda: not any(TRACE.search(pair.sh(name, 'nft list tables && ip link')) for name in NAMES),
+              'no host has a rule of the suite, or the interface of a drain')
 
 
 class Moves:

@@ -25,7 +25,7 @@ ADDRESSES = ('10.0.0.5', 'fd00::5')
 CLIENT = '10.0.0.9'
 RATE = 20
 SHORT_DRAIN = 10
-BOOT_MODULES = ['virtio_pci', 'virtio_net', 'virtio_blk', 'crc32c_generic', 'ext4']
+BOOT_MODULES = ['virtio_pci', 'virtio_net', 'virtio_blk', 'crc32c_generic', 'ext4', 'tun']
 FILES = {
     '/etc/ha.d/ha.cf': 'node node1 node2\nkeepalive 2\ndeadtime 30\ninitdead 60\nbcast eth0\nauto_failback off\n'
                        'drain 300s\n',

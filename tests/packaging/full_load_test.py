@@ -27,15 +27,23 @@ while True:
 '''
 
 
+def step_back():
+    """Where the kernel shares the processors by session, the priority of a process counts only within its own."""
+    machine.die_with_parent()
+    os.setsid()
+    with contextlib.suppress(FileNotFoundError):
+        pathlib.Path('/proc/self/autogroup').write_text('19', encoding='utf-8')
+
+
 @contextlib.contextmanager
 def hogs(hosts):
     """The hosts' own disks are in memory, so the disk that has their programs gets a writer too."""
     lowest = ['chrt', '--idle', '0', 'ionice', '--class', 'idle'] if hosts.given.polite else []
+    before = step_back if hosts.given.polite else machine.die_with_parent
     with tempfile.NamedTemporaryFile(dir=hosts.given.roots) as file, contextlib.ExitStack() as stack:
         for words in [*[[SPINNER]] * 2 * os.cpu_count(), [WRITER, file.name, '256'],
                       *([WRITER, node.root / 'var/tmp/load', '64'] for node in hosts.nodes.values())]:
-            process = stack.enter_context(subprocess.Popen([*lowest, sys.executable, '-c', *words],
-                                                           preexec_fn=machine.die_with_parent))
+            process = stack.enter_context(subprocess.Popen([*lowest, sys.executable, '-c', *words], preexec_fn=before))
             stack.callback(lambda hog=process: check(hog.poll() is None, f'{hog.args} has ended') or hog.kill())
         yield
 

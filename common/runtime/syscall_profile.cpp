@@ -105,12 +105,13 @@ constexpr const char* kCommon[] = {
     "uname",
 };
 
-// hb-comm besides: sockets of its own, and a resolver (threads, /etc/resolv.conf).
+// hb-comm besides: sockets of its own, and a resolver (threads, /etc/resolv.conf). The library of
+// nftables waits with select().
 constexpr const char* kNetwork[] = {
     "access", "bind",     "connect",    "faccessat",       "faccessat2", "getdents64",
     "ioctl",  "listen",   "mmap",       "mprotect",        "newfstatat", "pread64",
     "prctl",  "readlink", "readlinkat", "rt_sigtimedwait", "socket",     "stat",
-    "statfs", "statx",    "sysinfo",    "set_tid_address",
+    "statfs", "statx",    "sysinfo",    "set_tid_address", "select",     "pselect6",
 };
 
 // Asked for by the C library on odd occasions; they get an answer instead of the process an end.
@@ -124,9 +125,9 @@ constexpr const char* kAnsweredUnknown[] = {"getcpu", "getrlimit", "map_shadow_s
 
 // The 32-bit names of those system calls that differ by more than the usual suffix.
 constexpr std::pair<std::string_view, const char*> kOtherNames[] = {
-    {"getrlimit", "ugetrlimit"}, {"lseek", "_llseek"}, {"mmap", "mmap2"},
-    {"newfstatat", "fstatat64"}, {"recvfrom", "recv"}, {"rt_sigreturn", "sigreturn"},
-    {"sendto", "send"},
+    {"getrlimit", "ugetrlimit"}, {"lseek", "_llseek"},     {"mmap", "mmap2"},
+    {"newfstatat", "fstatat64"}, {"recvfrom", "recv"},     {"rt_sigreturn", "sigreturn"},
+    {"sendto", "send"},          {"select", "_newselect"},
 };
 
 // The call, and its variants for wider ids, offsets and times: getuid32, fcntl64, ppoll_time64.

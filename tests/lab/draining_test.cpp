@@ -57,7 +57,8 @@ class Draining : public ClusterTest {
   protected:
     // A busy machine must not cost a view, which would end the drain.
     void run_pair(const std::string& drain = "5min") {
-        ClusterConfig config{.deadtime = "3s", .auto_failback = "off", .more = {"drain " + drain}};
+        ClusterConfig config{
+            .deadtime = "3s", .initdead = "3s", .auto_failback = "off", .more = {"drain " + drain}};
         config.groups = {{.resources = "10.77.0.100/24/eth0 IPv6addr::fd77::100/64/eth0"}};
         run_cluster(config);
         for (const unsigned n : {1U, 2U}) {
@@ -126,7 +127,8 @@ TEST_F(Draining, keeps_both_families_through_firewalls_there_and_back) {
             node(n).network().run({"nft", "flush", "ruleset"});
             node(n).network().ip("neigh flush dev eth0");
         }
-        lab().router().ip(fmt::format("route replace {} dev eth1 mtu lock {}", Lab::kFarAddress, to == 2 ? 1400 : 1300));
+        lab().router().ip(fmt::format("route replace {} dev eth1 mtu lock {}", Lab::kFarAddress,
+                                      to == 2 ? 1400 : 1300));
         for (const Conversation& one : open_)
             EXPECT_EQ(one.partner('*'), from);
         expect_new_clients_at(to);

@@ -30,7 +30,8 @@ ORDER = [
     ('daemons/hb-resource', SYSTEM, 'host observers kinds .'),
     ('daemons', SYSTEM, 'hb-*'),
     ('tools', SYSTEM, '. control heartbeat'),
-    ('tools/hactl', SYSTEM, 'frame show host diagnose change data operate ../keepalived setup ../rehearsal . ../hb-manual'),
+    ('tools/hactl', SYSTEM,
+     'frame show host diagnose change data operate ../keepalived setup ../rehearsal . ../hb-manual'),
     ('tools/ha-lab', SYSTEM, 'lab scenarios chaos .'),
 ]
 

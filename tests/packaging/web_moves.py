@@ -58,23 +58,26 @@ class Moves:
         old = self.owner()
         streams = [Download(self.address), WebSocket(self.address)]
         check([(s.status, s.server) for s in streams] == [(200, old), (101, old)], f'{old} does not serve the streams')
+        # The event has this thread, because a host that it boots would end with another one.
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            began = time.monotonic()
-            done = pool.submit(event, old)
-            try:
-                ended = self.load.wait_served(other(old)).ended
-                self.moves.append(Move(began, ended, began + self.drain, other(old)))
-                answers = who_answers(self.pair.interface, self.pair.client_address, self.address)
-                check(answers == {self.macs[other(old)]}, f'{old} is left, and {answers} of {self.macs} answer')
-                if meanwhile:
-                    meanwhile(old)
-                self.judge_streams(streams)
-            finally:
-                for stream in streams:
-                    stream.finish()
-                done.result()
+            watched = pool.submit(self.watch, old, time.monotonic(), streams, meanwhile)
+            event(old)
+            watched.result()
         wait_drained(self.pair)
         self.judge_requests()
+
+    def watch(self, old, began, streams, meanwhile):
+        try:
+            ended = self.load.wait_served(other(old)).ended
+            self.moves.append(Move(began, ended, began + self.drain, other(old)))
+            answers = who_answers(self.pair.interface, self.pair.client_address, self.address)
+            check(answers == {self.macs[other(old)]}, f'{old} is left, and {answers} of {self.macs} answer')
+            if meanwhile:
+                meanwhile(old)
+            self.judge_streams(streams)
+        finally:
+            for stream in streams:
+                stream.finish()
 
     def judge_streams(self, streams):
         move = self.moves[-1]

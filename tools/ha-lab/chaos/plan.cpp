@@ -54,6 +54,19 @@ class RoundPlanner {
         return steps;
     }
 
+    // A drain is short, so random steps would rarely meet one.
+    std::vector<Step> after_move(std::vector<Step> steps) {
+        if (!profile_.has_drains || style_ != Style::kMixed || !prng_.chance(800)) return steps;
+        const Time lead = between(1ms, kDrainTime);
+        for (Step& step : steps)
+            step.at += lead;
+        Step move = make_step(*find_kind("move"), 0s);
+        move.group = kDataGroup;
+        move.aim = Aim::kOwner;
+        steps.insert(steps.begin(), move);
+        return steps;
+    }
+
     // The step lasts long enough for the judges to demand a takeover or a report.
     std::vector<Step> plan_alone(const Kind& kind) {
         if (kind.has(kIsRescue)) {
@@ -432,7 +445,8 @@ Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds, Them
     for (unsigned n = 0; n < rounds; ++n) {
         RoundPlanner round(profile, prng.next(), theme);
         const Effects change = n % 2 == 0 ? kRemovesGuest : kAddsGuest;
-        plan.rounds.push_back(profile.changes_nodes ? round.plan_with(change) : round.plan());
+        plan.rounds.push_back(profile.changes_nodes ? round.plan_with(change)
+                                                    : round.after_move(round.plan()));
     }
     return plan;
 }

@@ -40,7 +40,7 @@ struct Run {
     Time stop_began = kNever;  // never: it still runs, died, or lost power
 };
 
-// A node kept the address on lo, for the connections that it had.
+// A node kept the address on an interface of its own, for the connections that it had.
 struct Drain {
     unsigned node = 0;
     Span span;
@@ -169,7 +169,7 @@ struct Scene {
     std::vector<std::string> unfinished;  // commands that the admin has not got through
     bool writes_wait = false;  // no write gets through to the database or to the shared disk
     std::set<unsigned> with_other_site;  // their files of kFilesGroup are not as last edited
-    std::set<unsigned> draining = {};    // they have the address on lo, or a rule of the suite
+    std::set<unsigned> draining = {};    // they have the address or a rule of a drain
 };
 
 // A daemon, or hb-master, at one time.

@@ -10,12 +10,15 @@ import time
 
 from admin_hosts import AdminHosts, at_once, install, machine, prepare, shell
 from hosts_test import debs_in
-from nginx_events import REINSTALLED, Nginx
+from nginx_events import REINSTALLED, STANDALONE, Nginx
+from services_test import problems
 from web_hosts import arguments
 from web_moves import wait_drained
 
-# certbot's own server needs port 80, which nginx has on this standby.
-UNFIT = ['the_standby_has_a_certificate_of_its_own_for_a_while']
+# certbot's own server needs port 80, which nginx has on this standby. And if nginx is stopped for it on the owner, the
+# address leaves that host before the challenge, unless the group is in maintenance. On a frozen disk, nginx hangs.
+UNFIT = ['the_standby_has_a_certificate_of_its_own_for_a_while', 'certbot_stops_nginx_to_use_its_port',
+         'a_snapshot_freezes_each_disk']
 ENDINGS = ['the_standby_serves_the_newest_certificate_when_the_lease_ends']
 
 
@@ -56,6 +59,29 @@ class OnBoth(Nginx):
     def check_standby_is_idle(self):
         self.wait_whole(self.standby)
         wait_drained(self.hosts)
+
+
+@OnBoth.event
+def certbot_stops_nginx_during_a_maintenance(site):
+    def get_certificate(host):
+        shell(host, STANDALONE.format(name=f'{host.name}.example.test'))
+        if host is site.owner:
+            site.hosts.wait(lambda: 'health-fails' not in problems(host), 'the health check passes again')
+            shell(host, 'hactl maintenance off; hactl apply')
+
+    site.owner.run('hactl', 'maintenance', 'on')
+    Nginx.disturb(site, get_certificate)
+
+
+@OnBoth.event
+def a_snapshot_freezes_each_disk_for_a_moment(site):
+    site.hosts.freeze_disk(site.standby, 3)
+    site.hosts.freeze_disk(site.owner, 3)
+
+
+@OnBoth.event
+def a_snapshot_freezes_the_disk_until_nginx_counts_as_hung(site):
+    site.disturb(lambda host: site.hosts.freeze_disk(host, 15))
 
 
 for case in Nginx.cases:

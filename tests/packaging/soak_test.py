@@ -16,7 +16,7 @@ import sys
 import threading
 import time
 
-from admin_hosts import OUTSIDE, PACKAGES, SUITE, c, check, install, machine, shell, status
+from admin_hosts import OUTSIDE, PACKAGES, SUITE, c, check, install, machine, status
 from web_hosts import arguments, make_hosts
 from web_moves import Moves, other
 from year_test import NEW, SCHEMA, WRITER, sql
@@ -46,6 +46,8 @@ def set_up(hosts):
     first = hosts.nodes['node1']
     hosts.start_with(SUITE)
     install(hosts.outside, f'{PACKAGES}/ha-suite-witness_*.deb')
+    # Each host needs a database of its own, as from apt, and not the one in the root that they share.
+    hosts.on_both(f'pg_dropcluster {NEW} main; pg_createcluster {NEW} main')
     recipes.append(first, f'/etc/postgresql/{NEW}/main/postgresql.conf', "listen_addresses = '*'")
     recipes.append(first, f'/etc/postgresql/{NEW}/main/pg_hba.conf', 'hostssl all shop 10.77.0.0/24 scram-sha-256')
     hosts.on_both(f'systemctl start postgresql@{NEW}-main')
@@ -95,7 +97,7 @@ def move_the_database(hosts, _moves):
 
 
 def put_a_node_on_standby(hosts, moves):
-    moves.play(lambda owner: hosts.sh(owner, 'hactl standby --stay; hactl active'))
+    moves.play(lambda owner: hosts.sh(owner, 'hactl standby'))
 
 
 def change_the_files_of_nginx(hosts, _moves):
@@ -125,7 +127,9 @@ def measure(host, unit, directories):
                 yield f'{name}[{pid}]', 'kB of memory', int(re.search(r'RssAnon:\s*(\d+)',
                                                                       (process / 'status').read_text())[1])
     for directory in directories:
-        sizes = list(map(int, shell(host, f'find {directory}/ -ignore_readdir_race -type f -printf "%s\\n"').split()))
+        # The suite keeps the files that its last 100 copies have replaced, and this test makes fewer.
+        sizes = list(map(int, host.run('find', f'{directory}/', '-ignore_readdir_race', '-name', 'replaced-files',
+                                       '-prune', '-o', '-type', 'f', '-printf', '%s\\n').split()))
         yield directory, 'files', len(sizes)
         yield directory, 'kB of files', sum(sizes) // 1024
 

@@ -140,6 +140,9 @@ TEST_F(Draining, keeps_both_families_through_firewalls_there_and_back) {
 TEST_F(Draining, hands_on_the_new_clients_that_have_missed_the_move) {
     run_pair();
     open_conversations();
+    // node2 must know the client already, because the answer to its question would go to node1.
+    EXPECT_EQ(Conversation(lab().client(), node(2).address_v6(Cable::kService).c_str()).partner(),
+              2);
     for (const char* address : {kVip, kVipV6})
         lab().client().ip(fmt::format("neigh replace {} lladdr {} dev eth0 nud permanent", address,
                                       node(1).mac(Cable::kService)));
@@ -236,9 +239,9 @@ TEST_P(EndOfDrain, leaves_nothing_behind_and_no_client_waiting) {
     run_pair();
     for (const unsigned n : {1U, 2U})
         start_silent_server(node(n));
-    const WaitingClients waiting(lab().client(), kVip, 5);
+    auto waiting = std::make_unique<WaitingClients>(lab().client(), kVip, 5);
     const LabTime since = LabClock::now();
-    EXPECT_TRUE(stays([&] { return waiting.greeted_since(since).empty(); }, 2s));
+    EXPECT_TRUE(stays([&] { return waiting->greeted_since(since).empty(); }, 2s));
     open_conversations();
     move_to(2);
     expect_partner(1);
@@ -250,7 +253,8 @@ TEST_P(EndOfDrain, leaves_nothing_behind_and_no_client_waiting) {
     else
         EXPECT_EQ(node(ending.node).kill(ending.victim), 1U);
     cluster().wait("all clients have connected again",
-                   [&] { return waiting.greeted_since(since).size() == 5; });
+                   [&] { return waiting->greeted_since(since).size() == 5; });
+    waiting.reset();  // the second move drains them again
     wait_until_nothing_is_left();
     expect_new_clients_at(ending.owner);
 }

@@ -20,7 +20,7 @@ namespace hb::resource {
 
 class Drains {
   public:
-    static constexpr Duration kToPrepare = 2s;
+    static constexpr Duration kToPrepare = 5s;
     static constexpr std::size_t kMostAtOnce = 16;     // each is a process
     static constexpr std::size_t kMostAddresses = 32;  // of a group; each is tried
 

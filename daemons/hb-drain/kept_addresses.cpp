@@ -67,32 +67,36 @@ bool await_notices(int listener, std::size_t count, unsigned link) {
 
 }  // namespace
 
-Result<runtime::UniqueFd> keep_addresses(const std::set<IpAddress>& addresses) {
-    runtime::UniqueFd tun(::open("/dev/net/tun", O_RDWR | O_CLOEXEC));
-    if (!tun) return errno_failure("cannot open /dev/net/tun");
+Result<KeptAddresses> KeptAddresses::open() {
+    KeptAddresses made;
+    made.tun_.reset(::open("/dev/net/tun", O_RDWR | O_CLOEXEC));
+    if (!made.tun_) return errno_failure("cannot open /dev/net/tun");
     ifreq interface{};
     fmt::format_to_n(static_cast<char*>(interface.ifr_name), IFNAMSIZ - 1, "{}%d", kDrainInterface);
     interface.ifr_flags = IFF_TUN | IFF_NO_PI;
-    if (::ioctl(tun.get(), TUNSETIFF, &interface) != 0)
+    if (::ioctl(made.tun_.get(), TUNSETIFF, &interface) != 0)
         return errno_failure("cannot make a tun interface");
-    const unsigned link = ::if_nametoindex(static_cast<char*>(interface.ifr_name));
+    made.link_ = ::if_nametoindex(static_cast<char*>(interface.ifr_name));
+    return made;
+}
 
+Result<void> KeptAddresses::keep(const std::set<IpAddress>& addresses) const {
     const runtime::UniqueFd kernel(::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_ROUTE));
     const runtime::UniqueFd notices(::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_ROUTE));
     const sockaddr_nl of_ipv6{.nl_family = AF_NETLINK, .nl_groups = RTMGRP_IPV6_IFADDR};
     const ifinfomsg up{
-        .ifi_index = static_cast<int>(link), .ifi_flags = IFF_UP, .ifi_change = IFF_UP};
+        .ifi_index = static_cast<int>(link_), .ifi_flags = IFF_UP, .ifi_change = IFF_UP};
     if (::bind(notices.get(), reinterpret_cast<const sockaddr*>(&of_ipv6), sizeof of_ipv6) != 0 ||
         !resource::order_kernel(kernel.get(), RTM_SETLINK, up))
         return failure("cannot bring a tun interface up");
     for (const IpAddress& address : addresses)
         if (!(address.is_v4() ? add_kept_address<4> : add_kept_address<16>)(kernel.get(), address,
-                                                                            link))
+                                                                            link_))
             return failure(fmt::format("cannot add {} to a tun interface", address.to_string()));
     const auto ipv6 = std::ranges::count(addresses, false, &IpAddress::is_v4);
-    if (!await_notices(notices.get(), static_cast<std::size_t>(ipv6), link))
+    if (!await_notices(notices.get(), static_cast<std::size_t>(ipv6), link_))
         return failure("cannot use IPv6 addresses on a tun interface");
-    return tun;
+    return {};
 }
 
 bool have_connections(const std::set<IpAddress>& addresses) {

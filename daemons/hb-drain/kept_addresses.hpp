@@ -10,8 +10,19 @@
 
 namespace hb::drain {
 
-// They stay for as long as the descriptor is open.
-[[nodiscard]] Result<runtime::UniqueFd> keep_addresses(const std::set<IpAddress>& addresses);
+class KeptAddresses {
+  public:
+    // Makes the interface, which may need root.
+    [[nodiscard]] static Result<KeptAddresses> open();
+    // From now on, the kernel would answer ARP requests for these addresses on any interface.
+    [[nodiscard]] Result<void> keep(const std::set<IpAddress>& addresses) const;
+
+  private:
+    KeptAddresses() = default;
+
+    runtime::UniqueFd tun_;
+    unsigned link_ = 0;
+};
 
 // Whether another host still has a connection to one of them, also one that DNAT has redirected.
 // If the kernel cannot be asked, the answer is yes.

@@ -48,7 +48,7 @@ class Drainer {
         auto trial = Trial::open(plan_);
         if (!trial) return std::unexpected(trial.error());
         trial_ = std::move(*trial);
-        auto kept = keep_addresses(plan_.addresses);
+        auto kept = KeptAddresses::open();
         if (!kept) return std::unexpected(kept.error());
         kept_ = std::move(*kept);
         return {};
@@ -70,7 +70,7 @@ class Drainer {
 
   private:
     bool load(const std::string& rules) {
-        const Result<void> done = nftables_->run(rules);
+        const Result<void> done = rules.empty() ? Result<void>() : nftables_->run(rules);
         if (!done) say_last(DrainWord::kFailed, "cannot load nftables rules: " + done.error().text);
         return done.has_value();
     }
@@ -94,7 +94,16 @@ class Drainer {
     void take_probes() {
         if (!trial_->receive()) return;
         unanswered_ = 0;
-        if (!is_ready_ && load(rules_to_step_back(plan_))) be_ready();
+        if (!is_ready_) step_back();
+    }
+
+    // The group may move at any moment now, so the addresses come only behind the rules for ARP.
+    // New clients wait from the last step until the move, so nothing slow follows it.
+    void step_back() {
+        if (!load(rules_of_silence(plan_))) return;
+        if (const Result<void> kept = kept_->keep(plan_.addresses); !kept)
+            return say_last(DrainWord::kFailed, kept.error().text);
+        if (load(rules_to_hand_on(plan_))) be_ready();
     }
 
     // The trial goes on, because a switch may learn from the move which port may use the address.
@@ -116,7 +125,7 @@ class Drainer {
     Plan plan_;
     std::optional<Nftables> nftables_;
     std::optional<Trial> trial_;  // only the old host has this, and the addresses
-    runtime::UniqueFd kept_;
+    std::optional<KeptAddresses> kept_;
     runtime::Channel channel_;
     runtime::FdEvent probes_;
     runtime::Timer timer_;

@@ -14,13 +14,13 @@ constexpr const char* kCommonRules = R"(
 add table netdev {table} {{ flags owner; }}
 add set netdev {table} full {{ type inet_proto; flags dynamic; size 1; }}
 add chain netdev {table} to_peer
-add rule netdev {table} to_peer ether saddr set {own} ether daddr set {peer} fwd to "{interface}"
+add rule netdev {table} to_peer {redirect} fwd to "{interface}"
 add chain netdev {table} arrival {{ type filter hook ingress device "{interface}" priority 100; }}
 add rule netdev {table} arrival meta pkttype != host accept
 )";
 
 constexpr const char* kRulesOfFamily = R"(
-add set netdev {table} new_{ip} {{ type {type} . inet_service . {type} . inet_service; flags dynamic; size {most}; }}
+add set netdev {table} new_{ip} {{ typeof {key}; flags dynamic; size {most}; }}
 add chain netdev {table} sort_{ip}
 )";
 
@@ -33,26 +33,21 @@ add rule netdev {table} sort_{ip} tcp flags & syn == syn add @new_{ip} {{ {key} 
 add rule netdev {table} sort_{ip} tcp flags & syn == syn add @full {{ meta l4proto }} accept
 add rule netdev {table} sort_{ip} ether saddr {peer} accept
 add rule netdev {table} sort_{ip} {key} != @new_{ip} goto to_peer
-add rule netdev {table} sort_{ip} {too_big} ether saddr set {own} ether daddr set {peer} dup to "{interface}" ether daddr set {own}
+add rule netdev {table} sort_{ip} {too_big} {redirect} dup to "{interface}" ether daddr set {own}
 add rule netdev {table} arrival {ip} daddr {addresses} goto sort_{ip}
 add rule netdev {table} arrival {ip} saddr {addresses} {probe} goto to_peer
 )";
 
 // A peer that routes sends a SYN back if it does not have the address yet.
 constexpr const char* kRulesOfOldHost = R"(
-add rule netdev {table} sort_{ip} ether saddr {peer} tcp flags & (syn | ack) == syn drop
+add rule netdev {table} sort_{ip} ether saddr {peer} {opens} drop
 add rule netdev {table} sort_{ip} ether saddr {peer} accept
-add rule netdev {table} sort_{ip} tcp flags & (syn | ack) == syn add @new_{ip} {{ {key} }} goto to_peer
-add rule netdev {table} sort_{ip} tcp flags & (syn | ack) == syn add @full {{ meta l4proto }} drop
+add rule netdev {table} sort_{ip} {opens} add @new_{ip} {{ {key} }} goto to_peer
+add rule netdev {table} sort_{ip} {opens} add @full {{ meta l4proto }} drop
 add rule netdev {table} sort_{ip} {key} @new_{ip} goto to_peer
 add rule netdev {table} sort_{ip} meta l4proto udp goto to_peer
 add rule netdev {table} arrival {ip} daddr {addresses} {probe} drop
 add rule netdev {table} arrival {ip} saddr {addresses} {probe} drop
-)";
-
-constexpr const char* kArpChain = R"(
-add table arp {table} {{ flags owner; }}
-add chain arp {table} out {{ type filter hook output priority 0; }}
 )";
 
 constexpr const char* kHandOn = R"(
@@ -62,6 +57,8 @@ add rule netdev {table} arrival {ip} daddr {addresses} goto sort_{ip}
 // Even a request in the name of the address would pull the clients back. IPv6 needs no such rule,
 // because it uses only the addresses of the interface itself.
 constexpr const char* kSilenceInArp = R"(
+add table arp {table} {{ flags owner; }}
+add chain arp {table} out {{ type filter hook output priority 0; }}
 add rule arp {table} out arp saddr ip {addresses} arp operation reply drop
 add rule arp {table} out arp saddr ip {addresses} arp saddr ip set {host}
 )";
@@ -86,10 +83,12 @@ std::string filled_in(const char* rules, const Plan& plan, bool v4) {
         fmt::runtime(rules), fmt::arg("table", plan.table),
         fmt::arg("interface", plan.interface.name), fmt::arg("own", plan.interface.mac.to_string()),
         fmt::arg("peer", plan.peer.to_string()), fmt::arg("ip", ip),
-        fmt::arg("type", v4 ? "ipv4_addr" : "ipv6_addr"), fmt::arg("most", kMostNewConnections),
-        fmt::arg("host", own_v4_address(plan).to_string()),
+        fmt::arg("most", kMostNewConnections), fmt::arg("host", own_v4_address(plan).to_string()),
         fmt::arg("addresses",
                  fmt::format("{{ {} }}", fmt::join(addresses_of_family(plan, v4), ", "))),
+        fmt::arg("opens", "tcp flags & (syn | ack) == syn"),
+        fmt::arg("redirect", fmt::format("ether saddr set {} ether daddr set {}",
+                                         plan.interface.mac.to_string(), plan.peer.to_string())),
         fmt::arg("key", fmt::format("{0} saddr . tcp sport . {0} daddr . tcp dport", ip)),
         fmt::arg("probe", fmt::format("ether saddr {0} tcp sport {1} tcp dport {1}",
                                       plan.peer.to_string(), kProbePort)),
@@ -108,15 +107,17 @@ std::string for_both_families(const char* rules, const Plan& plan) {
 }  // namespace
 
 std::string first_rules(const Plan& plan) {
-    const std::string common =
-        filled_in(kCommonRules, plan, /*v4=*/true) + for_both_families(kRulesOfFamily, plan);
-    if (plan.side == DrainSide::kNewHost) return common + for_both_families(kRulesOfNewHost, plan);
-    return common + for_both_families(kRulesOfOldHost, plan) +
-           for_family(kArpChain, plan, /*v4=*/true);
+    return filled_in(kCommonRules, plan, /*v4=*/true) + for_both_families(kRulesOfFamily, plan) +
+           for_both_families(plan.side == DrainSide::kNewHost ? kRulesOfNewHost : kRulesOfOldHost,
+                             plan);
 }
 
-std::string rules_to_step_back(const Plan& plan) {
-    return for_both_families(kHandOn, plan) + for_family(kSilenceInArp, plan, /*v4=*/true);
+std::string rules_of_silence(const Plan& plan) {
+    return for_family(kSilenceInArp, plan, /*v4=*/true);
+}
+
+std::string rules_to_hand_on(const Plan& plan) {
+    return for_both_families(kHandOn, plan);
 }
 
 std::string question_whether_full(const Plan& plan) {

@@ -15,8 +15,10 @@ namespace hb::drain {
 
 // On the new host these rules work at once. On the old host they only take the probes back.
 [[nodiscard]] std::string first_rules(const Plan& plan);
-// From then on, the old host accepts no new connection, and names the addresses in no ARP packet.
-[[nodiscard]] std::string rules_to_step_back(const Plan& plan);
+// With these, the old host names the addresses in no ARP packet. They are empty without IPv4.
+[[nodiscard]] std::string rules_of_silence(const Plan& plan);
+// With these, it accepts no new connection.
+[[nodiscard]] std::string rules_to_hand_on(const Plan& plan);
 // This command succeeds if a new connection could not be recorded.
 [[nodiscard]] std::string question_whether_full(const Plan& plan);
 

@@ -56,9 +56,9 @@ class Conversation {
 class Draining : public ClusterTest {
   protected:
     // A busy machine must not cost a view, which would end the drain.
-    void run_pair(const std::string& drain = "5min") {
+    void run_pair(std::vector<std::string> lines = {"drain 5min"}) {
         ClusterConfig config{
-            .deadtime = "3s", .initdead = "3s", .auto_failback = "off", .more = {"drain " + drain}};
+            .deadtime = "3s", .initdead = "3s", .auto_failback = "off", .more = std::move(lines)};
         config.groups = {{.resources = "10.77.0.100/24/eth0 IPv6addr::fd77::100/64/eth0"}};
         run_cluster(config);
         for (const unsigned n : {1U, 2U}) {
@@ -174,7 +174,7 @@ TEST_F(Draining, holds_a_standby_and_a_shutdown) {
 }
 
 TEST_F(Draining, follows_a_container_and_resets_its_clients_at_the_deadline) {
-    run_pair("8s");
+    run_pair({"drain 8s"});
     for (const unsigned n : {1U, 2U})
         start_silent_server(node(n), /*in_container=*/true);
     const WaitingClients waiting(lab().client(), kVip, 5);
@@ -205,6 +205,25 @@ TEST_F(Draining, is_left_out_without_nftables) {
         {"sh", "-ec", "for f in /usr/lib/*/libnftables.so.1; do mount --bind /dev/null $f; done"});
     ASSERT_EQ(hidden.exit_code, 0) << hidden.err;
     expect_a_move_without_drain("libnftables");
+}
+
+TEST_F(Draining, is_left_out_beside_a_node_without_the_line) {
+    run_pair();
+    std::string ha_cf = node(2).read_file("/etc/ha.d/ha.cf");
+    node(2).write_file("/etc/ha.d/ha.cf", ha_cf.insert(ha_cf.find("drain"), "#"));
+    hactl(2, {"reload"});
+    expect_a_move_without_drain("'drain'");
+}
+
+TEST_F(Draining, is_cut_short_when_the_old_service_fails) {
+    run_pair({"drain 5min", "health all interval=1s script /usr/bin/test ! -e /run/ill"});
+    open_conversations();
+    move_to(2);
+    expect_partner(1);
+    node(1).write_file("/run/ill", "");
+    wait_until_nothing_is_left();
+    expect_partner(0);
+    expect_new_clients_at(2);
 }
 
 TEST_F(Draining, ends_when_the_new_host_can_record_no_more_connections) {

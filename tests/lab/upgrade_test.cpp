@@ -461,6 +461,23 @@ TEST_F(BesideRelease, either_node_wakes_the_clients_of_the_other) {
     lose_owner(2);
 }
 
+TEST_F(BesideRelease, a_group_moves_both_ways_without_a_drain) {
+    run_with_release(kFirstReleaseWithOrders, {2}, {.auto_failback = "off"});
+    node(1).write_file("/etc/ha.d/ha.cf", node(1).read_file("/etc/ha.d/ha.cf") + "drain 5min\n");
+    hactl(1, {"reload"});
+    for (const unsigned n : {1U, 2U})
+        start_silent_server(node(n));
+    const WaitingClients clients(lab().client(), kVip, 1);
+    for (const unsigned to : {2U, 1U}) {
+        const LabTime since = LabClock::now();
+        hactl(1, {"move", kVip, node(to).name()});
+        cluster().wait("the client has connected again",
+                       [&] { return !clients.greeted_since(since).empty(); });
+        EXPECT_EQ(cluster().group(1, "10.77.0.100/24/eth0")["reason"].dump().contains("older"),
+                  to == 2);
+    }
+}
+
 // The released node lacks the line of the new group, as before an upgrade of its files.
 TEST_F(BesideRelease, other_groups_go_on_beside_replicated_data) {
     if (const auto why = ReplicatedPostgresql::cannot_run(Arbiter::kNone); !why.empty())

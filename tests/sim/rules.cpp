@@ -441,7 +441,7 @@ const std::vector<Rule>& route_rules() {
         {"k4", "old connections hang behind a switch that filters addresses", kDrainIsTried,
          [](C& c) { c.drop_resource.k4_trial = true; }, p::draining},
         {"k5", "a node that has the group again sends new clients to its peer", kOwnerAccepts,
-         [](C& c) { c.drop_resource.k5_start = true; }, p::draining},
+         [](C& c) { c.drop_resource.k5_start = true; }, p::draining, 26},
         {"k6", "a shutdown breaks the connections that were to finish", kLeavesAfterDrain,
          [](C& c) { c.drop_resource.k6_leave = true; }, p::draining},
     };

@@ -56,6 +56,9 @@ std::string Drains::why_broken(const Group& g, const Drain& drain) const {
         return "a node has joined, or has lost contact";
     if (!g.settings.has_only_addresses || g.addresses.places != drain.places)
         return "the group has changed";
+    // Its clients are better off if they connect again.
+    if (drain.is_of_old_host() && conditions_.to_report(g).first(Impact::kDown) != nullptr)
+        return fmt::format("the service does not work on {}", self);
     return {};
 }
 
@@ -63,8 +66,6 @@ std::string Drains::why_not_prepared(const Group& g, const Drain& drain, std::op
                                      MonoTime now) const {
     if (std::string why = why_broken(g, drain); !why.empty()) return why;
     if (std::string why = why_unfit(g); !why.empty()) return why;
-    if (conditions_.to_report(g).first(Impact::kDown) != nullptr)
-        return "the service did not work there";
     if (drain.peer != to) return "the group was sent to another node meanwhile";
     if (to) {
         const Report* const report = known_.report_of(*to);
@@ -101,9 +102,9 @@ void Drains::start_process(const Group& g, Drain& drain, const MacAddress& peer)
 }
 
 // Like its start, this stands before any start or stop of the group in the same turn.
-void Drains::end_process(const GroupName& name, Drain& drain) {
+void Drains::end_process(const GroupName& name, Drain& drain, bool resets_clients) {
     if (std::exchange(drain.has_process, false))
-        outbox_.before_publish(EndDrain{name, drain.step == Step::kDraining});
+        outbox_.before_publish(EndDrain{name, resets_clients && drain.is_of_old_host()});
 }
 
 void Drains::heard(const DrainNews& m) {
@@ -157,7 +158,8 @@ bool Drains::prepare(const Group& g, std::optional<NodeId> to, MonoTime now) {
                         g.settings.shown(), why),
             {{"HB_REASON", why}});
         skipped_[name] = why;
-        end_process(name, drain);
+        // The stop resets nobody if the dying process still has the addresses.
+        end_process(name, drain, /*resets_clients=*/true);
         drains_.erase(at);
         return false;
     }
@@ -248,7 +250,9 @@ void Drains::follow(MonoTime now) {
         const bool goes_on = group != known_.groups.end() &&
                              (drain.is_of_old_host() ? follow_old_host(group->second, drain, now)
                                                      : follow_new_host(group->second, drain, now));
-        if (!goes_on) end_process(name, drain);
+        const bool serves_on = drain.step != Step::kDraining && group != known_.groups.end() &&
+                               group->second.is_ours();
+        if (!goes_on) end_process(name, drain, /*resets_clients=*/!serves_on);
         at = goes_on ? std::next(at) : drains_.erase(at);
     }
     std::erase_if(skipped_, [this](const auto& entry) {

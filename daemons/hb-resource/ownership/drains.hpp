@@ -81,7 +81,7 @@ class Drains {
                                                std::optional<NodeId> to, MonoTime now) const;
     [[nodiscard]] std::string why_cut_short(const Group& g, const Drain& drain) const;
     void start_process(const Group& g, Drain& drain, const MacAddress& peer);
-    void end_process(const GroupName& name, Drain& drain);
+    void end_process(const GroupName& name, Drain& drain, bool resets_clients = false);
     // These two return false when the drain is over.
     [[nodiscard]] bool follow_old_host(const Group& g, const Drain& drain, MonoTime now);
     [[nodiscard]] bool follow_new_host(const Group& g, Drain& drain, MonoTime now);

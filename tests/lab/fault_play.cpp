@@ -90,6 +90,12 @@ void FaultPlay::ask(unsigned n, const Argv& words) {
 
 void FaultPlay::force(unsigned n) {
     note(fmt::format("an admin forces node{}", n));
+    if (arbiter == Arbiter::kFencing)
+        db.wait("the fencing has ended, so that the force is accepted", [&] {
+            return node(n)
+                       .run({"hactl", "data", "force", ReplicatedPostgresql::kGroup, "--dry-run"})
+                       .exit_code == 0;
+        });
     const CommandResult result =
         node(n).run({"hactl", "data", "force", ReplicatedPostgresql::kGroup, "--yes"},
                     ReplicatedPostgresql::kGenerous);

@@ -43,6 +43,12 @@ class Fencing : public ClusterTest {
             },
             kAgentPatience);
     }
+    // An agent that says "off" once it was told so, and then runs the command.
+    void write_switch(const std::string& command) {
+        cluster().write_script("/run/switch",
+                               "#!/bin/sh\n! grep -qx action=off || { touch /tmp/off; " + command +
+                                   "; }\n[ -e /tmp/off ] || exit 0\necho Status: OFF; exit 2\n");
+    }
     nlohmann::json vip(unsigned asked) { return cluster().group(asked, "10.77.0.100/24/eth0"); }
     std::string reason(unsigned asked) {
         const nlohmann::json group = vip(asked);
@@ -165,10 +171,7 @@ TEST_F(Fencing, the_second_node_fences_a_host_that_has_died_with_its_bmc) {
                    "stonith_host node2 /run/switch nodes=node1 level=2"};
     config.more.push_back(ipmi(1, at_bmc(1)));
     prepare_cluster(config);
-    node(2).write_file("/run/switch",
-                       "#!/bin/sh\n! grep -qx action=off || touch /tmp/off\n"
-                       "[ -e /tmp/off ] || exit 0\necho Status: OFF; exit 2\n",
-                       0755);
+    write_switch("true");
     std::optional<Bmc> one(std::in_place, lab(), 1);
     start_cluster();
     one.reset();
@@ -178,15 +181,13 @@ TEST_F(Fencing, the_second_node_fences_a_host_that_has_died_with_its_bmc) {
 }
 
 TEST_F(Fencing, a_device_that_exceeds_its_time_limit_is_a_problem) {
-    prepare_cluster({.more = {"fence_timeout 3s", "stonith_host node2 /run/switch nodes=node1"}});
-    node(2).write_file("/run/switch",
-                       "#!/bin/sh\n! grep -qx action=off || { touch /tmp/off; exec sleep 60; }\n"
-                       "[ -e /tmp/off ] || exit 0\necho Status: OFF; exit 2\n",
-                       0755);
+    prepare_cluster({.more = {"fence_timeout 3s", "fence_check off",
+                              "stonith_host node2 /run/switch nodes=node1"}});
+    write_switch("exec sleep 60");
     start_cluster();
     node(1).power_off();
     cluster().wait_owner(2);
-    cluster().wait("the device is named", [&] { return has_problem(2, "fence-slow"); });
+    wait_problem(2, "fence-slow");
 }
 
 TEST_F(Fencing, levels_go_on_to_the_next_device) {

@@ -51,7 +51,11 @@ Profile slow_controllers(DataScript script) {
     });
 }
 
+// A standby that was slow to boot may have been hit by an order from before its boot.
 void give_standby_a_group(Cluster& cluster) {
+    pass(cluster, 15);
+    if (!cluster.node(kStandby).powered()) cluster.node(kStandby).boot();
+    pass(cluster, 5);
     cluster.wish(kStandby, ipc::RequestKind::kTakeover, ipc::Scope::kGroup, "second");
     pass(cluster, 5);
 }

@@ -126,10 +126,11 @@ TEST(OwnershipFencing, AFirstThatIsLateLetsTheSecondGoFirst) {
 TEST(OwnershipFencing, ASecondThatIsLateWaitsForALateFirst) {
     Scene b = rival(kB);
     b.peer_runs();
-    b.tell(ipc::ProbeStatuses{{ipc::ProbeStatus{.where = kVip, .carrier = false}}});
+    b.ask({.kind = ipc::RequestKind::kStandby, .scope = ipc::Scope::kAll, .stay = true});
     b.peer_is(ipc::Hearing::kSilent);
     b.enter(b.view_of(2, kB, {kB}));
     b.run(100s);
+    b.ask(ipc::RequestKind::kActive);
     b.address_quiet();
     ASSERT_EQ(wishes(b).size(), 1U);
     EXPECT_EQ(wishes(b)[0].patience, 3 * kAttempt - 100s);

@@ -13,7 +13,9 @@
 
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
+#include "common/config/address_spec.hpp"
 #include "common/config/container_groups.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/host/script_facts.hpp"
 #include "common/config/ocf_call.hpp"
@@ -149,6 +151,21 @@ struct ClusterContainers {
     std::vector<Call> departing;
 };
 
+// A misspelt `Compose::` is no error of syntax: it names an agent that does not exist.
+bool may_have_lost_a_resource(const config::Loaded& loaded) {
+    const auto is_error = [](const config::Diagnostic& one) {
+        return one.severity == Severity::kError && one.at.file == "haresources";
+    };
+    const auto lacks_agent = [](const config::Resource& resource) {
+        return !config::is_address_type(resource.type) && !config::is_replicated(resource) &&
+               !config::find_agent(resource, config::agent_directories(kConfigDir));
+    };
+    return loaded.settings.nodes.empty() || std::ranges::any_of(loaded.diagnostics, is_error) ||
+           std::ranges::any_of(loaded.settings.groups, [&](const config::Group& group) {
+               return std::ranges::any_of(group.resources, lacks_agent);
+           });
+}
+
 // An edit takes a stack out of the cluster only when the suite has adopted it, or when an admin has
 // stopped the suite. A file with an error takes nothing out. Without ha.cf, this host is no node.
 ClusterContainers cluster_containers() {
@@ -157,11 +174,8 @@ ClusterContainers cluster_containers() {
     ClusterContainers found{container_resources(loaded.settings.groups), {}};
     const config::ContainerGroups last =
         config::parse_container_groups(noted_in(state_path(kStateDir, StateFile::kContainers)));
-    const bool is_broken =
-        ::access(fmt::format("{}/ha.cf", kConfigDir).c_str(), F_OK) == 0 &&
-        std::ranges::any_of(loaded.diagnostics, [](const config::Diagnostic& one) {
-            return one.severity == Severity::kError && one.at.file == "haresources";
-        });
+    const bool is_broken = ::access(fmt::format("{}/ha.cf", kConfigDir).c_str(), F_OK) == 0 &&
+                           may_have_lost_a_resource(loaded);
     if (!is_broken && !last.is_in_force) return found;
     const bool suite_runs = !noted_in(state_path(kRunDir, StateFile::kGroups)).empty();
     for (Call& call : container_resources(last.groups))

@@ -169,7 +169,7 @@ TEST_F(DockerGuard, goes_by_the_configuration_that_the_suite_runs_with) {
     node(1).write_file("/etc/ha.d/haresources", kWithoutStack);
     hactl(1, {"apply", "--yes"});
     cluster().wait("node2 has adopted that",
-                   [&] { return !node(2).has_file("/var/lib/ha-suite/containers"); });
+                   [&] { return node(2).read_file("/var/lib/ha-suite/containers").empty(); });
     EXPECT_FALSE(takes_it_with(2, "no-such-node Compose::/etc/app\n"));
 }
 
@@ -177,6 +177,7 @@ TEST_F(DockerGuard, lets_go_of_a_stack_that_is_taken_out_while_the_suite_is_stop
     start_dockerd(2);
     EXPECT_EQ(cluster().stop(2), 0);
     EXPECT_TRUE(takes_it_with(2, "no-such-node\n"));
+    EXPECT_TRUE(takes_it_with(2, "node1 app = 10.77.0.100/24/eth0 Compse::/etc/app\n"));
     EXPECT_FALSE(takes_it_with(2, kWithoutStack));
 }
 

@@ -3,6 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include "common/config/parser.hpp"
+#include "common/config/regroup.hpp"
+#include "common/status/protection.hpp"
 #include "tests/unit/daemons/hb-membership/history/history_views.hpp"
 
 namespace hb {
@@ -56,6 +59,33 @@ class Scene {
 
     StatusView view;
 };
+
+TEST(UnguardedContainers, AreThoseThatAPeerIsKnownToRunWithout) {
+    const auto is_unguarded = [](const std::string& ours, const std::string& theirs, bool is_away) {
+        const auto with = [](const std::string& resources) {
+            config::Settings settings;
+            settings.nodes = {"node1", "node2"};
+            config::Diagnostics unsaid;
+            config::parse_haresources("node1 10.0.0.5 " + resources, settings, unsaid);
+            return settings;
+        };
+        Scene scene;
+        scene.node(kA).report->haresources = config::groups_fingerprint(with(theirs));
+        scene.group(kA).resources = config::resource_fingerprints(with(theirs).groups.at(0));
+        if (is_away) scene.alone(kB);
+        ClusterStatus status = compose_status(scene.view, {{kWeb, kA}}, kNow);
+        note_protection(status, scene.view, with(ours));
+        return status.groups.at(0).on(kA).has(ConditionKind::kUnguarded);
+    };
+    for (const bool is_away : {false, true}) {
+        EXPECT_TRUE(is_unguarded("Compose::/srv/app", "", is_away));
+        EXPECT_TRUE(is_unguarded("Container::app", "Container::other", is_away));
+        EXPECT_FALSE(is_unguarded("Compose::/srv/app", "Compose::/srv/app", is_away));
+        EXPECT_FALSE(is_unguarded("Compose::/srv/app", "Compose::/srv/app nginx", is_away));
+        EXPECT_FALSE(is_unguarded("Compose::/srv/app::engine=podman", "", is_away));
+        EXPECT_FALSE(is_unguarded("nginx", "", is_away));
+    }
+}
 
 struct Expected {
     std::optional<NodeId> owner;

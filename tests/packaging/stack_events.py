@@ -34,6 +34,11 @@ EXTRAS = '''services:
   tool: {image: localhost/web, volumes: [/srv/runs:/runs], command: sh -c 'echo tool >>/runs/starts; false'}
   spare: {image: localhost/web, command: busybox sleep 1000, stop_signal: SIGKILL, restart: always, scale: REPLICAS}
 '''
+NEEDS = '''services:
+  web: {volumes: ["./site:/site:ro", "uploads:/uploads"]}
+volumes:
+  uploads: {external: true}
+'''
 DOCKER_WITHOUT_UPDATE = '#!/bin/sh\n[ "$1" = update ] || exec /usr/bin/docker.real "$@"\n'
 DOCKER_THAT_IS_BLIND = '#!/bin/sh\n[ "$1" = ps ] || exec /usr/bin/docker.real "$@"\n'
 COMPOSE = 'env -C /srv/app docker compose'
@@ -130,6 +135,21 @@ def dockerd_is_restarted(site):
 @Stack.event
 def dockerd_does_not_answer_for_a_while(site):
     shell(site.owner, 'kill -STOP $(pidof dockerd); sleep 25; kill -CONT $(pidof dockerd)')
+
+
+@Stack.event
+def the_standby_lacks_what_a_start_needs(site):
+    def wait_for(*ids):
+        site.hosts.wait(lambda: sorted(problem['id'] for problem in status(site.owner)['problems']) == list(ids),
+                        f'the status has the problems {ids}')
+    site.standby.write('/srv/app/compose.override.yaml', NEEDS)
+    shell(site.standby, 'systemd-run --unit=stray busybox httpd -f -p 80')
+    wait_for('port-taken', 'unit-missing', 'unit-missing')
+    shell(site.standby, 'systemctl stop stray; docker volume create uploads')
+    wait_for('unit-missing')
+    site.standby.run('mkdir', '/srv/app/site')
+    wait_for()
+    site.standby.run('rm', '/srv/app/compose.override.yaml')
 
 
 @Stack.event

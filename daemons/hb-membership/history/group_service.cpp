@@ -29,7 +29,8 @@ std::optional<GroupService::Start> GroupService::see(NodeId node, const GroupRep
     const bool is_running = said.state == GroupState::kRunning;
     // It may have been this node that was cut off, while the other one served the clients. The
     // length of the silence then says nothing about an outage.
-    if (unseen_.contains(node) && (is_running || said.state == GroupState::kStopping)) {
+    if (unseen_.contains(node) && (is_running || said.state == GroupState::kStopping) &&
+        !said.conditions.has(ConditionKind::kUnconfirmed)) {
         on_.insert(node);
         gone_.reset();
         taken_from_.reset();

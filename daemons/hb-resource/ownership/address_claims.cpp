@@ -68,6 +68,8 @@ void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
     for (const auto& [name, g] : known_.groups) {
         GroupAddresses& a = addresses_[g];
         if (!g.is_active() || std::ranges::find(a.places, m.where) == a.places.end()) continue;
+        // The address has said that it is not here. Only another resource is in doubt.
+        if (g.status().is_unconfirmed) continue;
         const std::string before = std::exchange(a.conflict, "address conflict: " + what);
         a.conflict_seen = now;
         if (before == a.conflict && a.conflict_logged &&

@@ -155,6 +155,8 @@ TEST_F(Past, AGroupWhoseStatusGivesNoAnswerIsStoppedButNotSaidToRun) {
         EXPECT_EQ(b.mine().state, GroupState::kStopping);
         EXPECT_EQ(b.took<StopGroup>().size(), 1U);
         EXPECT_EQ(b.mine().conditions.has(ConditionKind::kUnconfirmed), is_unconfirmed);
+        b.tell(ipc::AddressConflict{.where = kVip, .by = *MacAddress::parse("52:54:00:00:00:02")});
+        EXPECT_EQ(b.mine().conditions.has(ConditionKind::kConflict), !is_unconfirmed);
         b.kernel_says(GroupAnswer::kStopped);
         EXPECT_FALSE(b.mine().conditions.has(ConditionKind::kUnconfirmed));
     }

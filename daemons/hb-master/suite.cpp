@@ -32,7 +32,8 @@ void remove_secrets(Program program, config::Settings& settings) {
             device.parameters.clear();
     for (config::HealthCheck& check : settings.health) {
         if (program != Program::kHealth || !check.user.empty()) check.secrets.clear();
-        if (program == Program::kHealth) continue;
+        // A `service` check has no secret, and tells hb-resource which unit to leave running.
+        if (program == Program::kHealth || check.kind == config::CheckKind::kService) continue;
         check.target = program == Program::kMembership ? public_target(check) : std::string();
         check.environment.clear();
     }

@@ -28,7 +28,7 @@ inline constexpr MetricRow kMetricTable[] = {
     {"node_files_differ", "node",
      "Whether the node's configuration differs from the local configuration."},
     {"node_fence_trouble", "node", "Whether one of the node's fence devices is not responding.",
-     "A device that is not believed counts too."},
+     "A device that is too slow or not believed counts too."},
     {"node_info", "node version", "The version of ha-suite that runs on the node.",
      "It is 1 for each reachable node."},
     {"node_restart_due", "node",

@@ -50,16 +50,7 @@ def wait_for_page(cluster, client, path, word):
                  f'{client.name} gets {path}')
 
 
-def play_the_first_five_minutes(cluster):
-    readme = Recipe('The first five minutes', 'README.md')
-    check(readme.shows('hactl init').split() == Recipe('A web server and its address').shows('hactl init').split(),
-          'the recipe for nginx has another command than the README')
-    for node in cluster.nodes.values():
-        node.run('systemctl', 'enable', '--now', '--quiet', 'nginx')  # as apt leaves it
-    first, second = create_pair(cluster, readme)
-    check(readme.shows('node1 nginx') in first.run('cat', '/etc/ha.d/haresources'), 'haresources has another line')
-    check(second.show('nginx', 'ActiveState') == 'inactive', 'nginx runs on the standby')
-    check('releasing nginx' not in second.run('journalctl', '-u', c.UNIT), 'the join has left nginx to the suite')
+def move_and_cut_the_power(cluster, readme, first, second):
     wait_for_page(cluster, second, '/', 'nginx')
     said = first.run('sh', '-ec', readme.shows('hactl status'))
     check('nginx runs on node2' in said, said)
@@ -69,6 +60,27 @@ def play_the_first_five_minutes(cluster):
                  c.PATIENCE, 'the timeline names the group')
     cluster.boot(second.name)
     first.run(*WAIT_UNTIL_WELL)
+
+
+def play_the_first_five_minutes(cluster):
+    """It ends with the pair whose nginx moves with the address, which the README names as the other form."""
+    readme = Recipe('The first five minutes', 'README.md')
+    for node in cluster.nodes.values():
+        node.run('systemctl', 'enable', '--now', '--quiet', 'nginx')  # as apt leaves it
+    first, second = create_pair(cluster, readme)
+    check(readme.shows('node1 nginx') in first.run('cat', '/etc/ha.d/haresources'), 'haresources has another line')
+    move_and_cut_the_power(cluster, readme, first, second)
+    check(second.show('nginx', 'ActiveState') == 'active', 'nginx does not run on the standby')
+
+    for node in first, second:
+        node.run('sh', '-ec', 'rm /etc/systemd/system/nginx.service.d/ha-suite-on-both.conf; systemctl daemon-reload')
+    forget_pair(cluster)
+    released = second.run('journalctl', '-u', c.UNIT).count('releasing nginx')
+    create_pair(cluster, Recipe('A web server and its address'))
+    check(second.show('nginx', 'ActiveState') == 'inactive', 'nginx runs on the standby')
+    check(second.run('journalctl', '-u', c.UNIT).count('releasing nginx') == released,
+          'the join has left nginx to the suite')
+    move_and_cut_the_power(cluster, readme, first, second)
     check(second.show('nginx', 'ActiveState') == 'inactive', 'the boot has started nginx on the standby')
 
 

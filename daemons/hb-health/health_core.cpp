@@ -164,7 +164,7 @@ bool HealthCore::note_service(const CheckDone& m) {
     if (line.kind != config::CheckKind::kService) return false;
     State& state = states_[m.check];
     std::uint32_t& count = state.kept.without_port;
-    const auto news = [&] { return std::pair(count >= line.fall, state.fails_on); };
+    const auto news = [&] { return std::tuple(count > 0, count >= line.fall, state.fails_on); };
     const auto before = news();
     count = m.result.lacks_port ? std::min(count + 1, line.fall) : 0;
     state.fails_on =

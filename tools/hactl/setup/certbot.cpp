@@ -42,10 +42,11 @@ std::vector<std::string> renewal_units() {
     return units;
 }
 
+bool has_certificates(const config::FilesLine& line) {
+    return std::ranges::count(line.paths, kCertbotFiles) > 0;
+}
+
 std::vector<CertbotFile> certbot_files(const config::Settings& settings, bool is_first_host) {
-    const auto has_certificates = [](const config::FilesLine& line) {
-        return std::ranges::count(line.paths, kCertbotFiles) > 0;
-    };
     std::vector<CertbotFile> files;
     for (const config::Group& group : settings.groups) {
         const auto address =
@@ -74,6 +75,12 @@ std::vector<CertbotFile> wanted_certbot_files(const Session& session,
                                               const config::Settings& settings,
                                               bool is_first_host) {
     if (!has_systemd() || session.config_dir != kConfigDir) return {};
+    if (session.sets_up_certbot && std::ranges::none_of(settings.files, has_certificates))
+        fmt::print(
+            stderr,
+            "Warning: --certbot has no effect, because no 'files' line in ha.cf has {}. When that "
+            "directory exists, add it to the service's line, and repeat this option.\n",
+            kCertbotFiles);
     std::vector<CertbotFile> files = certbot_files(settings, is_first_host);
     if (files.empty()) return files;
     std::string paths;

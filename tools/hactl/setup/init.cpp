@@ -57,6 +57,8 @@ class FirstHost {
         std::vector<std::string> all = is_new() ? problems_of_new_files() : problems_of_old_files();
         if (is_for_this_host())
             add_problems(all, missing_units(wanted_.on_both, session_.config_dir));
+        if (session_.peer.empty() && !wanted_.on_both.empty() && !has_systemd())
+            all.emplace_back("--on-both needs systemd, which is not running on this host");
         if (session_.peer.empty())
             add_problems(all, LinkTrial(settings_, /*with_unicast=*/true).problems());
         if (!all.empty()) fail(ExitCode::kBadConfig, fmt::to_string(fmt::join(all, "\n")));

@@ -87,6 +87,17 @@ bool has_files_of_cluster(const ClusterStatus& status) {
     });
 }
 
+// A host that joins a running cluster gets them only after the change has ended.
+bool awaits_group_files(const ClusterStatus& status) {
+    const auto is_stuck = [](const GroupFilesState& files) {
+        return !files.unusable.empty() || !files.not_copied.empty() || !files.test_failure.empty();
+    };
+    return std::ranges::none_of(own_node(status).record.group_files.groups, is_stuck) &&
+           std::ranges::any_of(status.groups, [&](const GroupSummary& group) {
+               return group.on(status.self).has(ConditionKind::kNoFiles);
+           });
+}
+
 bool awaits_witness(const ClusterStatus& status) {
     return status.witness && status.witness->heard && !status.witness->counts();
 }
@@ -253,7 +264,8 @@ ExitCode start_suite(const Session& session, const config::Settings& settings,
     session.await(kGroupsRunWithin, [&](const ClusterStatus& now) {
         last = now;
         if (has_files_of_cluster(now)) keep_units_running(std::exchange(late_units, {}));
-        return (all_run(now) && is_at_rest(now) && !awaits_witness(now)) ||
+        return (all_run(now) && is_at_rest(now) && !awaits_group_files(now) &&
+                !awaits_witness(now)) ||
                std::ranges::any_of(now.data, awaits_consent);
     });
     if (!last) fail(ExitCode::kLost, "ha-suite does not answer: see journalctl -u ha-suite");

@@ -445,6 +445,9 @@ class Story {
             summary.reason = "some nodes have not yet confirmed the new list of cluster members";
         } else if (has_table_) {
             summary.reason = fmt::format("{} has not assigned the group to a node", author_->name);
+            if (const Word* const word = word_of(author_->node);
+                word != nullptr && !word->report->gate_reason.empty())
+                summary.reason += ", because " + word->report->gate_reason;
             name_unfit_nodes(summary);
         } else {
             summary.reason =

@@ -173,6 +173,15 @@ bool OwnerTable::write_row(const Group& g, Loads& counts, MonoTime now) {
     PlacementInput in = placement_input(g, *known_.view, now);
     in.row = old == nullptr ? std::nullopt : std::optional(*old);
     const std::optional<NodeId> counted = counted_at(g, &*own_);
+    // T3: a new group cannot start before its preferred node has read it too, and without failback
+    // it would stay wherever it began.
+    const auto is_idle = [](const Candidate& c) {
+        return c.state == GroupState::kStopped || c.state == GroupState::kUnknown;
+    };
+    if (old == nullptr && in.preferred != known_.s.self &&
+        known_.view->find(in.preferred) != nullptr && known_.report_of(in.preferred) != nullptr &&
+        known_.said_by(in.preferred, name) == nullptr && std::ranges::all_of(in.members, is_idle))
+        return false;
     set_loads(in, counts, counted);
     const auto p = choose(in, known_.s.dropped);
     if (!p) return false;

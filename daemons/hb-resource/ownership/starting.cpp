@@ -61,7 +61,11 @@ void Starting::start_what_may(MonoTime now) {
         gates_[g].rule.clear();
         gates_[g].waits_for_data = false;
         if (!wants_to_start(g)) {
-            gates_[g].reason.clear();
+            // T3: the group has no owner that could say why it waits.
+            gates_[g].reason =
+                known_.view && !g.row() && g.gate.stranger && g.state() == GroupState::kStopped
+                    ? forbidden_by(*g.gate.stranger, g, now)
+                    : "";
             continue;
         }
         std::string why = claims_known ? start_forbidden(g, now)

@@ -196,6 +196,21 @@ TEST(Ownership, APeerThatDoesNotKnowTheGroupIsNamedOnce) {
         1);
 }
 
+TEST(Ownership, ANewGroupWaitsUntilItsPreferredNodeKnowsIt) {
+    OwnershipSettings without_failback = settings(kA);
+    without_failback.config.auto_failback = config::AutoFailback::kOff;
+    without_failback.groups.at(0).preferred = kB;
+    Scene s(kA, without_failback);
+    s.both_up();
+    s.peer_reports(GroupState::kStopped, 0, [](Report& r) { r.groups.clear(); });
+    s.acknowledged();
+    EXPECT_NE(s.mine().gate_reason, "");
+    s.peer_reports(GroupState::kStopped, 1);
+    s.acknowledged();
+    EXPECT_FALSE(s.did<StartGroup>());
+    EXPECT_EQ(s.core().table()->rows.at("g").owner, kB);
+}
+
 TEST(Ownership, CoordinatorStopsAndHandsOverInOneStep) {
     Scene a(kA);
     a.runs();

@@ -159,7 +159,9 @@ class NodeSearch {
                      fmt::format("a fence device that {} uses is slower than fence_timeout, so two "
                                  "nodes could switch each other off: {}",
                                  node_.name, node_.fence_trouble),
-                     "raise fence_timeout above that time with 'hactl edit ha.cf'");
+                     fmt::format("raise fence_timeout above that time with 'hactl edit ha.cf'. If "
+                                 "you have repaired the device instead, run {} on {}",
+                                 fmt::join(tests, " or "), node_.name));
             return;
         }
         out_.add("fence-trouble",

@@ -89,6 +89,9 @@ void FenceCore::call_of_test(const Call& call, const CallDone& done, Out& out) {
             name_of(test->target));
     test->text +=
         fmt::format("{}{}: {}", test->text.empty() ? "" : "; ", device(call.device).type, said);
+    // The admin's word that the device was repaired, since only a real fencing could show it.
+    if (done.outcome == Outcome::kDone) devices_[call.device].slowness.clear();
+    tell_trouble(out);
     test->devices.erase(test->devices.begin());
     test->under_way = false;
     if (!test->devices.empty()) return;

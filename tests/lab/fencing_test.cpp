@@ -188,6 +188,9 @@ TEST_F(Fencing, a_device_that_exceeds_its_time_limit_is_a_problem) {
     node(1).power_off();
     cluster().wait_owner(2);
     wait_problem(2, "fence-slow");
+    node(2).run({"rm", "/tmp/off"});
+    hactl(2, {"fence", "test", "node1"});
+    cluster().wait("the repair is believed", [&] { return lacks_problem(2, "fence-slow"); });
 }
 
 TEST_F(Fencing, levels_go_on_to_the_next_device) {

@@ -39,7 +39,9 @@ std::vector<Kind> fencing_kinds() {
                          .begin =
                              [](Hands& h, const Step& s) {
                                  h.set_controller(s.node, {kHonest, std::stoi(s.choice)});
-                             }}),
+                             },
+                         .remedies = {{"fence-slow", "fence test node1"},
+                                      {"fence-slow", "fence test node2"}}}),
             device_kind({.name = "device-dead",
                          .told = "the controller of {node} answers nobody",
                          .begin = set_manner<kDead>}),

@@ -282,6 +282,7 @@ struct Report {
     std::optional<std::uint32_t> working_routes;  // H6; the releases before 0.4.0 do not tell
     bool has_false_device = false;                // G14: `fence_trouble` is about a lie
     bool has_slow_device = false;                 // G16: it is only about a slow device
+    NodeSet ordered_off;  // G16: heard, but an order to switch them off may still take effect
     PairWatchdogReport watchdog;
     bool drains = false;  // K4: it has a `drain` line
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
@@ -291,7 +292,7 @@ struct Report {
               HB_F(tests_itself), HB_F(lost_routes), HB_F(takes_orders), HB_F(has_unsaved_orders),
               HB_F(standby_persists), HB_F(lost), HB_F(asks), HB_F(answers, Most{limits::kNodes}),
               HB_F(working_routes), HB_F(has_false_device), HB_F(has_slow_device),
-              HB_F(watchdog, OrNone{}), HB_F(drains),
+              HB_F(ordered_off), HB_F(watchdog, OrNone{}), HB_F(drains),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

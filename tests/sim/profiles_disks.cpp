@@ -212,6 +212,20 @@ Profile first_rival_ran_everything() {
     });
 }
 
+// The first node has given its order when the second returns, and then cannot stop its group.
+Profile rival_returns_too_late() {
+    return slow_controllers([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cluster.network().cut_both(kOwner, kStandby);
+        pass(cluster, 2);
+        cluster.network().heal_all();
+        pass(cluster, 1);
+        cluster.node(kOwner).kernel().faults(0).stop_fails = true;
+        cluster.wish(kOwner, ipc::RequestKind::kStandby);
+        expect_one_survivor(cluster);
+    });
+}
+
 Profile stops_fail_on_both_rivals() {
     return slow_controllers([](Cluster& cluster) {
         give_standby_a_group(cluster);

@@ -100,6 +100,10 @@ FenceRace::Turn FenceRace::turn_against(NodeId peer, MonoTime wanted_since) cons
         turn = turn_in_view(peer);
     else if (can_fence_us && !has_quorum && !contact_.witness().has_won())
         turn = is_first ? turn_of_first(peer, wanted_since) : turn_of_second(peer, wanted_since);
+    // That order has outlived its reason, and may still switch this node off.
+    const std::optional<Report>& report = known_.peers.at(peer).report;
+    if (report && report->ordered_off.contains(known_.s.self) && !known_.s.dropped.g16_race)
+        turn.patience = std::max(turn.patience, longest_attempt(peer, known_.s.self));
     if (!is_first && !has_quorum && !is_content(peer)) turn.delay = known_.s.config.fencing.delay;
     return turn;
 }

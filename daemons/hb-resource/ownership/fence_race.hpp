@@ -24,6 +24,7 @@ class FenceRace {
     void watch(const Report& own, MonoTime now);
     // The waits count from `wanted_since`.
     [[nodiscard]] Turn turn_against(NodeId peer, MonoTime wanted_since) const;
+    [[nodiscard]] Duration longest_attempt(NodeId by, NodeId target) const;
 
   private:
     struct Peer {
@@ -33,7 +34,6 @@ class FenceRace {
     };
 
     [[nodiscard]] bool runs_everything(const Report& report) const;
-    [[nodiscard]] Duration longest_attempt(NodeId by, NodeId target) const;
     [[nodiscard]] bool is_content(NodeId peer) const;  // by its last report, it runs everything
     [[nodiscard]] bool is_late(NodeId peer, MonoTime wanted_since) const;
     [[nodiscard]] Duration rest_of_first_round(NodeId peer, MonoTime wanted_since) const;

@@ -213,6 +213,7 @@ MonoTime Fencing::next_deadline(MonoTime from) const {
     for (const auto& [id, p] : peers_) {
         if (p.wanted) next.at(p.last_wanted + known_.s.config.deadtime);
         next.at(off_for_certain_until(id, from));
+        if (p.order_ends) next.at(*p.order_ends);
         if (!p.wanted) continue;
         next.at(alive_until(p));
         next.at(p.seen_at + known_.s.config.deadtime);
@@ -228,6 +229,8 @@ void Fencing::describe(Report& report) const {
     if (!text.empty() && !trouble_.text.empty()) text += "; ";
     report.fence_trouble = cut_for_report(text + trouble_.text);
     report.lost = lost();
+    for (const auto& [id, p] : peers_)
+        if (p.order_ends && known_.peers.at(id).is_heard()) report.ordered_off.insert(id);
 }
 
 // ---- G14
@@ -250,6 +253,7 @@ MonoTime Fencing::alive_until(const Peer& p) const {
 void Fencing::judge(MonoTime now) {
     trust_.judge();
     for (auto& [id, p] : peers_) {
+        if (p.order_ends && now >= *p.order_ends) p.order_ends.reset();
         if (p.confirmed && trust_.is_any_false(p.confirmed_by)) p.confirmed.reset();
         if (!p.wanted || !p.state || p.state->phase != ipc::FencePhase::kConfirmed ||
             p.state->generation != known_.peers.at(id).known_generation ||
@@ -296,6 +300,9 @@ void Fencing::heard(const ipc::FenceState& m, MonoTime now) {
     const auto it = peers_.find(m.peer);
     if (it == peers_.end()) return;
     Peer& p = it->second;
+    if (m.phase == ipc::FencePhase::kTrying)
+        p.order_ends = now + race_.longest_attempt(known_.s.self, m.peer);
+    if (m.phase == ipc::FencePhase::kConfirmed) p.order_ends.reset();
     // A node that need not be fenced any more has returned: what a device said before is void.
     if (!p.wanted || m.generation != known_.peers.at(m.peer).known_generation) return;
     const std::string& node = known_.name_of(m.peer);

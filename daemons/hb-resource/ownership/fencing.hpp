@@ -88,6 +88,7 @@ class Fencing {
         MonoTime seen_at = kNever;  // its suite, on the service network
         bool is_shown = false;      // within the last deadtime
         MonoTime state_at{};
+        std::optional<MonoTime> order_ends;  // until then, an unconfirmed order may take effect
         std::vector<std::uint64_t> confirmed_by;  // the devices
         std::optional<std::string> asked_by;      // an admin
         std::optional<ipc::FenceState> state;     // hb-fence's newest word

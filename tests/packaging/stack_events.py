@@ -200,6 +200,9 @@ def nor_does_it_after_a_start_by_hand_on_a_standby_whose_file_has_lost_the_stack
     shell(site.standby, 'cd /usr/bin; cp docker docker.real; chmod +x docker.new; mv docker.new docker;'
                         f'sed -i "s/ Compose::[^ ]*//" /etc/ha.d/haresources; systemctl disable {c.UNIT};'
                         'env -C /srv/app docker.real compose up -d --no-deps worker; sync')
+    state = site.standby.run('docker', 'inspect', '--format={{.State.Status}} {{.HostConfig.RestartPolicy.Name}}',
+                             'app-worker-1')
+    check(state.strip() == 'running always', f'the suite has seen the copy: {state}')
     site.standby.power_off()
     site.hosts.switch_on(site.standby)
     running = site.standby.run('docker.real', 'ps', '--format={{.Names}}').split()

@@ -89,7 +89,7 @@ def set_up_and_change(controller, nodes):
     only_the_change = '--limit=ha', '--start-at-task=Install the configuration'
     services = [node.show(SERVICE, 'MainPID') for node in nodes]
     controller.edit('haresources', c.ADDRESS, NEW_ADDRESS)
-    controller.edit('ha.cf', '^node ', 'accept_files off\nnode ')
+    controller.edit('ha.cf', '^node ', 'accept_files off\nudpport 695\nnode ')  # the port needs a restart
     controller.play(*only_the_change)
     addresses = ''.join(node.run('ip', '-o', 'address') for node in nodes)
     check(addresses.count(NEW_ADDRESS) == 1 and c.ADDRESS not in addresses, addresses)

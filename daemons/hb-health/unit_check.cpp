@@ -11,12 +11,14 @@
 
 #include <cerrno>
 #include <cstring>
+#include <fstream>
 #include <optional>
 #include <utility>
 
 #include "common/config/check_target.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/socket_address.hpp"
+#include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
 
 namespace hb::health {
@@ -58,6 +60,17 @@ bool is_taken_by_server(int client) {
            answer.socket.id.idiag_dport == id.idiag_dport && answer.socket.idiag_inode != 0;
 }
 
+// As during the freeze for a snapshot. A restart would hang too, and the self-test judges disks.
+bool waits_for_disk(const std::string& unit) {
+    std::ifstream threads(fmt::format("/sys/fs/cgroup/system.slice/{}/cgroup.threads", unit));
+    for (std::string thread, stat; threads >> thread;) {
+        std::ifstream file("/proc/" + thread + "/stat");
+        if (std::getline(file, stat) && stat.substr(stat.rfind(')') + 1).starts_with(" D"))
+            return true;
+    }
+    return false;
+}
+
 class UnitCheck final : public RunningCheck {
   public:
     UnitCheck(runtime::EventLoop& loop, UnitStates& units, std::uint64_t id,
@@ -66,8 +79,11 @@ class UnitCheck final : public RunningCheck {
           id_(id),
           unit_(config::checked_unit(check)),
           server_(config::server_of(check)),
+          is_monitored_(check.on_owner && server_),
           made_(std::move(made)),
-          event_(loop, [this](runtime::Readiness) noexcept { ready(); }) {
+          event_(loop, [this](runtime::Readiness) noexcept { ready(); }),
+          half_time_(loop, [this]() noexcept { ask_whose_port(); }) {
+        if (is_monitored_) half_time_.arm(runtime::now() + check.timeout / 2);
         if (server_)
             connect();
         else
@@ -79,6 +95,8 @@ class UnitCheck final : public RunningCheck {
     [[nodiscard]] CheckResult overdue() const override {
         if (stage_ == Stage::kAsksSystemd) return {"systemd did not answer in time", false};
         if (is_taken_by_server(socket_.get())) return {};
+        if (is_monitored_ && waits_for_disk(unit_))
+            return {unit_ + " is waiting for a disk", false};
         return {.problem = fmt::format("{} takes no connection on {}", unit_, server_->endpoint())};
     }
 
@@ -111,12 +129,21 @@ class UnitCheck final : public RunningCheck {
 
     void ask_systemd() {
         stage_ = Stage::kAsksSystemd;
+        half_time_.disarm();
         units_.ask(id_, unit_, [this](CheckResult result) {
             result.lacks_port = server_ && result.problem.empty();
             if (result.lacks_port)
                 result.output =
                     fmt::format("{} runs, but does not listen on {}", unit_, server_->endpoint());
+            if (is_monitored_ && !result.problem.empty()) result.is_known = false;
             made_(std::move(result));
+        });
+    }
+
+    // While the unit is stopped, another program may have its port, as certbot does.
+    void ask_whose_port() {
+        units_.ask(id_, unit_, [this](const CheckResult& result) {
+            if (result.is_known && !result.problem.empty()) made_({result.problem, false});
         });
     }
 
@@ -124,10 +151,12 @@ class UnitCheck final : public RunningCheck {
     std::uint64_t id_;
     std::string unit_;
     std::optional<config::CheckedServer> server_;
+    bool is_monitored_;  // the group's own monitoring deals with a unit that does not run
     Made made_;
     Stage stage_ = Stage::kConnects;
     runtime::UniqueFd socket_;
     runtime::FdEvent event_;
+    runtime::Timer half_time_;
 };
 
 }  // namespace

@@ -1,6 +1,6 @@
 // The checks `unit` and `service`. With a port, the second one asks whether the server takes a
 // connection. It sends no byte, so it reaches no application and leaves no line in an access log.
-// systemd is asked only if the port is closed.
+// systemd is asked only if the port is closed or slow.
 #pragma once
 
 #include <cstdint>

@@ -72,8 +72,25 @@ def a_server_that_moves_starts_first_and_is_restarted_if_it_hangs(cluster):
     began = time.monotonic()
     owner.run('systemctl', 'kill', '--signal=STOP', 'nginx')
     cluster.journal(owner.name, 'resource-failed', began)
+    owner.call('systemctl', 'kill', '--signal=CONT', 'nginx')  # or its stop would take ten seconds
     recipes.wait_for_page(cluster, standby, '/', 'nginx')
     check(cluster.wait_for_owner() == owner.name, 'the group has moved')
+
+
+def the_check_does_not_stop_a_group_that_has_nowhere_to_go(cluster):
+    owner, standby = owner_and_standby(cluster)
+    recipes.append(owner, '/etc/ha.d/ha.cf', 'restarts 0')
+    owner.run('hactl', 'apply')
+    owner.run(*WAIT_UNTIL_WELL)
+    standby.run('systemctl', 'stop', c.UNIT)
+    run = owner.show('nginx', 'InvocationID')
+    owner.run('systemctl', 'kill', '--signal=STOP', 'nginx')
+    cluster.poll(lambda: 'health-fails' in problems(owner) or None, c.PATIENCE, 'the hang is reported')
+    owner.run('systemctl', 'kill', '--signal=CONT', 'nginx')
+    cluster.poll(lambda: 'health-fails' not in problems(owner) or None, c.PATIENCE, 'the check passes again')
+    standby.run('systemctl', 'start', c.UNIT)
+    owner.run(*WAIT_UNTIL_WELL)
+    check(owner.show('nginx', 'InvocationID') == run, 'nginx was stopped')
 
 
 def the_pair_changes_over_without_a_restart_of_its_server(cluster):
@@ -170,6 +187,9 @@ def certbot_renews_only_on_the_owner(cluster):
     for node in standby, owner:
         node.run('systemctl', 'start', 'certbot')
     check(standby.run('ls', '/etc/letsencrypt').split() == [owner.name, 'renewal-hooks'], 'the wrong host has renewed')
+    check('standalone' not in owner.run('hactl', 'check'), 'a warning without a cause')
+    owner.write('/etc/letsencrypt/renewal/www.conf', '[renewalparams]\nauthenticator = standalone\n')
+    check('renewal/www.conf' in owner.run('hactl', 'check'), 'a renewal that stops nginx is not named')
     start_afresh(cluster)
     standby.run('systemctl', 'start', 'certbot')
     standby.run('test', '-e', f'/etc/letsencrypt/{standby.name}')
@@ -178,6 +198,7 @@ def certbot_renews_only_on_the_owner(cluster):
 
 
 CASES = [a_server_that_binds_the_address_starts_after_it, a_server_that_moves_starts_first_and_is_restarted_if_it_hangs,
+         the_check_does_not_stop_a_group_that_has_nowhere_to_go,
          the_pair_changes_over_without_a_restart_of_its_server, init_and_join_prepare_the_server_on_both_hosts,
          systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported, the_address_leaves_a_server_that_hangs,
          at_a_shutdown_the_address_leaves_before_the_server_and_its_backend, certbot_renews_only_on_the_owner]

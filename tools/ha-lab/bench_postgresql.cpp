@@ -139,6 +139,7 @@ class ManagedDatabase {
 ClusterConfig cluster_for(DatabaseSize size) {
     ClusterConfig config = ReplicatedPostgresql::config(Arbiter::kWitness);
     if (size != DatabaseSize::kIdleOnDisk) return config;
+    config.keepalive = "1s";
     config.deadtime = "5s";
     config.initdead = "12s";
     return config;

@@ -124,8 +124,35 @@ std::vector<std::string> keep_units_running(const std::vector<std::string>& unit
     return stopped;
 }
 
+std::string why_renewal_would_fail(const config::Settings& settings) {
+    const auto has_port_80 = [](const config::HealthCheck& check) {
+        const auto server = config::server_of(check);
+        return check.kind == config::CheckKind::kService && !check.on_owner && server &&
+               server->port == 80;
+    };
+    if (std::ranges::none_of(settings.health, has_port_80)) return {};
+    std::error_code absent;
+    for (const std::filesystem::path& path :
+         std::filesystem::directory_iterator("/etc/letsencrypt/renewal", absent)) {
+        const std::string text = path.extension() == ".conf" ? text_of_file(path).value_or("") : "";
+        // With another port, certbot sits behind the web server.
+        if (text.contains("\nauthenticator = standalone") && !text.contains("\nhttp01_port"))
+            return fmt::format(
+                "{} lets certbot renew in the mode standalone, for which the web server must stop. "
+                "The address would then leave, and the renewal would fail. Get that certificate "
+                "again with --webroot, --nginx or --apache",
+                config::printable(path.native()));
+    }
+    return {};
+}
+
 void check_units_on_both(const config::Loaded& loaded, config::Diagnostics& to) {
     const config::Settings& settings = loaded.settings;
+    if (std::string why = why_renewal_would_fail(settings); !why.empty())
+        to.warning(std::ranges::find(settings.health, config::CheckKind::kService,
+                                     &config::HealthCheck::kind)
+                       ->position,
+                   std::move(why));
     const auto peer = std::ranges::find_if(
         settings.nodes, [&](const std::string& name) { return name != loaded.own_node; });
     for (const std::string& unit : units_on_both(settings)) {

@@ -26,7 +26,10 @@ namespace hb::hactl {
 // Returns those that do not start. It does nothing unless systemd runs.
 std::vector<std::string> keep_units_running(const std::vector<std::string>& units);
 
-// For `hactl check`: warns of a unit that a reboot would find unprepared.
+// Returns the empty text unless certbot would stop such a unit, and so drive the address away.
+[[nodiscard]] std::string why_renewal_would_fail(const config::Settings& settings);
+
+// For `hactl check`: also warns of a unit that a reboot would find unprepared.
 void check_units_on_both(const config::Loaded& loaded, config::Diagnostics& to);
 
 // Makes the directory too.

@@ -332,6 +332,10 @@ class FirstHost {
         files_ = files;
         if (is_for_this_host()) keep_units_running(wanted_.on_both);
         write_certbot_files(certbot_);
+        if (const std::string why =
+                why_renewal_would_fail(config::parse_ha_cf(files.at("ha.cf").text).settings);
+            !why.empty())
+            fmt::print("Warning: {}.\n", why);
         if (is_made && wanted_.has_older_host) warn_of_older_host(other);
         if (is_made && wanted_.tolerates_pauses())
             fmt::print(

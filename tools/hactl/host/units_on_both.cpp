@@ -24,7 +24,8 @@ constexpr const char* kHoldDropIn =
 constexpr const char* kRestartDropIn =
     "\n# After a crash, the service is back before the address would move.\n"
     "[Service]\n"
-    "Restart=on-failure\n";
+    "Restart=on-failure\n"
+    "RestartSec=10ms\n";
 
 bool systemctl(const char* verb, const std::string& unit) {
     std::string said;

@@ -24,10 +24,10 @@ std::string text_in_proc(const std::string& path) {
 }
 
 // A walk through the kernel's tables costs a millisecond even if they are empty. No connection
-// comes or goes without a change of these counters. Returns the empty text if they cannot be read.
-std::string connection_counters(bool with_v6) {
+// comes or goes without a change of these counters. Returns nothing if they cannot be read.
+std::optional<HostConnections::Counters> connection_counters(bool with_v6) {
     const std::string v4 = text_in_proc("net/snmp");
-    std::string all;
+    HostConnections::Counters all;
     for (std::string_view left = v4; !left.empty();) {
         std::string_view names = take_until(left, '\n');
         std::string_view values = take_until(left, '\n');
@@ -35,13 +35,15 @@ std::string connection_counters(bool with_v6) {
         while (!names.empty()) {
             const std::string_view name = take_until(names, ' ');
             const std::string_view value = take_until(values, ' ');
-            if (name.ends_with("Opens") || name == "CurrEstab" || name == "ForwDatagrams")
-                all.append(value) += ' ';
+            if (name == "ActiveOpens") all.made = whole_number<std::uint64_t>(value).value_or(0);
+            if (name == "PassiveOpens") all.taken = whole_number<std::uint64_t>(value).value_or(0);
+            if (name == "CurrEstab" || name == "ForwDatagrams") all.others.append(value) += ' ';
         }
     }
-    const std::string v6 = with_v6 && !all.empty() ? text_in_proc("net/snmp6") : "";
+    if (all.others.empty()) return std::nullopt;
+    const std::string v6 = with_v6 ? text_in_proc("net/snmp6") : "";
     for (const std::string_view line : split(v6, '\n'))
-        if (line.starts_with("Ip6OutForwDatagrams")) all += line;
+        if (line.starts_with("Ip6OutForwDatagrams")) all.others += line;
     return all;
 }
 
@@ -72,12 +74,23 @@ Result<void> add_redirected(const std::set<IpAddress>& addresses,
 
 }  // namespace
 
+// A health check of this host makes and takes one connection, and leaves none open. A proxy can
+// look the same by chance, so such a change is only put off.
+bool HostConnections::can_wait(const Counters& now) {
+    constexpr unsigned kMostPutOff = 4;
+    if (!counters_ || now.others != counters_->others ||
+        now.made - counters_->made != now.taken - counters_->taken)
+        return false;
+    return now.made == counters_->made || put_off_++ < kMostPutOff;
+}
+
 std::optional<std::vector<TcpConnection>> HostConnections::look(
     const std::set<IpAddress>& addresses) {
-    std::string counters =
-        addresses.empty() ? "" : connection_counters(!addresses.rbegin()->is_v4());
-    if (!counters.empty() && counters == counters_ && addresses == addresses_) return std::nullopt;
-    counters_.clear();
+    std::optional<Counters> counters =
+        addresses.empty() ? std::nullopt : connection_counters(!addresses.rbegin()->is_v4());
+    if (counters && addresses == addresses_ && can_wait(*counters)) return std::nullopt;
+    counters_.reset();
+    put_off_ = 0;
     trouble_.clear();
     std::vector<TcpConnection> seen;
     if (addresses.empty()) return seen;

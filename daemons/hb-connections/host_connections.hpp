@@ -3,6 +3,7 @@
 // only forwards, as a router or with LVS, may survive a failover and is left out.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,6 +15,12 @@ namespace hb::connections {
 
 class HostConnections {
   public:
+    struct Counters {
+        std::uint64_t made = 0;  // connections, since the boot
+        std::uint64_t taken = 0;
+        std::string others;
+    };
+
     // Returns nothing if the kernel's counters show that nothing has changed since the last look,
     // or if the sockets cannot be read.
     [[nodiscard]] std::optional<std::vector<TcpConnection>> look(
@@ -25,9 +32,12 @@ class HostConnections {
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
 
   private:
+    [[nodiscard]] bool can_wait(const Counters& now);
+
     std::string trouble_;
     std::set<IpAddress> addresses_;
-    std::string counters_;
+    std::optional<Counters> counters_;
+    unsigned put_off_ = 0;  // looks
 };
 
 }  // namespace hb::connections

@@ -76,9 +76,15 @@ void ConnectionsCore::follow_holders(MonoTime now, Out& out) {
 void ConnectionsCore::look_at_what_is_left(Out& out) {
     last_held_here_.insert(own_addresses_.begin(), own_addresses_.end());
     LastLook look;
-    for (const auto& [address, node] : holders_)
-        if (node != self_ && !draining_.contains(address) && last_held_here_.erase(address) > 0)
+    std::erase_if(told_of_drain_,
+                  [this](const IpAddress& one) { return !draining_.contains(one); });
+    for (const auto& [address, node] : holders_) {
+        if (node == self_ || !last_held_here_.contains(address)) continue;
+        // This host may fail during a drain, so it tells at the beginning too.
+        if (draining_.contains(address) ? told_of_drain_.insert(address).second
+                                        : last_held_here_.erase(address) > 0)
             look.addresses.insert(address);
+    }
     if (!look.addresses.empty()) out.emplace_back(std::move(look));
 }
 
@@ -144,8 +150,16 @@ void ConnectionsCore::heard(NodeId peer, Page page, MonoTime now, Out& out) {
         case Page::Kind::kHandBack: {
             std::vector<TcpConnection> clients;
             clients.reserve(page.entries.size());
-            for (const Listed& entry : page.entries)
-                clients.push_back(entry.connection);
+            for (const Listed& entry : page.entries) {
+                if (!draining_.contains(entry.connection.address)) {
+                    clients.push_back(entry.connection);
+                    continue;
+                }
+                Orphans& orphans = orphans_[entry.connection.address];
+                orphans.of = peer;
+                if (orphans.clients.size() < 2 * limits::kConnections)
+                    orphans.clients.push_back(entry.connection);
+            }
             wake(std::move(clients), now);
             break;
         }

@@ -84,6 +84,7 @@ class ConnectionsCore {
     std::set<IpAddress> own_addresses_;
     std::set<IpAddress> last_held_here_;
     std::set<IpAddress> draining_;  // their orphans wait until that is over
+    std::set<IpAddress> told_of_drain_;
     OwnList own_;
     std::map<NodeId, PeerList> peers_;
     std::map<IpAddress, Orphans> orphans_;

@@ -285,6 +285,7 @@ TEST_F(SharedConnections, AreWokenOnlyWhenTheirDrainHasEnded) {
     hosts_[0].open = clients_of(kWebAddress, 10);
     tell_holders({{"web", 0}});
     pass(2s);
+    hosts_[0].open = clients_of(kWebAddress, 12);  // two of them are too young for the list
     tell_holders({{"web", 1}}, /*is_draining=*/true);
     pass(20s);
     EXPECT_THAT(woken_by(1), IsEmpty());

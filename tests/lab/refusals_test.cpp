@@ -222,6 +222,9 @@ hactl.kill()
         cluster().hactl(1, {"apply", "--dry-run"});
         return has_problem(1, "rotation-interrupted");
     });
+    cluster().wait("the request of the killed hactl has ended", [&] {
+        return cluster().hactl(1, {"key", "rotate", "--dry-run"}).exit_code == 0;
+    });
     hactl(1, {"key", "rotate"});
     wait_well(2);
 }

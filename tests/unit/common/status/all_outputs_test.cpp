@@ -413,8 +413,8 @@ TEST_F(AlertRules, FireForEveryRow) {
             expect(0, fmt::format(R"(severity="critical",cluster=~"(old-)?{}")", id));
         // An old node that starts cannot be told from a reboot, and none has the other ids.
         if (id == "starting" || id == "service-fails" || id == "disk-unreadable" ||
-            id == "fence-false" || id == "fence-slow" || id == "no-proof" ||
-            id == "port-taken" || id == "no-provider")
+            id == "fence-false" || id == "fence-slow" || id == "no-proof" || id == "port-taken" ||
+            id == "no-provider")
             continue;
         scrape(scene, {"old-" + id, "old-" + id, true});
         expect(1, fmt::format(R"({},cluster="old-{}")", alert, id));

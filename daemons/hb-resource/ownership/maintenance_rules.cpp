@@ -6,6 +6,14 @@
 #include <utility>
 
 namespace hb::resource {
+namespace {
+
+bool is_kept_by(NodeId node, const Remembered& group) {
+    const auto keeper = group.keepers.find(node);
+    return keeper != group.keepers.end() && !keeper->second.released;
+}
+
+}  // namespace
 
 MaintenanceRules::MaintenanceRules(const Situation& known, Outbox& outbox, AdminWishes& wishes)
     : known_(known), outbox_(outbox), wishes_(wishes) {
@@ -50,9 +58,7 @@ void MaintenanceRules::remember(const Group& g) {
 
 bool MaintenanceRules::keeps_removed_groups() const {
     return std::ranges::any_of(removed_, [this](const auto& known) {
-        const auto keeper = known.second.keepers.find(known_.s.self);
-        return known.second.maintenance.on && keeper != known.second.keepers.end() &&
-               !keeper->second.released;
+        return known.second.maintenance.on && is_kept_by(known_.s.self, known.second);
     });
 }
 
@@ -165,6 +171,13 @@ void MaintenanceRules::note_keeping(const Group& g, NodeSet lost) {
 }
 
 void MaintenanceRules::note_keeping(NodeSet lost) {
+    // A change ends its maintenance only for the groups that it keeps. One that it has removed or
+    // renamed would otherwise come back in maintenance, and not start.
+    if (known_.s.is_changing)
+        std::erase_if(removed_, [this](const auto& known) {
+            const Maintenance& word = known.second.maintenance;
+            return word.on && !word.by_admin && !is_kept_by(known_.s.self, known.second);
+        });
     for (const auto& [name, g] : known_.groups)
         note_keeping(g, lost);
 }

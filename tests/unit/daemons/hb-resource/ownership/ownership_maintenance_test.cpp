@@ -250,6 +250,20 @@ TEST(Maintenance, ALaterLifeFindsItRunningAndMovesNothing) {
     EXPECT_TRUE(b.mine().pinned);
 }
 
+TEST(Maintenance, OfAChangeIsForgottenForAGroupThatItHasRemoved) {
+    OwnershipSettings s = settings(kB);
+    s.is_changing = true;
+    s.memory["gone"] = {.maintenance = {.counter = 5, .by = kA, .on = true},
+                        .keepers = {{kA, {.generation = 6, .step = 1, .released = false}}}};
+    s.memory["of-an-admin"] = s.memory["kept"] = s.memory["gone"];
+    s.memory["of-an-admin"].maintenance.by_admin = true;
+    s.memory["kept"].keepers[kB] = {.generation = 6, .step = 1, .released = false};
+    Scene b(kB, s);
+    const Memory left = parse_memory(b.stored(StateFile::kMaintenance), s.config.nodes).value();
+    EXPECT_FALSE(left.contains("gone"));
+    EXPECT_TRUE(left.contains("of-an-admin") && left.contains("kept"));
+}
+
 TEST(Maintenance, APartIsLeftAloneAndRepairedAtTheEnd) {
     OwnershipSettings s = settings(kA);
     s.memory = remembered();

@@ -242,8 +242,10 @@ const std::vector<Rule>& gate_rules() {
         {"g16-order", "a node that has returned fences while an order against it is under way",
          "G fencing hits the right host", [](C& c) { c.drop_resource.g16_race = true; },
          p::rival_returns_too_late},
+        // The report of an order guards against this too, if it arrives within `fence_delay`.
         {"g16-stuck", "two members whose stops have failed switch each other off",
-         "G fencing hits the right host", [](C& c) { c.drop_resource.g16_stuck = true; },
+         "G fencing hits the right host",
+         [](C& c) { c.drop_resource.g16_stuck = c.drop_resource.g16_race = true; },
          p::stops_fail_on_both_rivals},
         {"h9", "the service hangs with its path to the disk, beside a fit node",
          "H the fit node serves", [](C& c) { c.drop_resource.h5_off = true; },

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -153,9 +154,12 @@ bool reserve_room(const std::string& path) {
         ::open(spare.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, kClosedFile));
     struct stat found{};
     if (!fd || ::fstat(fd.get(), &found) != 0) return false;
+    struct stat file{};
+    const off_t room =
+        std::max(kReservedBytes, ::stat(path.c_str(), &file) == 0 ? 2 * file.st_size : 0);
     // The size stays as it is, because a writer may be putting this very file in place.
-    return found.st_blocks * S_BLKSIZE >= kReservedBytes ||
-           ::fallocate(fd.get(), FALLOC_FL_KEEP_SIZE, 0, kReservedBytes) == 0;
+    return found.st_blocks * S_BLKSIZE >= room ||
+           ::fallocate(fd.get(), FALLOC_FL_KEEP_SIZE, 0, room) == 0;
 }
 
 Result<void> rewrite_file(const std::string& path, std::string_view text, mode_t mode) {

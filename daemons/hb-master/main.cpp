@@ -5,6 +5,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
@@ -17,6 +18,7 @@
 #include "common/config/secrets.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/privileges.hpp"
+#include "common/runtime/state_file.hpp"
 #include "daemons/hb-master/files_watch.hpp"
 #include "daemons/hb-master/host_disk.hpp"
 #include "daemons/hb-master/master_daemon.hpp"
@@ -155,10 +157,14 @@ int ended(const Result<void>& done) {
 // For StateStore. The text comes on standard input; an error goes to its reader.
 int keep_state(const Options& options, const std::string& name) {
     const std::string text{std::istreambuf_iterator<char>(std::cin), {}};
-    for (const StateRow& row : kStateTable)
-        if (name == row.name)
-            return ended(host_disk().replace(state_path(options.state_dir, row.file), text));
-    return kExitUsage;
+    const auto* const row = std::ranges::find(kStateTable, name, &StateRow::name);
+    if (row == kStateTable.end()) return kExitUsage;
+    const Result<void> done = host_disk().replace(state_path(options.state_dir, row->file), text);
+    // N4: a node that could not record the rollback on a disk that has filled could not start.
+    if (done && row->file == StateFile::kChange)
+        for (const StateFile file : {StateFile::kChange, StateFile::kFiles})
+            runtime::reserve_room(state_path(options.state_dir, file));
+    return ended(done);
 }
 
 // See host_files.hpp.

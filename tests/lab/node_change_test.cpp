@@ -194,6 +194,39 @@ TEST_F(NodeChange, a_port_that_a_firewall_blocks_is_taken_back) {
     service_was_left_alone();
 }
 
+TEST_F(NodeChange, a_disk_that_fills_during_a_change_lets_the_node_go_back) {
+    run_members(2);
+    const auto shell = [&](const char* line) { return node(2).run({"sh", "-ec", line}).exit_code; };
+    EXPECT_EQ(cluster().stop(2), 0);
+    ASSERT_EQ(shell("cp -a /var/lib/ha-suite /run/state; mount -t tmpfs -o size=2m tmpfs "
+                    "/var/lib/ha-suite; cp -a /run/state/. /var/lib/ha-suite"),
+              0);
+    cluster().start(2);
+    wait_well(2);
+    node(2).block_heartbeats(Direction::kBoth, 695);
+    edit(1, kChangedHaCf, "bcast", "udpport 695\nbcast");
+    ask_in_background("apply --restart");
+    cluster().wait("node2 runs with the new port", [&] {
+        return said_by(2, kChangedHaCf).contains("695") && cluster().status(2).has_value();
+    });
+    // Like a busy neighbour, this takes any room that becomes free.
+    node(2).spawn({"sh", "-c",
+                   "until [ -e /run/enough ]; do cat /dev/zero >>/var/lib/ha-suite/junk 2>&-; "
+                   "sleep 0.05; done; rm /var/lib/ha-suite/junk"},
+                  "filler");
+    EXPECT_THAT(answer(), Not(HasSubstr("exit 0")));
+    cluster().wait(
+        "node2 has gone back",
+        [&] {
+            return said_by(2, kChangedHaCf) == cluster().config().ha_cf() &&
+                   cluster().status(2).has_value();
+        },
+        kChangeEnds);
+    node(2).write_file("/run/enough", "");
+    wait_well(2);
+    service_was_left_alone();
+}
+
 TEST_F(NodeChange, a_named_group_changes_its_mask_and_its_address) {
     run_members(2);
     const std::string path = "/etc/ha.d/haresources";

@@ -76,7 +76,8 @@ std::shared_ptr<FenceDevice::Call> FenceDevice::run(NodeId by, NodeId victim,
     const auto call = std::make_shared<Call>();
     const ClusterConfig& config = cluster_.config();
     if (action == fence::AgentAction::kOff) check_asker(by, victim);
-    const bool fails = dead_ || world.prng().chance(config.fence_fails_per_mille);
+    const bool fails =
+        dead_ || dead_for_ == victim || world.prng().chance(config.fence_fails_per_mille);
     const Duration length = config.fence.draw(world.prng());
     const Duration effect = world.prng().between(Duration(0), length);
     world.say("fence device", "{} says {} of {}{}", cluster_.node(by).name(), to_string(action),

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -33,6 +34,8 @@ class FenceDevice {
 
     // Nobody answers any more from here on: not the devices, whose cables are cut.
     void set_dead(bool dead) { dead_ = dead; }
+    // The same for the devices of one node, or of none.
+    void set_dead_for(std::optional<NodeId> victim) { dead_for_ = victim; }
 
     enum class Lie : std::uint8_t {
         kAlwaysOff,   // the other machine is off
@@ -52,6 +55,7 @@ class FenceDevice {
 
     Cluster& cluster_;
     bool dead_ = false;
+    std::optional<NodeId> dead_for_;
     std::map<NodeId, Lie> lies_;
     std::set<std::pair<NodeId, NodeId>> deceived_;
     std::map<std::pair<NodeId, NodeId>, WorldTime>

@@ -51,10 +51,21 @@ Profile slow_controllers(DataScript script) {
     });
 }
 
-// A standby that was slow to boot may have been hit by an order from before its boot.
+// An attempt takes as long as a peer gets to boot, as it does with the defaults.
+Profile turns_like_boots(DataScript script) {
+    Profile p = slow_controllers(script);
+    p.adjust = [before = p.adjust](ClusterConfig& c) {
+        before(c);
+        c.fence_lag = 5 * c.deadtime;
+    };
+    return p;
+}
+
+// A node that was slow to boot may have been hit by an order from before its boot.
 void give_standby_a_group(Cluster& cluster) {
     pass(cluster, 15);
-    if (!cluster.node(kStandby).powered()) cluster.node(kStandby).boot();
+    for (const NodeId node : {kOwner, kStandby})
+        if (!cluster.node(node).powered()) cluster.node(node).boot();
     pass(cluster, 5);
     cluster.wish(kStandby, ipc::RequestKind::kTakeover, ipc::Scope::kGroup, "second");
     pass(cluster, 5);
@@ -207,6 +218,41 @@ Profile first_rival_ran_everything() {
         cluster.wish(kOwner, ipc::RequestKind::kTakeover);
         pass(cluster, 5);
         cut_off(cluster, kOwner);
+        cluster.wish(kOwner, ipc::RequestKind::kStandby);
+        expect_one_survivor(cluster);
+    });
+}
+
+// The devices with which the first node fences return at any time of the second one's wait.
+Profile device_of_first_rival_is_late() {
+    return slow_controllers([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cluster.fence().set_dead_for(kStandby);
+        cut_off(cluster, kOwner);
+        pass(cluster, static_cast<int>(cluster.world().prng().below(40)));
+        cluster.fence().set_dead_for(std::nullopt);
+        expect_one_survivor(cluster);
+    });
+}
+
+// Its time to boot ends about when the second node has its turn.
+Profile first_rival_reboots() {
+    return turns_like_boots([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cut_off(cluster, kStandby);
+        reboot(cluster.node(kOwner));
+        expect_one_survivor(cluster);
+    });
+}
+
+// The first node lets the second go first, which has forgotten that it need not wait.
+Profile second_rival_reboots() {
+    return turns_like_boots([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cluster.wish(kOwner, ipc::RequestKind::kTakeover);
+        pass(cluster, 5);
+        cut_off(cluster, kOwner);
+        reboot(cluster.node(kStandby));
         cluster.wish(kOwner, ipc::RequestKind::kStandby);
         expect_one_survivor(cluster);
     });

@@ -17,6 +17,9 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile first_rival_hangs();
 [[nodiscard]] Profile first_rival_is_late();
 [[nodiscard]] Profile first_rival_ran_everything();
+[[nodiscard]] Profile device_of_first_rival_is_late();
+[[nodiscard]] Profile first_rival_reboots();
+[[nodiscard]] Profile second_rival_reboots();
 [[nodiscard]] Profile rival_returns_too_late();
 [[nodiscard]] Profile stops_fail_on_both_rivals();
 [[nodiscard]] Profile path_to_disk_hangs();

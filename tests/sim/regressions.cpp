@@ -168,6 +168,7 @@ constexpr NamedProfile kRegressions[] = {
     {"lost-winner-boots", lost_winner_boots_behind_a_cut},
     {"path-hangs-after-reset", path_hangs_after_reset},
     {"first-rival-hangs", first_rival_hangs},
+    {"second-rival-reboots", second_rival_reboots},
 };
 
 }  // namespace

@@ -53,27 +53,30 @@ FenceRace::Turn FenceRace::turn_in_view(NodeId peer) const {
 }
 
 // An attempt leaves one `fence_timeout` to spare, because its last call only asks for the status.
-bool FenceRace::is_late(NodeId peer, MonoTime wanted_since) const {
+bool FenceRace::is_late(NodeId peer, MonoTime at) const {
     const MonoTime left_at = peers_.at(peer).left_at;
-    return left_at != kNever && wanted_since > left_at + known_.s.config.fencing.timeout &&
+    return left_at != kNever && at > left_at + known_.s.config.fencing.timeout &&
            !known_.s.dropped.g16_late;
 }
 
-// Until then, the nodes take the turns of those that wanted to fence at once.
-Duration FenceRace::rest_of_first_round(NodeId peer, MonoTime wanted_since) const {
+Duration FenceRace::first_round(NodeId peer) const {
+    if (longest_attempt(peer, known_.s.self) == Duration::zero()) return {};
     const auto [first, second] = std::minmax({known_.s.self, peer});
-    const MonoTime over = peers_.at(peer).left_at +
-                          std::max(known_.s.config.fencing.delay, longest_attempt(first, second)) +
-                          longest_attempt(second, first);
-    return std::max(over - wanted_since, Duration::zero());
+    return std::max(known_.s.config.fencing.delay, longest_attempt(first, second)) +
+           longest_attempt(second, first);
+}
+
+Duration FenceRace::rest_of_first_round(NodeId peer, MonoTime wanted_since) const {
+    return std::max(peers_.at(peer).left_at + first_round(peer) - wanted_since, Duration::zero());
 }
 
 // The second node does not wait if it believes that everything runs here.
-FenceRace::Turn FenceRace::turn_of_first(NodeId peer, MonoTime wanted_since) const {
+FenceRace::Turn FenceRace::turn_of_first(NodeId peer, MonoTime wanted_since,
+                                         MonoTime tries_at) const {
     const Peer& p = peers_.at(peer);
     const bool may_be_believed = p.told_of_all_at != kNever && !known_.s.dropped.g16_late &&
                                  p.told_of_all_at >= p.left_at - 2 * known_.s.config.deadtime;
-    if (!may_be_believed && !is_late(peer, wanted_since)) return {};
+    if (!may_be_believed && !is_late(peer, tries_at)) return {};
     return {.patience = rest_of_first_round(peer, wanted_since)};
 }
 
@@ -91,7 +94,8 @@ bool FenceRace::is_content(NodeId peer) const {
     return report && runs_everything(*report);
 }
 
-FenceRace::Turn FenceRace::turn_against(NodeId peer, MonoTime wanted_since) const {
+FenceRace::Turn FenceRace::turn_against(NodeId peer, MonoTime wanted_since,
+                                        MonoTime tries_at) const {
     const bool has_quorum = known_.s.config.has_quorum() && !contact_.quorum_ignored();
     const bool is_first = rank(known_.s.self) < rank(peer);
     const bool can_fence_us = longest_attempt(peer, known_.s.self) > Duration::zero();
@@ -99,7 +103,8 @@ FenceRace::Turn FenceRace::turn_against(NodeId peer, MonoTime wanted_since) cons
     if (can_fence_us && known_.in_view(peer))
         turn = turn_in_view(peer);
     else if (can_fence_us && !has_quorum && !contact_.witness().has_won())
-        turn = is_first ? turn_of_first(peer, wanted_since) : turn_of_second(peer, wanted_since);
+        turn = is_first ? turn_of_first(peer, wanted_since, tries_at)
+                        : turn_of_second(peer, wanted_since);
     // That order has outlived its reason, and may still switch this node off.
     const std::optional<Report>& report = known_.peers.at(peer).report;
     if (report && report->ordered_off.contains(known_.s.self) && !known_.s.dropped.g16_race)

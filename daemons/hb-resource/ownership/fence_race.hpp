@@ -22,9 +22,13 @@ class FenceRace {
 
     // Follows the view, and what this node tells its peers.
     void watch(const Report& own, MonoTime now);
-    // The waits count from `wanted_since`.
-    [[nodiscard]] Turn turn_against(NodeId peer, MonoTime wanted_since) const;
+    // The waits count from `wanted_since`. If a try has failed, the next may begin as late as
+    // `tries_at`.
+    [[nodiscard]] Turn turn_against(NodeId peer, MonoTime wanted_since, MonoTime tries_at) const;
     [[nodiscard]] Duration longest_attempt(NodeId by, NodeId target) const;
+    // For so long after a loss, the nodes take the turns of those that wanted to fence at once.
+    // Zero: the peer cannot fence this node.
+    [[nodiscard]] Duration first_round(NodeId peer) const;
 
   private:
     struct Peer {
@@ -35,10 +39,10 @@ class FenceRace {
 
     [[nodiscard]] bool runs_everything(const Report& report) const;
     [[nodiscard]] bool is_content(NodeId peer) const;  // by its last report, it runs everything
-    [[nodiscard]] bool is_late(NodeId peer, MonoTime wanted_since) const;
+    [[nodiscard]] bool is_late(NodeId peer, MonoTime at) const;
     [[nodiscard]] Duration rest_of_first_round(NodeId peer, MonoTime wanted_since) const;
     [[nodiscard]] Turn turn_in_view(NodeId peer) const;
-    [[nodiscard]] Turn turn_of_first(NodeId peer, MonoTime wanted_since) const;
+    [[nodiscard]] Turn turn_of_first(NodeId peer, MonoTime wanted_since, MonoTime tries_at) const;
     [[nodiscard]] Turn turn_of_second(NodeId peer, MonoTime wanted_since) const;
 
     const Situation& known_;

@@ -89,10 +89,16 @@ void Fencing::choose_waits(NodeId peer, MonoTime now) {
     p.turn = {};
     p.is_shown = now < p.seen_at + config.deadtime;
     if (p.asked_by) return;
-    p.turn = race_.turn_against(peer, p.wanted_since);
+    // This is decided again within a deadtime.
+    const bool tries_again = p.wanted && p.state && p.state->failed > 0;
+    p.turn = race_.turn_against(peer, p.wanted_since,
+                                tries_again ? now + config.deadtime : p.wanted_since);
     if (known_.s.dropped.g16_silent && !p.is_shown) p.turn = {.delay = p.turn.delay};
-    if (is_unmet(peer))
-        p.turn.patience += std::min(kInitdeadsToBoot * config.initdead, kLongestBootWait);
+    if (!is_unmet(peer)) return;
+    // The peer may have lost this node just before its start, and still wait for its turn.
+    const Duration round = known_.s.dropped.g16_late ? Duration::zero() : race_.first_round(peer);
+    p.turn.patience +=
+        std::max(round, std::min(kInitdeadsToBoot * config.initdead, kLongestBootWait));
 }
 
 // T13: a stop failed on a member that is heard. One node of the view has it switched off, so that

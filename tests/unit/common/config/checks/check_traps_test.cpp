@@ -83,7 +83,7 @@ TEST_F(Traps, ADiskWithoutFencing) {
 TEST_F(Traps, AFenceAgentThatCannotWork) {
     const auto with = [&](const std::string& agent, const std::string& before) {
         const auto settings = [&](const std::string& name) {
-            return files("stonith_host * " + name + " nodes=a:1,b:2", disk_).settings;
+            return files("stonith_host a " + name + " nodes=b:2", disk_).settings;
         };
         const auto check = [&](const Settings& fresh, Diagnostics& to) {
             check_fence_traps(fresh, settings(before), to);
@@ -94,6 +94,27 @@ TEST_F(Traps, AFenceAgentThatCannotWork) {
     EXPECT_EQ(with("/usr/sbin/fence_mpath", "fence_pve"), "E");
     EXPECT_EQ(with("fence_scsi", "fence_scsi"), "W");
     EXPECT_EQ(with("fence_pve", "fence_scsi"), "");
+}
+
+TEST_F(Traps, TwoNodesThatFenceEachOtherWithoutAWitness) {
+    const auto with = [](const Settings& fresh, const Settings& before) {
+        Diagnostics all;
+        check_fence_traps(fresh, before, all);
+        std::vector<Severity> found;
+        for (const Diagnostic& finding : all.sorted())
+            found.push_back(finding.severity);
+        return found;
+    };
+    const Settings plain = files("").settings;
+    Settings rivals = files("stonith_host * fence_pve nodes=a:1,b:2").settings;
+    EXPECT_EQ(with(rivals, plain), std::vector{Severity::kWarning});
+    EXPECT_EQ(with(rivals, rivals), std::vector{Severity::kNote});
+    for (const char* harmless :
+         {"stonith_host * fence_pve nodes=b:2", "stonith_host * meatware a,b",
+          "node c\nstonith_host * fence_pve nodes=a:1,b:2,c:3"})
+        EXPECT_TRUE(with(files(harmless).settings, plain).empty()) << harmless;
+    rivals.witness.emplace();
+    EXPECT_TRUE(with(rivals, plain).empty());
 }
 
 TEST_F(Traps, ANewResourceBeforeARunningService) {

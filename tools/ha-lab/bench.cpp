@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <thread>
 
 #include "tools/ha-lab/bench_table.hpp"
 #include "tools/ha-lab/lab/arp_watch.hpp"
 #include "tools/ha-lab/lab/cluster.hpp"
+#include "tools/ha-lab/lab/paths.hpp"
 #include "tools/ha-lab/lab/probe.hpp"
 #include "tools/ha-lab/scenarios/scenarios.hpp"
 
@@ -246,7 +248,7 @@ class Bench {
 
 BenchTable measure_all(const BenchOptions& options, const std::string& programs) {
     BenchTable table(options, programs);
-    if (programs.empty()) measure_web_pair(table);
+    if (!table.is_of_release()) measure_web_pair(table);
     Bench(table).run();
     measure_many_addresses(table);
     measure_many_nodes(table);
@@ -256,16 +258,36 @@ BenchTable measure_all(const BenchOptions& options, const std::string& programs)
     measure_clients(table);
     measure_rest(table);
     measure_percentiles(table);
-    if (programs.empty()) measure_routed(table);
-    if (programs.empty()) measure_postgresql(table);  // it measures the release by itself
+    if (!table.is_of_release()) measure_routed(table);
+    if (!table.is_of_release()) measure_postgresql(table);  // it measures the release by itself
     return table;
+}
+
+// Returns the directory with the files of the suite's package.
+std::string unpack_suite(const std::string& packages) {
+    namespace fs = std::filesystem;
+    std::vector<std::string> found;
+    std::error_code error;
+    for (const fs::path& file : fs::directory_iterator(packages, error))
+        if (file.filename().string().starts_with("ha-suite_") && file.extension() == ".deb")
+            found.push_back(file);
+    if (found.size() != 1)
+        throw LabError(
+            fmt::format("{} has {} files ha-suite_*.deb, and needs one. tools/package "
+                        "makes it in build-package",
+                        packages, found.size()));
+    std::string unpacked = build_path("bench-programs");
+    fs::remove_all(unpacked);
+    run_command({"dpkg-deb", "-x", found.front(), unpacked});
+    return unpacked;
 }
 
 }  // namespace
 
 int run_bench(const BenchOptions& options) {
     Lab::check_programs(options.beside);
-    const BenchTable table = measure_all(options, {});
+    const BenchTable table =
+        measure_all(options, options.packages.empty() ? "" : unpack_suite(options.packages));
     if (table.empty()) throw LabError("no measurement has such a name");
     table.print();
     table.write_json();

@@ -41,7 +41,7 @@ struct BenchOptions {
     std::vector<std::string> only;     // measurements whose name contains one of these; none: all
     std::vector<std::string> without;  // and none of these
     std::string beside;                // an unpacked release that is measured, too; empty: none
-    std::string packages;              // for the web pair; empty: those of tools/check
+    std::string packages;              // .deb files that are measured; empty: the build
 };
 
 // Prints a table of medians, writes the JSON; returns an exit code.

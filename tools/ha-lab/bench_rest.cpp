@@ -179,7 +179,7 @@ void measure_rest(BenchTable& table) {
           Interval{"at rest, heartbeats every second", "1s", "10s", "1", 40}})
         if (table.wanted(interval.name)) measure(table, interval);
     if (table.wanted(kHealth)) measure_checks(table);
-    if (table.wanted(kList) && table.lab().programs.empty()) measure_list(table);
+    if (table.wanted(kList) && !table.is_of_release()) measure_list(table);
 }
 
 }  // namespace hb::lab

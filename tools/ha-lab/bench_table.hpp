@@ -74,6 +74,7 @@ class BenchTable {
     }
 
     [[nodiscard]] const std::string& beside() const { return options_.beside; }
+    [[nodiscard]] bool is_of_release() const { return !beside().empty() && programs_ == beside(); }
     [[nodiscard]] const std::string& packages() const { return options_.packages; }
     [[nodiscard]] unsigned runs() const { return options_.runs; }
     [[nodiscard]] bool wanted(const std::string& name) const {

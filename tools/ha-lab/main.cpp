@@ -207,7 +207,7 @@ void add_measuring_commands(CLI::App& app, Arguments& a, Action& chosen) {
         ->add_option("--beside", a.bench.beside,
                      "measure this unpacked package, too; print the ratios")
         ->type_name("DIR");
-    bench->add_option("--packages", a.bench.packages, "the web pair installs the .deb files there")
+    bench->add_option("--packages", a.bench.packages, "measure the .deb files there, not the build")
         ->type_name("DIR");
     bench->add_option("--json", a.bench.json_file, "write all values there")->type_name("FILE");
     bench->add_option("--only", a.bench.only, "those whose name contains one of these")

@@ -111,7 +111,8 @@ JOBS = [
            for suites in ('bookworm bookworm', 'trixie trixie', 'bookworm trixie'))]),
     Row('release-arm64', 15, 'its arm64 package in an emulated machine', [b.packages, b.release],
         [Program(f'python3 tests/vm/arm64_vm.py {BUILD}/release/apt/pool/ha-suite_*_arm64.deb')]),
-    port('debian13-readme', 55, "the README's two commands on a fresh Debian 13"),
+    *(port(f'debian{release}-readme', 55, f"the README's two commands on a fresh Debian {release}")
+      for release in (12, 13)),
     port('debian13-slow-1', 35, 'the longest stories there'),
     port('debian13-slow-2', 35, 'the longest stories there'),
     port('debian13-package', 30, 'dpkg-buildpackage there'),

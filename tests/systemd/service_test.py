@@ -629,7 +629,8 @@ def the_postgresql_of_debian_is_replicated_as_the_manual_says(cluster):
                   '--name', 'db', '--replicated', 'postgresql', '--witness', '10.77.0.4',
                   '--address', f'{c.ADDRESS}/24')
         code, said = second.call(*invitation(first))
-        check(code == 0 and 'run that command on the witness now' in said, f'{code}: {said}')
+        check(code == 0 and "If 'hactl init' printed an 'hb-witness add' command" in said,
+              f'{code}: {said}')
         witness.run(*invitation(first, 'hb-witness add '))
         wait_for_two_copies(cluster, first)
         for node in first, second:

@@ -278,8 +278,7 @@ ExitCode start_suite(const Session& session, const config::Settings& settings,
                 group.shown(), name_of(*last, *group.owner), group.shown());
     if (last->witness && !last->witness->heard)
         fmt::print(
-            "If the other host printed an 'hb-witness add' command, run that command on the "
-            "witness "
+            "If 'hactl init' printed an 'hb-witness add' command, run that command on the witness "
             "now.\n");
     return verdict.problems.empty() || is_set_up(*last) ? ExitCode::kDone : ExitCode::kNotYet;
 }

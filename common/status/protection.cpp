@@ -71,8 +71,8 @@ void note_unguarded(const ClusterStatus& status, const StatusView& view, std::ui
                 {ConditionKind::kUnguarded,
                  "that node's haresources lacks the group's containers"});
         else if (node.status == NodeStatus::kDead)
-            add_remark(group, fmt::format("while {} is away, nothing shows whether its haresources "
-                                          "keeps Docker from reviving the group's containers there",
+            add_remark(group, fmt::format("{} is away. If its haresources lacks this group, Docker "
+                                          "may start the containers there when it returns",
                                           node.name));
     }
 }

@@ -12,6 +12,7 @@
 #include <iterator>
 #include <utility>
 
+#include "common/config/checks/check_messages.hpp"
 #include "common/config/secrets.hpp"
 #include "daemons/hb-master/host_disk.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
@@ -31,6 +32,7 @@ constexpr Duration kAppliedWithin = 5min;
 constexpr int kExitChangeRefused = 10;
 constexpr int kExitEdited = 11;
 constexpr int kExitChangeUnreadable = 12;
+constexpr int kExitCannotAlert = 13;
 
 // The text of the error may quote a secret.
 bool prints_error(const config::Loaded& loaded) {
@@ -38,6 +40,16 @@ bool prints_error(const config::Loaded& loaded) {
         std::ranges::find(loaded.diagnostics, Severity::kError, &config::Diagnostic::severity);
     if (error != loaded.diagnostics.end()) fmt::print("{}\n", to_string(error->at));
     return !loaded.ok();
+}
+
+// A standby sends no alert until it takes over, so no failed delivery would show this in time.
+bool prints_missing_program(const config::Settings& settings) {
+    for (const config::NotifyLine& line : settings.notify)
+        if (const std::string program = config::missing_message_program(line); !program.empty()) {
+            fmt::print("{}\n", program);
+            return true;
+        }
+    return false;
 }
 
 void watch_config_files(const std::string& directory) {
@@ -71,7 +83,8 @@ int judge_files(const Options& options) {
     if (!running.self) return 0;
     const config::Assessment as_change = assess_here(options, {}, &running);
     if (prints_error(as_change.loaded)) return kExitChangeRefused;
-    if (as_change.changes.empty()) return 0;
+    if (as_change.changes.empty())
+        return prints_missing_program(running.settings) ? kExitCannotAlert : 0;
     fmt::print("{}\n", as_change.changes.front().at);
     return kExitEdited;
 }
@@ -154,6 +167,8 @@ void FilesWatch::judged(const runtime::ChildEnd& end) {
     else if (verdict == kExitChangeUnreadable)
         set(HostTrouble{.kind = kChangeUnreadable,
                         .about = config::change_path(suite_.prepared.options.state_dir)});
+    else if (verdict == kExitCannotAlert)
+        set(HostTrouble{kNotDelivered, "hb-message", end.last_line + " is missing"});
     else if (edited_since_ && now >= *edited_since_ + kAppliedWithin)
         set(HostTrouble{.kind = kEditNotApplied, .about = end.last_line});
     else if (verdict == 0 || verdict == kExitEdited)

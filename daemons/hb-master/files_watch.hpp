@@ -51,7 +51,7 @@ class FilesWatch {
 };
 
 // The child. It reads the texts in effect from its standard input, and prints the place of the
-// first error or edit.
+// first error or edit, or the program that is missing for alerts.
 [[nodiscard]] int judge_files(const Options& options);
 
 }  // namespace hb::master

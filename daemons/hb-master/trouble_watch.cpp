@@ -203,8 +203,12 @@ ipc::HostTroubles TroubleWatch::report() const {
         all.push_back({.kind = kDaemonSilent, .about = name_of(who)});
     for (const auto& [program, end] : suite_.core.crashing_daemons(now))
         all.push_back({kDaemonCrashes, name_of(program), end});
+    const bool has_delivery_failed = std::ranges::any_of(clients_, [](const auto& client) {
+        return client.second.trouble && client.second.trouble->kind == kNotDelivered;
+    });
     for (const std::optional<HostTrouble>& trouble : {files_.trouble(), of_resource_})
-        if (trouble) all.push_back(*trouble);
+        if (trouble && !(trouble->kind == kNotDelivered && has_delivery_failed))
+            all.push_back(*trouble);
     std::ranges::move(suite_.state.troubles(), std::back_inserter(all));
     if (rotation_rests_ > kRotationRestsAtMost) all.push_back({.kind = kRotationInterrupted});
     for (const config::ErrandNote& errand : errands_)

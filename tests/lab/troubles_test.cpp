@@ -192,6 +192,14 @@ TEST_F(Troubles, messages_count_only_when_they_arrive) {
     EXPECT_THAT(node(1).read_file("/run/message"), HasSubstr("node2 is dead"));
 }
 
+TEST_F(Troubles, a_node_that_could_send_no_alert_is_named_before_it_has_to) {
+    prepare({"notify /media/libexec/hb-message webhook http://127.0.0.1:8000/"});
+    ASSERT_EQ(node(1).run({"mount", "--bind", "/dev/null", "/usr/bin/curl"}).exit_code, 0);
+    cluster().start(1);
+    cluster().start(2);
+    named("messages-undelivered", "/usr/bin/curl");
+}
+
 TEST_F(Troubles, a_test_message_goes_to_a_pipe_with_a_reader_as_the_user_of_its_line) {
     prepare({"notify daemon /media/libexec/hb-message nagios pair cluster /tmp/commands"});
     const Argv test = {"notify", "test", "--libexec-dir", "/media/libexec"};

@@ -43,8 +43,6 @@ void check_message_url(const std::string& url, Reasons& reasons) {
         (host == 0 && (lower.starts_with("http:") || lower.starts_with("https:") ||
                        lower.starts_with("http/") || lower.starts_with("https/"))))
         reasons.emplace_back("its URL is not of the form https://HOST/PATH");
-    if (::access(kCurl, X_OK) != 0)
-        reasons.push_back(fmt::format("{} is missing; install curl", kCurl));
 }
 
 void check_nagios_words(std::span<const std::string> words, bool has_user, Reasons& reasons) {
@@ -74,6 +72,15 @@ void check_nagios_words(std::span<const std::string> words, bool has_user, Reaso
 
 }  // namespace
 
+std::string missing_message_program(const NotifyLine& line) {
+    const CommandWords command = split_command(line.command, line.secrets);
+    if (command.needs_shell() || !command.program().ends_with("/hb-message")) return {};
+    const auto words = std::span(command.words).subspan(1);
+    if (!is_message_way(words) || words[0] == "nagios") return {};
+    const char* const program = words[0] == "mail" ? kSendmail : kCurl;
+    return ::access(program, X_OK) == 0 ? "" : program;
+}
+
 void check_message_line(const NotifyLine& line, Diagnostics& diagnostics) {
     const CommandWords command = split_command(line.command, line.secrets);
     if (!command.program().ends_with("/hb-message")) return;
@@ -95,7 +102,9 @@ void check_message_line(const NotifyLine& line, Diagnostics& diagnostics) {
     else if (words[1].contains("://") || words[1].empty() || words[1].ends_with('@') ||
              words[1].starts_with('@'))
         reasons.emplace_back("the mail address must have the form USER or USER@DOMAIN");
-    else if (::access(kSendmail, X_OK) != 0)
+    const std::string missing = missing_message_program(line);
+    if (missing == kCurl) reasons.push_back(fmt::format("{} is missing; install curl", kCurl));
+    if (missing == kSendmail)
         reasons.push_back(fmt::format("{} is missing; install a mail server or the package {}",
                                       kSendmail, runtime::uses_dnf() ? "esmtp" : "msmtp-mta"));
     for (const std::string& reason : reasons)

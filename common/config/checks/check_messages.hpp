@@ -3,6 +3,8 @@
 // None of them quotes a URL or an address.
 #pragma once
 
+#include <string>
+
 #include "common/config/diagnostic.hpp"
 #include "common/config/settings.hpp"
 
@@ -11,5 +13,8 @@ namespace hb::config {
 // Each passes over the lines of other programs, and the words of a line that a shell reads.
 void check_message_line(const NotifyLine& line, Diagnostics& diagnostics);
 void check_role_line(const NotifyLine& line, const Settings& settings, Diagnostics& diagnostics);
+
+// The program that hb-message needs for that line, if this host lacks it; otherwise empty.
+[[nodiscard]] std::string missing_message_program(const NotifyLine& line);
 
 }  // namespace hb::config

@@ -259,6 +259,7 @@ def a_subscriber_follows_a_move_and_a_power_cut(year):
                   'the subscriber has every commit')
 
     def wait_ready():
+        year.wait_well()  # after a boot, the replica does not answer at once
         year.wait(lambda: sql(year.replica(), 'select 1 from pg_replication_slots where synced and not temporary'),
                   'the replica has the slot')
         year.wait_well()

@@ -201,6 +201,20 @@ TEST_F(FilesOfGroup, a_conflict_holds_up_no_other_file_and_an_emptied_tree_needs
     EXPECT_EQ(node(1).read_file(kSite), "of-1\n");
 }
 
+TEST_F(FilesOfGroup, an_edit_that_two_of_three_nodes_share_is_no_conflict_when_it_goes_on) {
+    run_web("", {.nodes = 3, .keepalive = "200ms"});
+    const auto record = [&] { return sh(1, "cksum /var/lib/ha-suite/group-files/*/record"); };
+    const std::string before = record();
+    for (const unsigned n : {1U, 3U})
+        node(n).write_file(kSite, "two\n");
+    cluster().wait("node1 has noted the edit", [&] { return record() != before; });
+    node(1).write_file(kSite, "three\n");
+    hactl(1, {"apply", "--files", "web"});
+    for (const unsigned n : {2U, 3U})
+        wait_file(n, kSite, "three\n");
+    wait_well();
+}
+
 TEST_F(FilesOfGroup, the_owner_sends_by_itself_and_a_node_that_was_away_catches_up) {
     run_web("auto=on");
     sh(1, "echo two >/etc/web/site");

@@ -359,9 +359,15 @@ bool TreeKeeper::change_rules() {
     return true;
 }
 
-// 0.3.0 has kept no history, and an admin may have ended a conflict by hand.
+// 0.3.0 has kept no history, and an admin may have ended a conflict by hand. Files that only some
+// nodes share are not agreed, but their next edit on one of them is no conflict either.
 bool TreeKeeper::complete_history(MonoTime now) {
-    if (state_.digest != record_.agreed().digest || state_.digest == completed_ ||
+    const bool is_shared = state_.is_by_file && !record_.history.empty() &&
+                           std::ranges::any_of(world_.peers, [this](const ipc::PeerFiles& peer) {
+                               const GroupFilesState* const there = settled_state(peer);
+                               return there != nullptr && there->digest == state_.digest;
+                           });
+    if ((state_.digest != record_.agreed().digest && !is_shared) || state_.digest == completed_ ||
         now < agreeing_.at)
         return false;
     const TreeRecord record = with_states(record_, found_.states);

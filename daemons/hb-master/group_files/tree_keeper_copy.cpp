@@ -170,6 +170,10 @@ void TreeKeeper::try_offer() {
 bool TreeKeeper::catch_up(MonoTime now) {
     if (!world_.accepts_files || now < copying_.at || (use().is_in_maintenance && !is_new()))
         return false;
+    // A new host takes an edit that was never applied only if no peer has better files.
+    const auto worth = [](const GroupFilesState& state) {
+        return std::pair(state.agreed.serial, state.digest == state.agreed.digest);
+    };
     const ipc::PeerFiles* best = nullptr;
     const GroupFilesState* newest = nullptr;
     for (const ipc::PeerFiles& peer : world_.peers) {
@@ -177,7 +181,7 @@ bool TreeKeeper::catch_up(MonoTime now) {
         if (there == nullptr || there->is_new || there->digest == state_.digest) continue;
         const bool is_applied = there->digest == there->agreed.digest;
         if (!is_new() && !(is_applied && there->agreed.serial > record_.agreed().serial)) continue;
-        if (newest != nullptr && newest->agreed.serial >= there->agreed.serial) continue;
+        if (newest != nullptr && worth(*newest) >= worth(*there)) continue;
         best = &peer;
         newest = there;
     }

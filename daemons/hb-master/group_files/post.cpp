@@ -17,6 +17,12 @@ bool is_same_letter(const auto& a, const auto& b) {
     return a.about == b.about && a.talk == b.talk && a.is_answer == b.is_answer;
 }
 
+// A peer that has restarted may answer the same question again, with another seal.
+bool begins_anew(const Parcel& letter, const Parcel& piece) {
+    return piece.offset == 0 && !letter.bytes.starts_with(piece.bytes) &&
+           !piece.bytes.starts_with(letter.bytes);
+}
+
 // One lost datagram loses a parcel, and nothing travels until it is repeated. At a loss of 1 %, the
 // largest letter has 300 such pauses, so they must follow the speed of the link.
 Duration wait_for_receipt(Duration round_trip, unsigned losses) {
@@ -103,7 +109,7 @@ void Post::take_piece(Way& way, const Parcel& piece) {
     // A late copy must neither push the present letter aside, nor be delivered again.
     for (const Parcel& receipt : way.whole)
         if (is_same_letter(receipt, piece)) return send_(receipt);
-    if (!way.coming || !is_same_letter(*way.coming, piece)) {
+    if (!way.coming || !is_same_letter(*way.coming, piece) || begins_anew(*way.coming, piece)) {
         if (piece.offset != 0) return send_(receipt_for(piece, 0));
         way.coming = piece;
         way.coming->bytes.clear();

@@ -760,10 +760,10 @@ TEST(GroupFilesHistories, KeepEveryRule) {
     EXPECT_GT(undone, 10);
 }
 
-// In these a service has read files that are then taken back, or a child is killed just after it
-// has stored the record.
+// In these a service has read files that are then taken back, a child is killed just after it has
+// stored the record, or a node that has restarted answers a question for the second time.
 TEST(GroupFilesHistories, KeepEveryRuleInRareCases) {
-    for (const std::uint64_t seed : {399U, 492U, 833U, 1052U, 3537U})
+    for (const std::uint64_t seed : {225U, 399U, 492U, 833U, 1052U, 3537U})
         EXPECT_EQ(FilesHistory(seed, Without::kNothing).play(), "") << "HB_FILES_SEED=" << seed;
 }
 

@@ -21,7 +21,7 @@ import time
 import machine
 
 HERE = pathlib.Path(__file__).resolve().parent
-MODULES = ['virtio_pci', 'virtio_net', 'virtio_blk', 'crc32c_generic', 'ext4', 'drbd']
+MODULES = ['virtio_pci', 'virtio_net', 'virtio_blk', 'crc32c_generic', 'ext4', 'tcp_diag', 'drbd']
 DRBD_PROGRAMS = ['sbin/drbdadm', 'sbin/drbdsetup', 'sbin/drbdmeta', 'lib/drbd/drbdadm-84', 'lib/drbd/drbdsetup-84']
 NODES = ('node1', 'node2')
 SERVICE, REPLICATION, OUTSIDE = CARDS = range(3)

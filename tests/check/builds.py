@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import tempfile
 
-from runs import HOUR, PROCESSORS, Run, introspect, tests_of
+from runs import HOUR, PROCESSORS, Failed, Run, introspect, tests_of
 
 BUILD = 'build-check'
 SANITIZED = 'build-fuzz'
@@ -27,7 +27,11 @@ def configure(run: Run, build: str, options: list[str], env: dict[str, str]) -> 
 
 
 def compile_targets(run: Run, build: str, targets: list[str]) -> None:
-    run.call('ninja', '-C', build, '-j', PROCESSORS, '-k', 0, *targets, seconds=2 * HOUR, env=HUGE_PAGES)
+    try:
+        run.call('ninja', '-C', build, '-j', PROCESSORS, '-k', 0, *targets, seconds=2 * HOUR, env=HUGE_PAGES)
+    except Failed as failure:
+        # Only the end of the text is shown, and the progress after an early error would fill it.
+        raise Failed(re.sub(r'^\[\d+/\d+\] .*\n', '', str(failure), flags=re.MULTILINE)) from failure
 
 
 def targets_of(build: str, *suites: str) -> list[str]:

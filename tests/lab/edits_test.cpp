@@ -161,6 +161,23 @@ TEST_F(Edits, an_apply_spreads_what_one_node_has_started_with) {
     EXPECT_FALSE(node(1).holds(kVip));
 }
 
+TEST_F(Edits, no_node_restarts_for_a_repair_that_leaves_the_difference) {
+    run_members(2);
+    append(2, kChangedHaCf, "rtprio 5\n");
+    append(2, kChangedGroups, "node2 10.77.0.101/24/eth0\n");
+    restart(2);
+    wait_problem(2, "files-differ");
+    cluster().wait("node2 is a member", [&] {
+        return cluster().status(2).value().at("view").at("members").size() == 2;
+    });
+    EXPECT_NE(cluster().hactl(2, {"apply", "ha.cf", "--restart"}).exit_code, 0);
+    service_was_left_alone();
+    hactl(2, {"apply"});
+    cluster().wait_owner(2, "10.77.0.101");
+    wait_well(1);
+    EXPECT_THAT(said_by(1, kChangedHaCf), HasSubstr("rtprio 5"));
+}
+
 TEST_F(Edits, a_resource_stops_before_it_starts_in_another_group) {
     run_members(2);
     edit(1, kChangedGroups, "counted", "10.77.0.101/24/eth0 counted");

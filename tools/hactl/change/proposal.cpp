@@ -76,11 +76,20 @@ std::string why_no_files_lines(const config::Settings& settings, const ClusterSt
     return {};
 }
 
-bool is_repaired(const ClusterStatus& before, const ClusterStatus& now, bool sends_all) {
-    return std::ranges::equal(before.nodes, now.nodes, [=](const auto& was, const auto& is) {
+// No names stand for all files.
+bool differs_in(const NodeSummary& node, const std::vector<std::string>& names) {
+    const auto is_named = [&](const char* name) {
+        return names.empty() || std::ranges::count(names, name) > 0;
+    };
+    return (node.config_differs.ha_cf && is_named("ha.cf")) ||
+           (node.config_differs.haresources && is_named("haresources"));
+}
+
+bool is_repaired(const ClusterStatus& before, const ClusterStatus& now,
+                 const std::vector<std::string>& names) {
+    return std::ranges::equal(before.nodes, now.nodes, [&](const auto& was, const auto& is) {
         const bool differs =
-            sends_all ? is.config_differs.any()
-                      : was.config_differs.any() && is.config_differs == was.config_differs;
+            differs_in(is, names) && (names.empty() || is.config_differs == was.config_differs);
         return !was.in_view || (is.in_view && !is.leaving && !differs);
     });
 }
@@ -149,7 +158,7 @@ void Proposal::finish() {
             all_stay ? "groups" : "other resources");
     } else if (offer_.is_repair) {
         const auto is_done = [this](const ClusterStatus& now) {
-            return is_repaired(before_, now, proposed_.names.empty());
+            return is_repaired(before_, now, proposed_.names);
         };
         if (!session_.await(kRepairedWithin, is_done))
             fail(ExitCode::kNotYet,
@@ -245,6 +254,15 @@ bool Proposal::choose_restart() {
         offer_.is_repair = std::ranges::none_of(before_.groups, &GroupSummary::maintenance) &&
                            std::ranges::any_of(before_.nodes, differs);
         if (!offer_.is_repair && proposed_.may_restart) offer_.change = ChangeNotice{};
+        // A repair stops groups, which is not worth it if the difference stays.
+        const auto is_helped = [this](const auto& node) {
+            return differs_in(node, proposed_.names);
+        };
+        if (offer_.is_repair && std::ranges::none_of(before_.nodes, is_helped)) {
+            offer_.is_repair = false;
+            outcome_.text +=
+                ". The nodes differ in another file too, so run 'hactl apply' without file names";
+        }
     }
     return offer_.change || offer_.is_repair;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <string_view>
 
 #include "common/base/text.hpp"
 #include "daemons/hb-agent/json_text.hpp"
@@ -9,7 +10,7 @@
 namespace hb::agent {
 namespace {
 
-const nlohmann::json& member_of(const nlohmann::json& object, const std::string& name) {
+const nlohmann::json& member_of(const nlohmann::json& object, std::string_view name) {
     static const nlohmann::json none;
     return object.contains(name) ? object[name] : none;
 }

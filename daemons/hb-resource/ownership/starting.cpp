@@ -136,8 +136,8 @@ std::string Starting::forbidden_by(NodeId member, const Group& g, MonoTime now) 
                             (drop.t92_failed && said->state == GroupState::kFailed);
     if (!is_stopped)
         return fmt::format("the group is in the state '{}' on {}", to_string(said->state), name);
-    const bool has_promised =
-        said->bar >= g.row()->pred || drop.t92_bar || (report->leaving && !drop.t92_leaving);
+    const bool has_promised = (g.row() && said->bar >= g.row()->pred) || drop.t92_bar ||
+                              (report->leaving && !drop.t92_leaving);
     if (!has_promised)
         return fmt::format("waiting for {} to confirm that it will not start the group", name);
     if (!contact_.behind_reports().good(member, now) && !drop.t93_lease)

@@ -35,6 +35,7 @@ void GroupMonitor::configure(const std::vector<MonitorSettings>& resources, unsi
 
 void GroupMonitor::started(std::size_t resource) {
     Resource& r = resources_.at(resource);
+    r.again = false;
     if (!r.settings.trusted)
         r.stage = Stage::kAwaited;
     else if (r.settings.is_service)
@@ -46,7 +47,6 @@ void GroupMonitor::begin(MonoTime now, bool seen) {
     begun_ = now;
     for (Resource& r : resources_) {
         r.asking = false;
-        r.again = false;
         r.doubts = 0;
         r.ended_at.reset();
         r.unasked_since.reset();
@@ -55,7 +55,7 @@ void GroupMonitor::begin(MonoTime now, bool seen) {
         Duration pause = r.settings.interval;
         if (r.stage == Stage::kYoung) pause = std::min(pause, kFirstLook);
         if (r.stage == Stage::kAwaited) pause = Duration::zero();  // it may be gone in a moment
-        if (r.settings.lacks_status) pause = Duration::zero();
+        if (std::exchange(r.again, false) || r.settings.lacks_status) pause = Duration::zero();
         r.due = r.settings.interval > Duration::zero() ? now + pause : kForever;
     }
 }
@@ -71,8 +71,8 @@ void GroupMonitor::end() {
 
 void GroupMonitor::hurry(std::size_t resource, MonoTime now) {
     Resource& r = resources_.at(resource);
-    if (!active_) return;
-    if (r.asking)
+    // It may have been hit while the later resources were starting.
+    if (!active_ || r.asking)
         r.again = true;
     else if (r.due != kForever)
         r.due = std::min(r.due, now);

@@ -119,7 +119,7 @@ TEST(GroupChangeWatch, NothingIsLookedAtUntilTheRestIsThere) {
     EXPECT_EQ(story.say("change aX"), "");
     EXPECT_EQ(story.say("look a"), "");
     EXPECT_EQ(story.say("complete"), "start b");
-    EXPECT_EQ(story.say("b ok"), "= running, next in 10s");
+    EXPECT_EQ(story.say("b ok"), "= running, next in 0s");
 }
 
 }  // namespace

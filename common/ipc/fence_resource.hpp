@@ -28,8 +28,9 @@ struct FenceWish {
     Duration patience{};           // as `delay`, but it ends when a device says "off" (G15, G16)
     bool is_rival = false;  // the peer may be trying to fence this node, and goes first (G16)
     bool is_shown = false;  // its suite answers on the service network
+    MonoTime late_from = kNever;  // later orders take turns by the time of day (G16)
     HB_FIELDS(FenceWish, HB_F(peer), HB_F(generation), HB_F(delay), HB_F(why), HB_F(patience),
-              HB_F(is_rival), HB_F(is_shown))
+              HB_F(is_rival), HB_F(is_shown), HB_F(late_from, OrNever{}))
 };
 struct HeardNode {
     NodeId peer{};

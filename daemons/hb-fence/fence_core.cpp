@@ -65,8 +65,11 @@ void FenceCore::notice_pause(MonoTime now) {
 MonoTime FenceCore::next_deadline() const {
     MonoTime t = watches_for_pauses() ? ran_at_ + settings_.deadtime / 4 : kForever;
     for (const auto& [node, job] : jobs_) {
+        if (job.stage == Stage::kOff && next_turn(job, ran_at_) > ran_at_)
+            t = std::min(t, next_turn(job, ran_at_));
         if (job.stage != Stage::kPause) continue;
-        if (!job.call || !job.wish.is_rival) t = std::min(t, due(job));
+        if (!awaits_answer(job))
+            t = std::min(t, job.waits_for_turn ? next_turn(job, ran_at_) : due(job));
         if (const auto d = device_to_ask(job, job.asks_at); d && !devices_[*d].call)
             t = std::min(t, job.asks_at);
     }
@@ -92,6 +95,9 @@ ipc::FenceState FenceCore::state_of(const Job& job) const {
         state.text =
             fmt::format("waiting for an admin to switch the node off and run 'hactl lost {}'",
                         name_of(job.wish.peer));
+    if (job.waits_for_turn)
+        state.text += fmt::format("{}this node waits for its turn by the time of day",
+                                  state.text.empty() ? "" : "; ");
     if (job.stage == Stage::kPause) state.phase = ipc::FencePhase::kWaiting;
     if (job.stage == Stage::kConfirmed) {
         state.phase = ipc::FencePhase::kConfirmed;
@@ -139,7 +145,7 @@ void FenceCore::take_wish(const ipc::FenceWish& wish, MonoTime now, Out& out) {
     // Where only a human can fence, the time that the human needs is patience enough.
     if (wish.patience > Duration::zero() && !device_to_ask(job, kNever)) job.is_spared = true;
     if (is_new) {
-        delay = due(job) - now;
+        delay = next_turn(job, due(job)) - now;
         out.emplace_back(
             event(Level::kWarn, "fencing-wanted", name_of(wish.peer),
                   fmt::format("{} has to be fenced{}: {}", name_of(wish.peer),
@@ -180,9 +186,37 @@ void FenceCore::abandon(Job& job, Out& out) {
 
 // ---- before a try
 
+bool FenceCore::is_patient(const Job& job, MonoTime at) {
+    return !job.is_spared && job.wish.patience > Duration::zero() &&
+           at < job.patient_from + job.wish.patience;
+}
+
+// The answer may show that the devices are away, and the patience then begins again.
+bool FenceCore::awaits_answer(const Job& job) {
+    return job.call && job.wish.is_rival && is_patient(job, job.asks_at);
+}
+
 MonoTime FenceCore::due(const Job& job) {
-    if (job.is_spared || job.wish.patience == Duration::zero()) return job.until;
-    return std::max(job.until, job.patient_from + job.wish.patience);
+    return is_patient(job, job.until) ? job.patient_from + job.wish.patience : job.until;
+}
+
+// G16: two late nodes have nothing in common but the time of day. Each gives orders only at the
+// beginning of its turn. The rest of the turn is for the device, and for clocks that differ.
+MonoTime FenceCore::next_turn(const Job& job, MonoTime from) const {
+    const bool is_late = job.wish.late_from != kNever && from >= job.wish.late_from;
+    if (!is_late || job.was_called_off || devices_to_ask(job.wish.peer).empty()) return from;
+    const Duration margin = settings_.fencing.timeout / 4;
+    const Duration turn = settings_.fencing.timeout + 2 * margin;
+    const bool is_second = rank(job.wish.peer) < rank(settings_.self);
+    const Duration passed = (from - epoch_ + (is_second ? turn : Duration::zero())) % (2 * turn);
+    return passed < margin ? from : from + 2 * turn - passed;
+}
+
+// Returns whether an order may be given now. hb-resource learns when that changes.
+bool FenceCore::take_turn(Job& job, MonoTime now, Out& out) {
+    const bool waits = next_turn(job, now) > now;
+    if (std::exchange(job.waits_for_turn, waits) != waits) out.emplace_back(state_of(job));
+    return !waits;
 }
 
 // Any device will do, because its "off" only ends the wait. The lowest level comes first.
@@ -197,16 +231,15 @@ std::vector<std::size_t> FenceCore::devices_to_ask(NodeId node) const {
 
 // A device may have lost its power with the host, so the next one is asked after a failure.
 std::optional<std::size_t> FenceCore::device_to_ask(const Job& job, MonoTime at) const {
-    if (job.is_spared || job.wish.patience == Duration::zero() ||
-        at >= job.patient_from + job.wish.patience)
-        return std::nullopt;
+    if (!is_patient(job, at) && !job.waits_for_turn) return std::nullopt;
     const std::vector<std::size_t> all = devices_to_ask(job.wish.peer);
     if (all.empty()) return std::nullopt;
     return all[job.passed_over % all.size()];
 }
 
 void FenceCore::pause(Job& job, MonoTime now, Out& out) {
-    if (now >= due(job) && (!job.call || !job.wish.is_rival)) {
+    if (now < due(job)) job.waits_for_turn = false;
+    if (now >= due(job) && !awaits_answer(job) && take_turn(job, now, out)) {
         abandon(job, out);
         return begin_try(job, now, out);
     }
@@ -218,7 +251,7 @@ void FenceCore::pause(Job& job, MonoTime now, Out& out) {
 void FenceCore::call_of_pause(Job& job, const Call& call, const CallDone& done, MonoTime now,
                               Out& out) {
     job.asks_at = now + settings_.first_pause;
-    job.is_spared = done.outcome == Outcome::kOff;
+    job.is_spared = job.was_called_off = done.outcome == Outcome::kOff;
     if (done.outcome != Outcome::kFailed) {
         job.unanswered = 0;
         job.was_answered = true;
@@ -298,6 +331,7 @@ void FenceCore::try_failed(Job& job, MonoTime now, Out& out) {
     const Duration pause =
         Doubling{settings_.first_pause, settings_.longest_pause}.doubled(job.failed);
     job.failed++;
+    job.was_called_off = job.waits_for_turn = false;
     job.stage = Stage::kPause;
     job.until = now + pause;
     if (job.wish.is_rival) job.patient_from = now + settings_.longest_pause;
@@ -446,7 +480,8 @@ void FenceCore::step(MonoTime now, Out& out) {
         if ((job.stage != Stage::kOff && job.stage != Stage::kStatus) || job.call) continue;
         const std::size_t d = job.devices.front();
         const bool off = job.stage == Stage::kOff;
-        if ((off && now < no_off_until_) || !is_free(d, out)) continue;
+        if ((off && (now < no_off_until_ || !take_turn(job, now, out))) || !is_free(d, out))
+            continue;
         if (off) {
             job.ordered_at.try_emplace(d, now);
             out.emplace_back(

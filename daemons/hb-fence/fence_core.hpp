@@ -11,7 +11,8 @@
 // A wish may ask for patience first (G15, G16). Meanwhile a device is only asked for the status,
 // and "off" ends the wait. Every status goes to hb-resource, which finds the lies (G14). A level
 // with a device that has lied is skipped. A device that needs longer than `fence_timeout` to switch
-// a node off is reported until it is quicker.
+// a node off is reported until it is quicker. A late order waits for this node's turn by the time
+// of day (G16), and a device is asked meanwhile too.
 //
 // It owns no process and no clock. A device is used by one call at a time. What it believes of a
 // node is forgotten with the wish: a new wish asks the device again.
@@ -83,6 +84,8 @@ class FenceCore {
 
     void handle(const FenceInput& input, MonoTime now, std::vector<FenceOutput>& out);
     void on_deadline(MonoTime now, std::vector<FenceOutput>& out);
+    // The time of day counts from `epoch`. It can jump, so the shell tells it before each input.
+    void set_epoch(MonoTime epoch) { epoch_ = epoch; }
     [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
     // A new hb-resource: is told everything that is known.
     void greet(std::vector<FenceOutput>& out) const;
@@ -102,6 +105,8 @@ class FenceCore {
         std::size_t passed_over = 0;  // questions of that time that have failed
         std::size_t unanswered = 0;   // of these, since the last answer
         bool was_answered = false;
+        bool was_called_off = false;  // since the last try has failed
+        bool waits_for_turn = false;
         std::map<std::size_t, MonoTime> ordered_at;  // by device: its first `off`
         MonoTime off_ended_at{};
         std::uint32_t failed = 0;
@@ -159,9 +164,13 @@ class FenceCore {
     void take_wish(const ipc::FenceWish& wish, MonoTime now, Out& out);
     void take_false_devices(const std::vector<std::uint64_t>& marks, MonoTime now, Out& out);
     void take_heard(const std::vector<ipc::HeardNode>& heard, MonoTime now);
+    [[nodiscard]] static bool is_patient(const Job& job, MonoTime at);
+    [[nodiscard]] static bool awaits_answer(const Job& job);
     [[nodiscard]] static MonoTime due(const Job& job);
+    [[nodiscard]] MonoTime next_turn(const Job& job, MonoTime from) const;
     [[nodiscard]] std::vector<std::size_t> devices_to_ask(NodeId node) const;
     [[nodiscard]] std::optional<std::size_t> device_to_ask(const Job& job, MonoTime at) const;
+    [[nodiscard]] bool take_turn(Job& job, MonoTime now, Out& out);
     void pause(Job& job, MonoTime now, Out& out);
     void call_of_pause(Job& job, const Call& call, const CallDone& done, MonoTime now, Out& out);
     void begin_check(std::size_t device, Out& out);
@@ -208,6 +217,7 @@ class FenceCore {
     ipc::FenceDeviceTrouble trouble_;
     std::uint64_t next_call_ = 1;
     MonoTime ran_at_{};
+    MonoTime epoch_{};
     MonoTime no_off_until_ = kNever;
 };
 

@@ -135,6 +135,7 @@ struct ClusterConfig {
     Delay respawn{2ms, 30ms, 0ns, 0};     // from the death of a daemon until its successor can run
     Delay fence{50ms, 400ms, 0ns, 0};     // one call of an agent
     Duration fence_lag{};  // from the command until the power is gone; it cannot be taken back
+    Duration clock_lead{1s};  // of a node's time of day, over that of the node before it
     unsigned fence_fails_per_mille = 0;
     LinkQuality link;
     ServiceQuality service;

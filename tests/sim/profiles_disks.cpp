@@ -46,6 +46,7 @@ void reboot(Node& node) {
 Profile slow_controllers(DataScript script) {
     return shared_disk(Arbiter::kFencing, script, [](ClusterConfig& c) {
         c.fence_lag = 6 * c.deadtime;
+        c.clock_lead = c.fence_lag / 4;  // nearly all that G16 allows
         c.groups.push_back(
             {.name = "second", .preferred = kStandby, .address = IpAddress::v4(0x0a000065)});
     });
@@ -57,6 +58,7 @@ Profile turns_like_boots(DataScript script) {
     p.adjust = [before = p.adjust](ClusterConfig& c) {
         before(c);
         c.fence_lag = 5 * c.deadtime;
+        c.clock_lead = -c.fence_lag / 4;
     };
     return p;
 }
@@ -71,9 +73,9 @@ void give_standby_a_group(Cluster& cluster) {
     pass(cluster, 5);
 }
 
-// Two attempts at fencing fit into this time.
+// Two attempts at fencing and the wait for a turn fit into this time.
 void expect_one_survivor(Cluster& cluster) {
-    pass(cluster, 80);
+    pass(cluster, 100);
     expect_power(cluster, cluster.node(kOwner).powered() != cluster.node(kStandby).powered(),
                  "no node has fenced the other");
 }
@@ -254,6 +256,39 @@ Profile second_rival_reboots() {
         cut_off(cluster, kOwner);
         reboot(cluster.node(kStandby));
         cluster.wish(kOwner, ipc::RequestKind::kStandby);
+        expect_one_survivor(cluster);
+    });
+}
+
+// Each node counts its wait from its own start, and the first one starts at any later time.
+Profile both_rivals_reboot() {
+    return turns_like_boots([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        for (const NodeId node : {kOwner, kStandby}) {
+            cluster.node(node).power_off();
+            cluster.node(node).boot_without_suite();
+        }
+        cut_off(cluster, kOwner);
+        cluster.node(kStandby).start_suite();
+        pass(cluster, static_cast<int>(cluster.world().prng().below(40)));
+        cluster.node(kOwner).start_suite();
+        pass(cluster, 1);
+        cluster.node(kOwner).set_carrier(true);  // the cut is behind the switch
+        expect_one_survivor(cluster);
+    });
+}
+
+// The devices of the second node return first, and those of the first at any later time.
+Profile devices_of_both_rivals_are_late() {
+    return slow_controllers([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cluster.fence().set_dead(true);
+        cut_off(cluster, kOwner);
+        pass(cluster, 60);
+        cluster.fence().set_dead(false);
+        cluster.fence().set_dead_for(kStandby);
+        pass(cluster, static_cast<int>(cluster.world().prng().below(60)));
+        cluster.fence().set_dead_for(std::nullopt);
         expect_one_survivor(cluster);
     });
 }

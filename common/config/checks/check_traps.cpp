@@ -157,10 +157,10 @@ void check_rivals(const Settings& settings, const Settings& before, Diagnostics&
     if (device == nullptr) return;
     std::string text = fmt::format(
         "without a witness, the two nodes take turns at fencing. If the first node hangs, the "
-        "failover may wait for more than {} (twice fence_timeout). If neither node can fence "
-        "when they lose contact, they may later switch each other off. To avoid both, add a "
-        "witness with 'hactl witness add HOST'",
-        hb::to_string(2 * settings.fencing.timeout));
+        "failover may wait for more than {} (twice fence_timeout). Later turns go by the "
+        "time of day, so keep the clocks of the hosts within {} of each other. To avoid both, add "
+        "a witness with 'hactl witness add HOST'",
+        hb::to_string(2 * settings.fencing.timeout), hb::to_string(settings.fencing.timeout / 4));
     if (device_of_rivals(before) != nullptr)
         to.note(device->position, std::move(text));
     else

@@ -44,6 +44,7 @@ struct TestOnlyRulesDropped {
     bool g16_race = false;           // the later node waits only for `fence_delay`
     bool g16_silent = false;         // and for longer only while its peer shows itself
     bool g16_late = false;           // a node that is late takes its usual turn
+    bool g16_clock = false;          // late orders do not take turns by the time of day
     bool g16_stuck = false;          // two members whose stops have failed do not take turns
     bool h9_read = false;            // an owner is fenced although no peer has read its disk
     bool l4 = false;                 // takers wait T for who has to let go

@@ -70,6 +70,18 @@ Duration FenceRace::rest_of_first_round(NodeId peer, MonoTime wanted_since) cons
     return std::max(peers_.at(peer).left_at + first_round(peer) - wanted_since, Duration::zero());
 }
 
+// An order before this time takes effect while the peer still waits, even if the peer has noticed
+// the loss a deadtime earlier. A node that has not seen the peer leave has no such turn.
+MonoTime FenceRace::end_of_first_turn(NodeId peer, MonoTime wanted_since) const {
+    const config::Settings& config = known_.s.config;
+    const MonoTime left_at = peers_.at(peer).left_at;
+    if (known_.s.dropped.g16_clock) return kNever;
+    if (left_at == kNever) return wanted_since;
+    const bool is_first = rank(known_.s.self) < rank(peer);
+    return left_at + (is_first ? longest_attempt(known_.s.self, peer) : first_round(peer)) -
+           config.fencing.timeout - config.deadtime;
+}
+
 // The second node does not wait if it believes that everything runs here.
 FenceRace::Turn FenceRace::turn_of_first(NodeId peer, MonoTime wanted_since,
                                          MonoTime tries_at) const {
@@ -100,11 +112,13 @@ FenceRace::Turn FenceRace::turn_against(NodeId peer, MonoTime wanted_since,
     const bool is_first = rank(known_.s.self) < rank(peer);
     const bool can_fence_us = longest_attempt(peer, known_.s.self) > Duration::zero();
     Turn turn;
-    if (can_fence_us && known_.in_view(peer))
+    if (can_fence_us && known_.in_view(peer)) {
         turn = turn_in_view(peer);
-    else if (can_fence_us && !has_quorum && !contact_.witness().has_won())
+    } else if (can_fence_us && !has_quorum && !contact_.witness().has_won()) {
         turn = is_first ? turn_of_first(peer, wanted_since, tries_at)
                         : turn_of_second(peer, wanted_since);
+        turn.late_from = end_of_first_turn(peer, wanted_since);
+    }
     // That order has outlived its reason, and may still switch this node off.
     const std::optional<Report>& report = known_.peers.at(peer).report;
     if (report && report->ordered_off.contains(known_.s.self) && !known_.s.dropped.g16_race)

@@ -16,6 +16,7 @@ class FenceRace {
         Duration delay{};
         Duration patience{};
         bool is_rival = false;
+        MonoTime late_from = kNever;
     };
 
     FenceRace(const Situation& known, const Contact& contact) : known_(known), contact_(contact) {}
@@ -41,6 +42,7 @@ class FenceRace {
     [[nodiscard]] bool is_content(NodeId peer) const;  // by its last report, it runs everything
     [[nodiscard]] bool is_late(NodeId peer, MonoTime at) const;
     [[nodiscard]] Duration rest_of_first_round(NodeId peer, MonoTime wanted_since) const;
+    [[nodiscard]] MonoTime end_of_first_turn(NodeId peer, MonoTime wanted_since) const;
     [[nodiscard]] Turn turn_in_view(NodeId peer) const;
     [[nodiscard]] Turn turn_of_first(NodeId peer, MonoTime wanted_since, MonoTime tries_at) const;
     [[nodiscard]] Turn turn_of_second(NodeId peer, MonoTime wanted_since) const;

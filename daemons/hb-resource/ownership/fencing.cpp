@@ -181,7 +181,8 @@ void Fencing::tell_fence() {
                                      .why = p.why,
                                      .patience = p.turn.patience,
                                      .is_rival = p.turn.is_rival,
-                                     .is_shown = p.is_shown});
+                                     .is_shown = p.is_shown,
+                                     .late_from = p.turn.late_from});
         if (covers(id) && facts.is_heard()) wishes.heard.push_back({id, facts.known_generation});
     }
     wishes.false_devices.assign(trust_.false_devices().begin(), trust_.false_devices().end());

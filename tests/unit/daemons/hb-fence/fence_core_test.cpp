@@ -529,5 +529,57 @@ TEST(FenceCore, a_new_hb_resource_is_told_everything) {
     EXPECT_EQ(std::get<ipc::FenceState>(out[0]).peer, kB);
 }
 
+// G16. With the default `fence_timeout`, a turn takes 90 s, and orders are given in its first 15 s.
+// The scenes begin at the start of the first node's turn.
+ipc::FenceWishes late_wish(NodeId peer, MonoTime late_from) {
+    return {.wishes = {{.peer = peer, .generation = 7, .why = "g", .late_from = late_from}}};
+}
+
+TEST(FenceCore, ALateOrderWaitsForTheTurnOfItsNode) {
+    for (const NodeId self : {kA, kB}) {
+        FenceSettings both = settings({device("ipmi", {kA, kB})});
+        both.self = self;
+        const std::string peer = self == kA ? "b" : "a";
+        Scene s(both);
+        s.run(15s);
+        s.tell(late_wish(self == kA ? kB : kA, s.now()));
+        EXPECT_THAT(s.calls(), ElementsAre("ipmi status " + peer));
+        EXPECT_EQ(s.state()->phase, FencePhase::kWaiting);
+        s.run(self == kA ? 164s : 74s);
+        EXPECT_THAT(s.calls(), IsEmpty());
+        s.run(1s);
+        EXPECT_THAT(s.calls(), ElementsAre("kill"));
+        s.answers(Outcome::kFailed);
+        EXPECT_THAT(s.calls(), ElementsAre("ipmi off " + peer));
+    }
+}
+
+TEST(FenceCore, AnOrderInTimeOrAgainstAHostThatIsOffNeedsNoTurn) {
+    Scene in_time(settings({device("ipmi", {kB})}));
+    in_time.run(30s);
+    in_time.tell(late_wish(kB, in_time.now() + 1s));
+    EXPECT_THAT(in_time.calls(), ElementsAre("ipmi off b"));
+
+    Scene late(settings({device("ipmi", {kB})}));
+    late.run(30s);
+    late.tell(late_wish(kB, late.now()));
+    late.answers(Outcome::kOff);
+    EXPECT_THAT(late.calls(), ElementsAre("ipmi off b"));
+}
+
+TEST(FenceCore, TheNextLevelWaitsIfTheTurnIsOverAndFollowsAClockThatIsSet) {
+    Scene s(settings({device("ipmi", {kB}), device("pdu", {kB}, 2)}));
+    s.tell(late_wish(kB, s.now()));
+    EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
+    s.run(60s);
+    s.answers(Outcome::kFailed);
+    s.answers(Outcome::kFailed);
+    s.core().set_epoch(MonoTime(10s));
+    s.run(129s);
+    EXPECT_THAT(s.calls(), IsEmpty());
+    s.run(1s);
+    EXPECT_THAT(s.calls(), ElementsAre("pdu off b"));
+}
+
 }  // namespace
 }  // namespace hb::fence

@@ -105,6 +105,7 @@ TEST(OwnershipFencing, TheSecondWaitsOutTheAttemptOfASilentFirst) {
         ASSERT_EQ(wishes(s).size(), 1U);
         EXPECT_EQ(wishes(s)[0].patience, self == kB ? kAttempt : 0s);
         EXPECT_EQ(wishes(s)[0].is_rival, self == kB);
+        EXPECT_EQ(wishes(s)[0].late_from, s.now() - 1s + wishes(s)[0].patience + 60s);
     }
 }
 

@@ -206,10 +206,22 @@ bool configure(const Instance& instance, const Part& part) {
     return changed;
 }
 
+bool is_wait_overridden(const Instance& instance) {
+    const auto settings = effective_settings(instance);
+    for (const auto* name : {"synchronous_commit", "fsync"})
+        if (weakens_commits(name, value_of(settings, name, "on"))) return true;
+    // A file that is unreadable, or has lost the driver's include line, sets nothing.
+    const auto own = value_of(read_record(instance.settings_file()), "synchronous_standby_names");
+    return value_of(settings, "synchronous_standby_names", own) != own;
+}
+
 bool refresh_configuration(const Instance& instance) {
     const Lock only_one(instance.own);
     const auto own = read_record(instance.settings_file());
     if (own.empty() || !unreadable_file(instance).empty()) return false;
+    // The status must show this first, or the suite would never learn that the wait was lost.
+    const auto note = Server(instance).note();
+    if (note && note->commits_wait && is_wait_overridden(instance)) return false;
     Part part{.waits_for = value_of(own, "synchronous_standby_names"),
               .upstream = value_of(own, "primary_conninfo"),
               .restore_command = value_of(own, "restore_command")};

@@ -40,7 +40,10 @@ void make_standby(const Instance& instance);
 // Writes all files for this part, and standby.signal. Returns true if the server has to reload.
 bool configure(const Instance& instance, const Part& part);
 
-// The same for the part that the server has now, beside any other action.
+// Another program has changed a setting on which the wait for the replica rests.
+[[nodiscard]] bool is_wait_overridden(const Instance& instance);
+
+// As configure(), for the part that the server has now, and beside any other action.
 bool refresh_configuration(const Instance& instance);
 // Another program has written pg_hba.conf without the driver's lines at the top.
 [[nodiscard]] bool lacks_access_lines(const Instance& instance);

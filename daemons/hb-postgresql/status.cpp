@@ -137,11 +137,9 @@ Result<ServerView> ask_server(const Server& server, StatusSession& lasting,
 
 std::string awaited_name(const Instance& instance, const std::optional<ServerNote>& note,
                          const std::optional<ServerView>& view) {
-    if (!note || !note->commits_wait) return "none";
-    const auto settings = effective_settings(instance);
-    for (const auto* name : {"synchronous_commit", "fsync"})
-        if (weakens_commits(name, value_of(settings, name, "on"))) return "none";
-    const auto names = view ? view->standby_names : value_of(settings, "synchronous_standby_names");
+    if (!note || !note->commits_wait || is_wait_overridden(instance)) return "none";
+    const auto names = view ? view->standby_names
+                            : value_of(effective_settings(instance), "synchronous_standby_names");
     if (names == standby_names(kNobody)) return "nobody";
     const auto name = names.size() > 2 ? names.substr(1, names.size() - 2) : "";
     return is_name(name) && names == standby_names(name) ? name : "none";

@@ -312,6 +312,12 @@ def wait_ends_only_when_commits_wait():
     same(waiting.wait(), 0)
     a.shows(waits='b_t1')
 
+    a.sql("alter system set synchronous_standby_names = ''")
+    a.do('tend')
+    same(a.status()['waits'], 'none')
+    a.do('wait', 'b_t1')
+    a.shows(waits='b_t1')
+
     a.sql("alter system set synchronous_standby_names = ''", 'alter system set synchronous_commit = off',
           'select pg_reload_conf()')
     has(a.shows(waits='none')['problem'], 'synchronous_commit = off')

@@ -133,7 +133,7 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
         if (primary_->was_overridden(status))
             say_of_data(
                 facts, Level::kWarn, "data-wait-lost",
-                fmt::format("a database setting was changed, so {} was acknowledging writes "
+                fmt::format("a database setting was changed, so {} may be acknowledging writes "
                             "without waiting for its replica. Restoring synchronous replication",
                             facts.spec.name),
                 out);

@@ -8,6 +8,7 @@
 #include "common/config/data_spec.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/config/web_servers.hpp"
+#include "tools/hactl/change/first_files.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
 
 namespace hb::hactl {
@@ -24,13 +25,6 @@ bool has_health_check(const config::Settings& settings, const config::Group& gro
 }
 
 }  // namespace
-
-// A restart ends all connections, so it waits until the server has been deaf for ten seconds.
-std::string owner_health_line(const std::string& group, const std::string& unit,
-                              const std::string& endpoint) {
-    return fmt::format("health {} on=owner interval=2s fall=5 service {} {}", group, unit,
-                       endpoint);
-}
 
 bool could_run_on_both(const config::Group& group) {
     const auto is_address = [](const config::Resource& r) {

@@ -205,13 +205,13 @@ void AddressWatch::end_window(Probe& p, MonoTime now, std::vector<AddressAction>
         begin_window(p, now, out);
 }
 
-void AddressWatch::withdraw(Probe& p, Duration pause, MonoTime now,
+void AddressWatch::withdraw(Probe& p, MonoTime until, MonoTime now,
                             std::vector<AddressAction>& out) {
     p.status.window_complete.reset();
     p.status.control_heard = false;
     if (p.phase != Phase::kProbing) return;
     p.phase = Phase::kWaiting;
-    p.next = std::max(now, p.last_sent + pause);
+    p.next = std::max(now, until);
     tell(p, now, out);
 }
 
@@ -252,8 +252,8 @@ void AddressWatch::arp_for_probe(Probe& p, const ArpSeen& arp, MonoTime now,
         p.status.crossed = p.status.crossed || rival;  // an answer is a holder's, not a rival's
         const Duration back_off =
             static_cast<std::int64_t>(rank(self_)) * (window_ + 2 * probe_delay_bound(deadtime_));
-        const Duration after_rival = std::max(now + back_off - p.last_sent, interval_);
-        withdraw(p, rival ? after_rival : calm_interval(), now, out);
+        const MonoTime after_rival = std::max(now + back_off, p.last_sent + interval_);
+        withdraw(p, rival ? after_rival : p.last_sent + calm_interval(), now, out);
     }
 }
 

@@ -124,7 +124,7 @@ class AddressWatch {
     void set_switched_off(const std::vector<MacAddress>& macs, MonoTime now,
                           std::vector<AddressAction>& out);
     // Asks again that long after the last probe.
-    void withdraw(Probe& p, Duration pause, MonoTime now, std::vector<AddressAction>& out);
+    void withdraw(Probe& p, MonoTime until, MonoTime now, std::vector<AddressAction>& out);
     void step(Probe& p, MonoTime now, std::vector<AddressAction>& out);
     void tell(Probe& p, MonoTime now, std::vector<AddressAction>& out);
     void ask_control(const std::string& interface, MonoTime now, std::vector<AddressAction>& out);

@@ -7,7 +7,7 @@ export PATH=/usr/bin:/bin:/busybox
 mount -t proc proc /proc
 mount -t sysfs sys /sys
 mount -t devtmpfs dev /dev
-modprobe -a veth bridge
+modprobe -a veth bridge tcp_diag
 ip() { /bin/ip "$@"; }  # this shell would prefer its own
 ip link add switch up type bridge
 ip address add 10.1.1.200/24 dev switch

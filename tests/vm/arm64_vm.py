@@ -38,7 +38,7 @@ def make_machine(package, scratch):
     for name, text in ACCOUNTS.items():
         (root / 'etc' / name).write_text(text)
     machine.put(root, pathlib.Path(__file__).with_name('arm64_init.sh'), '/init').chmod(0o755)
-    machine.put_modules(kernel, root, ['veth', 'bridge'])
+    machine.put_modules(kernel, root, ['veth', 'bridge', 'tcp_diag'])
     machine.pack(root, archive)
     return ['qemu-system-aarch64', '-machine', 'virt', '-cpu', 'cortex-a72', '-m', '1024', '-nographic', '-no-reboot',
             '-nodefaults', '-serial', 'stdio', '-kernel', next(kernel.glob('boot/vmlinuz-*')), '-initrd', archive,

@@ -31,6 +31,7 @@ case $action-$mode in
     start-binary)     head -c 300000 /dev/urandom ;;
     stop-stays)       here && { echo "will not"; exit 1; } ;;
     stop-not-lsb)     rm -f "$state"; exit 1 ;;
+    stop-fails-once)  if here && [ ! -e /run/failed ]; then : > /run/failed; exit 1; fi ;;
     stop-hangs-once)  if here && [ ! -e /run/hung ]; then : > /run/hung; sleep 1000; fi ;;
     status-liar)      echo "what do I know"; exit 0 ;;
     status-silent)    exit 0 ;;
@@ -85,6 +86,7 @@ const Row kStarted[] = {
     {"director", 1, "running", "thing::director: ldirectord for x.cf is running"},
     {"stays", 1, "running", nullptr},
     {"not-lsb", 1, "running", nullptr},
+    {"fails-once", 1, "running", nullptr},
     {"hangs-once", 1, "running", nullptr},
     {"stalls", 1, "running", nullptr},
     {"dies", 1, "running", nullptr},
@@ -185,12 +187,16 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
         return cluster().hactl(1, {"standby", "--group", thing(mode), "--no-wait"}).exit_code;
     };
     EXPECT_EQ(standby("not-lsb"), 0);
+    EXPECT_EQ(standby("fails-once"), 0);
     EXPECT_EQ(standby("hangs-once"), 0);
     EXPECT_EQ(standby("stays"), 0);
     wait_group("not-lsb", 2, "running");
     cluster().wait_log(1, "Resource script for thing::not-lsb probably not LSB-compliant");
-    wait_group("hangs-once", 2, "running");
-    cluster().wait_log(1, "Retrying failed stop operation [thing::hangs-once]");
+    wait_group("fails-once", 2, "running");
+    cluster().wait_log(1, "Retrying failed stop operation [thing::fails-once]");
+    // The time limit includes the retries, so a stop that has used it up gets none.
+    wait_group("hangs-once", 1, "failed");
+    EXPECT_FALSE(is_up(2, "hangs-once"));
     wait_group("stays", 1, "failed",
                "no node starts the group until you run 'hactl cleanup thing::stays'");
     cluster().wait_log(1, "Resource STOP failure");

@@ -369,7 +369,9 @@ TEST_F(SickHosts, all_well_is_true_among_random_faults) {
     const std::vector<Fault> faults = {
         {"the state's disk hangs", [&](unsigned n) { freeze(n, kSickState); }},
         {"the volume hangs", [&](unsigned n) { freeze(n, kSickVolume); }},
-        {"the disk is full", [&](unsigned n) { fill(n); }, fmt::format("rm {}/junk*", kSickState)},
+        // Without the sync, the power failure could bring the files back.
+        {"the disk is full", [&](unsigned n) { fill(n); },
+         fmt::format("rm {0}/junk*; sync -f {0}", kSickState)},
         {"the disk is read-only",
          [&](unsigned n) {
              shell(n, fmt::format("until mount -o remount,ro {}; do sleep 0.1; done", kSickState));

@@ -168,13 +168,6 @@ std::string ucast_line(const std::string& interface, const IpAddress& address,
                        address.to_string(), node);
 }
 
-// A restart ends all connections, so it waits until the server has been deaf for ten seconds.
-std::string owner_health_line(const std::string& group, const std::string& unit,
-                              const std::string& endpoint) {
-    return fmt::format("health {} on=owner interval=2s fall=5 service {} {}", group, unit,
-                       endpoint);
-}
-
 bool seems_inside_host(const LocalInterface& interface) {
     constexpr std::array kInside = {"docker", "podman", "cni", "veth", "virbr", "lxcbr", "lxdbr"};
     constexpr std::size_t kDockerBridgeBytes = 15;  // "br-" and the network's id

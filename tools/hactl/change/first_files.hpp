@@ -64,10 +64,6 @@ struct FirstFiles {
                                              const HostFacts& there,
                                              FirstLinks links = FirstLinks::kUnicast);
 
-// The health check of a unit that the group starts.
-[[nodiscard]] std::string owner_health_line(const std::string& group, const std::string& unit,
-                                            const std::string& endpoint);
-
 // Its name is one that container engines and hypervisors give to networks within a host. This is a
 // guess, for as long as the other host is not known.
 [[nodiscard]] bool seems_inside_host(const LocalInterface& interface);

@@ -8,7 +8,6 @@
 #include "common/config/data_spec.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/config/web_servers.hpp"
-#include "tools/hactl/change/first_files.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
 
 namespace hb::hactl {

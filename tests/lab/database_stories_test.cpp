@@ -128,8 +128,11 @@ TEST_F(Handovers, at_random_lose_nothing) {
             hactl(request.node, words);
             wait_moment(owner, mark);
             const Request second = away_from(owner == 1 ? 2 : 1);
-            const int code = cluster().hactl(second.node, second.words).exit_code;
-            EXPECT_TRUE(code == 0 || code == 3) << join(second.words) << ": " << code;
+            const CommandResult result = cluster().hactl(second.node, second.words);
+            ASSERT_TRUE(result.exit_code == 0 || result.exit_code == 3)
+                << join(words) << ", then " << join(second.words) << ": " << result.exit_code
+                << "\n"
+                << result.out << result.err;
             owner = wait_served();
             ++changes_of_mind;
         }

@@ -92,6 +92,30 @@ TEST_F(StandbyOfAService, is_not_done_while_it_stops) {
     EXPECT_FALSE(node(1).has_file("/run/held"));
 }
 
+TEST_F(StandbyOfAService, turns_back_a_group_that_is_on_its_way) {
+    node(1).write_file("/run/hold", "");
+    hactl(2, {"takeover", "held", "--no-wait"});
+    wait_until_it_is("stopping");
+    hactl(2, {"standby", "held"});
+    node(1).remove_file("/run/hold");
+    wait_until_it_is("running");
+    EXPECT_TRUE(stays([&] { return node(1).has_file("/run/held"); }));
+    EXPECT_FALSE(node(2).has_file("/run/held"));
+    // No wish is left that would refuse the next move.
+    hactl(1, {"standby", "held"});
+    EXPECT_TRUE(node(2).has_file("/run/held"));
+}
+
+TEST_F(StandbyOfAService, is_refused_if_the_other_node_is_giving_the_group_away) {
+    node(1).write_file("/run/hold", "");
+    hactl(1, {"standby", "held", "--no-wait"});
+    cluster().wait("node2 knows of the stop",
+                   [&] { return cluster().group(2, "held").value("state", "") == "stopping"; });
+    hactl(2, {"standby", "held"}, 3);
+    node(1).remove_file("/run/hold");
+    cluster().wait("node2 runs it", [&] { return node(2).has_file("/run/held"); });
+}
+
 TEST_F(StandbyOfAService, is_not_done_after_its_stop_has_failed) {
     node(1).write_file("/run/fail", "");
     hactl(1, {"standby", "held", "--no-wait"});

@@ -35,6 +35,20 @@ std::string objection_in_words(const Conditions& owner, const Conditions& target
     return found == nullptr ? "" : in_words(*found);
 }
 
+// A group that another node is handing over to this one counts too. It would otherwise start here
+// right after the standby has succeeded.
+bool is_meant_by_standby(const Situation& known, const Group& g) {
+    if (g.is_ours()) return true;
+    if (g.is_active() || !known.view || !g.row()) return false;
+    if (g.row()->owner != known.s.self && !g.wishes.wanted) return false;
+    return std::ranges::any_of(known.view->members, [&](const Member& m) {
+        const GroupReport* const there =
+            m.node == known.s.self ? nullptr : known.said_by(m.node, g.settings.name);
+        return there != nullptr &&
+               (there->state == GroupState::kRunning || there->state == GroupState::kStopping);
+    });
+}
+
 }  // namespace
 
 // ---- what --force overrides
@@ -45,7 +59,7 @@ std::vector<NodeId> AdminWishes::destinations(const ipc::AdminRequest& r, const 
     if (r.kind == ipc::RequestKind::kMoveBack) return {g.settings.preferred};
     if (r.kind == ipc::RequestKind::kMove && r.target) return {*r.target};
     std::vector<NodeId> others;
-    if (r.kind == ipc::RequestKind::kStandby && g.is_ours() && known_.view)
+    if (r.kind == ipc::RequestKind::kStandby && is_meant_by_standby(known_, g) && known_.view)
         for (const Member& m : known_.view->members)
             if (m.node != known_.s.self && can_have(m.node, g) &&
                 !g.copies.third_copies.contains(m.node))
@@ -99,7 +113,7 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
     std::size_t not_stopped = 0;
     for (const auto& [name, g] : known_.groups) {
         if (!known_.in_scope(g, r)) continue;
-        if (!g.is_ours()) {
+        if (!is_meant_by_standby(known_, g)) {
             if (g.is_active()) not_stopped++;
             continue;
         }

@@ -26,7 +26,8 @@ int main(int argc, char** argv) {
         return 77;
     }
     const pid_t init = fork();
-    if (init != 0) return collect_children(init);
+    // The leak check at a normal exit needs a new process, which the ended namespace cannot have.
+    if (init != 0) _exit(collect_children(init));
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (mount("proc", "/proc", "proc", 0, nullptr) != 0) {
         std::perror("skipped: no namespaces of our own: /proc");

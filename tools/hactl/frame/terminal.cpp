@@ -52,10 +52,9 @@ ssize_t write_filtered(void* cookie, const char* bytes, std::size_t size) {
                : 0;
 }
 
-// The stream is flushed after all destructors have run, so its state is never freed.
-std::FILE* open_filtered(int fd, int buffering) {
+std::FILE* open_filtered(FilteredStream& stream, int buffering) {
     std::FILE* const file = ::fopencookie(
-        new FilteredStream{fd}, "w",
+        &stream, "w",
         {.read = nullptr, .write = write_filtered, .seek = nullptr, .close = nullptr});
     if (file == nullptr) throw std::bad_alloc();
     std::ignore = std::setvbuf(file, nullptr, buffering, 0);
@@ -78,8 +77,11 @@ std::string ControlCodeFilter::pass(std::string_view piece) {
 }
 
 void filter_standard_streams() {
-    stdout = open_filtered(STDOUT_FILENO, ::isatty(STDOUT_FILENO) == 1 ? _IOLBF : _IOFBF);
-    stderr = open_filtered(STDERR_FILENO, _IONBF);
+    // The streams are flushed after all destructors have run, so their state is never freed.
+    static auto* const streams =
+        new std::array{FilteredStream{STDOUT_FILENO}, FilteredStream{STDERR_FILENO}};
+    stdout = open_filtered(streams->front(), ::isatty(STDOUT_FILENO) == 1 ? _IOLBF : _IOFBF);
+    stderr = open_filtered(streams->back(), _IONBF);
 }
 
 void print_with_colours(std::string_view text) {

@@ -468,14 +468,21 @@ TEST_F(BesideRelease, a_group_moves_both_ways_without_a_drain) {
     for (const unsigned n : {1U, 2U})
         start_silent_server(node(n));
     const WaitingClients clients(lab().client(), kVip, 1);
-    for (const unsigned to : {2U, 1U}) {
-        const LabTime since = LabClock::now();
-        hactl(1, {"move", kVip, node(to).name()});
-        cluster().wait("the client has connected again",
-                       [&] { return !clients.greeted_since(since).empty(); });
-        EXPECT_EQ(cluster().group(1, "10.77.0.100/24/eth0")["reason"].dump().contains("older"),
-                  to == 2);
-    }
+    const auto blames_release = [&] {
+        return cluster().group(1, "10.77.0.100/24/eth0")["reason"].dump().contains("older");
+    };
+    const LabTime since = LabClock::now();
+    hactl(1, {"move", kVip, "node2"});
+    cluster().wait("the client has connected again",
+                   [&] { return !clients.greeted_since(since).empty(); });
+    EXPECT_TRUE(blames_release());
+
+    // The release may let the old client in again between its reset and the removal of the address,
+    // and that client then waits for ever. So only a new client shows that this move has worked.
+    hactl(1, {"move", kVip, "node1"});
+    EXPECT_NO_THROW(WaitingClients(lab().client(), kVip, 1));
+    EXPECT_TRUE(node(1).holds(kVip));
+    EXPECT_FALSE(blames_release());
 }
 
 // The released node lacks the line of the new group, as before an upgrade of its files.

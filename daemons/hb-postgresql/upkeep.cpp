@@ -53,6 +53,12 @@ void rotate_own_log(const Instance& instance) {
     std::filesystem::resize_file(instance.log, 0);
 }
 
+bool has_crashed_without_room(const Instance& instance) {
+    const auto control = instance.control();
+    return control && control->state == ClusterState::kInProduction &&
+           room_on(instance.data / "pg_wal") == Room::kNone;
+}
+
 }  // namespace
 
 std::string why_no_restart(const Instance& instance, const std::string& mistake) {
@@ -85,6 +91,8 @@ Upkeep upkeep_of(const Instance& instance, bool answers, const std::optional<Rep
         roles_need_repair = found.roles_need_repair;
         text = status_line("server", server.identity()) + restart_lines(instance, found.config) +
                trait_lines(instance);
+    } else if (!running && has_crashed_without_room(instance)) {
+        unready = "the disk holding its WAL is full";
     }
     if (weakness.empty() && has_unarchived(instance))
         weakness = fmt::format("{} has WAL from its time as the primary that is not archived yet",

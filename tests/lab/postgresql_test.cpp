@@ -262,25 +262,18 @@ TEST_F(Postgresql, a_full_disk_on_either_node_is_named) {
                                   kDisk));
     db().make_database(1);
     db().start();
-    const auto overfill = [&](unsigned n) {
-        db().shell(n, fmt::format("cat /dev/zero >> {}/ballast 2>/dev/null || true", kDisk));
+    for (const unsigned n : {2U, 1U}) {
+        db().shell(n, fmt::format("cat /dev/zero > {}/ballast 2>/dev/null || true", kDisk));
         try {
             db().sql(1, "SELECT pg_logical_emit_message(true, '', repeat('x', 20000000))");
         } catch (const LabError&) {
             EXPECT_EQ(n, 1U) << "the replica's disk has failed a write of the primary";
         }
-    };
-    for (const unsigned n : {2U, 1U}) {
-        overfill(n);
         db().wait("the other node names the full disk", [&] {
             const nlohmann::json copy = db().copy(3 - n, n);
             const std::string problem = copy.is_object() ? copy.at("problem").dump() : "";
             return problem.contains("is full") || problem.contains("No space left on device");
         });
-        // The primary can start again in the room that the driver keeps for that. If the disk goes
-        // on filling, its three restarts are used up.
-        for (int restarts = 0; restarts < 3 && db().wait_writes() == n; restarts++)
-            overfill(n);
         EXPECT_EQ(db().wait_writes(), 3 - n);
         node(n).remove_file(fmt::format("{}/ballast", kDisk));
         db().judge_whole();

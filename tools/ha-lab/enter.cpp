@@ -55,6 +55,8 @@ int enter_and_run(const Answer& where, Argv command) {
     int status = 0;
     while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
     }
+    // The leak check at a normal exit would hang, because its helper is born inside the node.
+    if (where.enter_pid > 0) ::_exit(exit_code_of(status));
     return exit_code_of(status);
 }
 

@@ -1,5 +1,6 @@
 // Faults of replicated data, and the admin who decides where the rules leave that to an admin.
 #include <algorithm>
+#include <array>
 
 #include "tests/sim/faults.hpp"
 #include "tests/sim/resource_process.hpp"
@@ -7,7 +8,7 @@
 namespace hb::sim {
 namespace {
 
-const DataReport* report_on(Node& node, const SimData& data) {
+const DataReport* report_on(Node& node, const SimStore& data) {
     const ResourceProcess* const resource = node.resource();
     if (resource == nullptr || !resource->published()) return nullptr;
     return find_report(resource->published()->data, data.name());
@@ -33,6 +34,22 @@ void force_best_copy(Cluster& cluster, SimData& data) {
         if (worth(node_id(r)) > worth(best)) best = node_id(r);
     if (data.copy(best).data != CopyState::kGood) data.create(best);
     cluster.wish(best, ipc::RequestKind::kDataForce, ipc::Scope::kGroup, group.name);
+}
+
+// D24: a restored node may write a record that contradicts one from before the restore. If no
+// primary is running then, the status asks for a force.
+void settle_contradiction(Cluster& cluster, const SimMirror& mirror) {
+    const auto [a, b] = std::array{node_id(0), node_id(1)};
+    const auto is_split = [&](NodeId node) {
+        const DataReport* const said = report_on(cluster.node(node), mirror);
+        return said != nullptr && said->entry.is_split;
+    };
+    if (!cluster.node(a).disk().was_restored && !cluster.node(b).disk().was_restored) return;
+    if (mirror.can_acknowledge(a) || mirror.can_acknowledge(b)) return;
+    if (!is_split(a) && !is_split(b)) return;
+    cluster.wish(mirror.copy(b).newest >= mirror.copy(a).newest ? b : a,
+                 ipc::RequestKind::kDataForce, ipc::Scope::kGroup,
+                 cluster.config().groups[mirror.group()].name);
 }
 
 }  // namespace
@@ -139,6 +156,8 @@ void Faults::decide_for_data() {
                 force_best_copy(cluster_, data);
             rebuild_waiting_copies(data);
         }
+        for (const SimMirror& mirror : cluster_.mirrors())
+            settle_contradiction(cluster_, mirror);
         decide_for_data();
     });
 }

@@ -62,6 +62,7 @@ struct StateDirectory {
     bool has_vote = false;
     DataEntries data;
     bool was_lost = false;  // at some time in this run
+    bool was_restored = false;
     config::FileSet files;
     WorldTime files_since{};
     WorldTime files_refused{};  // for lack of space

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "daemons/hb-resource/ownership/route_serials.hpp"
 #include "tests/sim/checkers/lost_checker.hpp"
 #include "tests/sim/checkers/promise.hpp"
 #include "tests/sim/checkers/rest_checker.hpp"
@@ -63,6 +64,14 @@ class LimitWatch final : public Limits {
     void recorded(NodeId node, const DataEntries& entries) override {
         for (const DataEntry& entry : entries)
             knowers_[entry.name][entry.record.id.era].insert(node);
+    }
+    void reported(NodeId node, const Report& report) override {
+        if (report.routing.serial != 0) route_serials_[node] = report.routing.serial;
+    }
+    void powered(NodeId node, bool is_on) override {
+        const std::uint64_t saved = cluster_.node(node).disk().route_serial;
+        if (is_on && route_serials_[node] > resource::first_route_serial(saved, 0))
+            has_unsaved_serial_ = true;
     }
     void lost_state(NodeId node) override {
         without_state_.insert(node);
@@ -130,8 +139,8 @@ class LimitWatch final : public Limits {
 
     // routed-addresses.md: "A node does not always know the previous owner's metric".
     [[nodiscard]] bool metric_unknown(const Violation& violation) const {
-        return violation.property == kBestRoute &&
-               (!started_without_arbiter_.empty() || !without_state_.empty());
+        return violation.property == kBestRoute && (!started_without_arbiter_.empty() ||
+                                                    !without_state_.empty() || has_unsaved_serial_);
     }
 
     // limits.md, "Fencing": the holder's suite did not answer on the service network.
@@ -180,6 +189,8 @@ class LimitWatch final : public Limits {
     std::set<std::size_t> forgotten_;
     std::set<std::pair<NodeId, std::size_t>> started_beside_copy_;
     std::map<DataName, std::map<std::uint64_t, NodeSet>> knowers_;  // of each era
+    std::map<NodeId, std::uint64_t> route_serials_;                 // as last published
+    bool has_unsaved_serial_ = false;  // and R3 does not make up for it
     NodeSet forcers_;
     NodeSet without_state_;
     NodeSet restored_;  // with an earlier record

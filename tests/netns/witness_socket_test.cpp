@@ -17,6 +17,12 @@
 #include "common/wire/witness_key.hpp"
 #include "tests/netns/netns_test.hpp"
 
+// A test ends while a name is being looked up. libevent frees a lookup only from a running loop.
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming,cert-*)
+extern "C" const char* __lsan_default_suppressions() {
+    return "leak:libevent_extra";
+}
+
 namespace hb::comm {
 namespace {
 

@@ -25,7 +25,10 @@ class KillDaemon : public ClusterTest {
     void kill_and_see_it_back(unsigned n, const std::string& daemon) {
         const std::map<std::string, pid_t> before = pids(n);
         ASSERT_EQ(before.size(), std::size(kDaemons) + 1) << "not all daemons run on node" << n;
+        const std::size_t mark = lab().log().mark();
         node(n).kill(daemon);
+        // A child that the daemon has just forked has its name too, and may outlive it.
+        cluster().wait_log(n, "started " + daemon, mark);
         cluster().wait(daemon + " is back", [&] {
             const std::map<std::string, pid_t> now = pids(n);
             return now.contains(daemon) && now.at(daemon) != before.at(daemon);

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "common/base/limits.hpp"
+#include "common/runtime/sanitized.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/stranger.hpp"
 
@@ -72,7 +73,9 @@ TEST_F(Flood, of_garbage_and_forged_frames_does_no_harm) {
         const std::string name = node(n).name();
         SCOPED_TRACE(name);
         EXPECT_LT(lab().log().count(name, "hb-comm", log_), 100U);
-        EXPECT_LT(memory_of(n, "hb-comm"), before[n] + 4096);
+        if (!runtime::kSanitized) {  // the sanitizers hold freed memory back
+            EXPECT_LT(memory_of(n, "hb-comm"), before[n] + 4096);
+        }
     }
 }
 

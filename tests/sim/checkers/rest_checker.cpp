@@ -1,5 +1,7 @@
 #include "tests/sim/checkers/rest_checker.hpp"
 
+#include <algorithm>
+
 #include "tests/sim/membership_process.hpp"
 #include "tests/sim/resource_process.hpp"
 
@@ -41,6 +43,25 @@ std::optional<std::string> views(Cluster& cluster, Standing& standing) {
     return std::nullopt;
 }
 
+bool is_assigned_elsewhere(const Standing& standing, const GroupName& group, NodeId node) {
+    return std::ranges::any_of(standing.up, [&](Node* n) {
+        const std::optional<Table>& table = n->resource()->published_table();
+        return table && table->view == n->resource()->seen().view->id &&
+               table->rows.contains(group) && table->rows.at(group).owner != node;
+    });
+}
+
+// The vote for an old claim may arrive after the nodes have met. They then need further rounds.
+std::optional<std::string> witness_at_rest(Cluster& cluster, const Standing& standing) {
+    if (cluster.witness() == nullptr || standing.somebody_down) return std::nullopt;
+    const witness::Ballot& ballot = cluster.witness()->ballot();
+    for (const Node* n : standing.up)
+        if (const WitnessWord word = n->witness_word();
+            word.step() == WitnessWord::Step::kWith && ballot.vote && ballot.round >= word)
+            return "Q3: " + n->name() + " relies on a round whose vote is spent";
+    return std::nullopt;
+}
+
 std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& standing,
                                          std::size_t index) {
     const ClusterConfig& config = cluster.config();
@@ -68,6 +89,8 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
             return fmt::format("{} of {} is {}", spec.name, n->name(), to_string(g.state));
         if (g.conditions.has(ConditionKind::kStartFailed) && holders.empty() && !hopeless)
             return fmt::format("the start of {} on {} will be tried again", spec.name, n->name());
+        if (g.state == GroupState::kRunning && is_assigned_elsewhere(standing, spec.name, n->id()))
+            return fmt::format("D29: {} is still preparing to hand {} over", n->name(), spec.name);
         if (g.state == GroupState::kFailed) blocked = true;
         if (g.state == GroupState::kRunning && !n->kernel().all_up(index))
             return fmt::format("{} of {} runs in part", spec.name, n->name());
@@ -103,6 +126,7 @@ std::string copy_left_over(const std::string& group, const std::string& node) {
 std::optional<std::string> not_at_rest(Cluster& cluster) {
     Standing standing;
     if (auto problem = views(cluster, standing)) return problem;
+    if (auto problem = witness_at_rest(cluster, standing)) return problem;
     for (std::size_t g = 0; g < cluster.config().groups.size(); g++)
         if (auto problem = group_at_rest(cluster, standing, g)) return problem;
     for (const SimStore* const store : cluster.stores())

@@ -44,6 +44,7 @@ void SimWitness::power_off() {
 }
 
 void SimWitness::restore(const witness::Ballot& ballot) {
+    if (disk_.vote && disk_ != ballot && disk_.round >= forgotten_.round) forgotten_ = disk_;
     power_off();
     cluster_.world().say("witness", "is RESTORED to {}", to_string(ballot.round));
     disk_ = ballot;

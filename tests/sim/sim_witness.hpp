@@ -51,6 +51,8 @@ class SimWitness {
         promised_from_ = std::max(promised_from_, round);
     }
     [[nodiscard]] WitnessWord promised_from() const { return promised_from_; }
+    // The newest vote that a restore has wiped out.
+    [[nodiscard]] const witness::Ballot& forgotten() const { return forgotten_; }
 
   private:
     struct Way {
@@ -66,6 +68,7 @@ class SimWitness {
     std::optional<witness::WitnessCore> core_;
     witness::WitnessCore::Out actions_;
     witness::Ballot disk_;
+    witness::Ballot forgotten_;
     WitnessWord promised_from_;
     std::array<Way, 2> ways_;
     std::optional<std::pair<FrameHeader, WitnessFrame>> recording_;

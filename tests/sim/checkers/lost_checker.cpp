@@ -71,7 +71,10 @@ bool LostChecker::is_unwarned(NodeId node) const {
     // promises.md: a restored witness "may have forgotten its vote", and grant that round again.
     const auto is_round_granted_twice = [&](const SimWitness& witness) {
         const WitnessWord word = cluster_.node(node).witness_word();
-        return word < witness.promised_from() && word.round() >= witness.ballot().round.round();
+        const bool may_be_forgotten =
+            word < witness.promised_from() ||
+            (witness.forgotten().vote == node && witness.forgotten().round.round() == word.round());
+        return may_be_forgotten && word.round() >= witness.ballot().round.round();
     };
     return loss != losses_.end() &&
            (cluster_.witness() == nullptr || loss->second.has_missed_witness ||

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstdint>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <string>
@@ -85,6 +86,11 @@ bool lock_present() {
     return locked;
 }
 
+void leave_realtime() {
+    const sched_param normal{};
+    ::sched_setscheduler(0, SCHED_OTHER | SCHED_RESET_ON_FORK, &normal);
+}
+
 }  // namespace
 
 std::string lock_memory() {
@@ -107,6 +113,9 @@ std::vector<std::string> apply_realtime(int priority) {
     // Agents and whatever else is started from here run at normal priority.
     if (::sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &wanted) != 0)
         refused.push_back(fmt::format("cannot set a real-time priority: {}", std::strerror(errno)));
+    // The leak check spins until its helper has ended, which has a normal priority. That would take
+    // a processor from everybody else for a second.
+    if (kSanitized) std::atexit(leave_realtime);
     if (std::string problem = lock_memory(); !problem.empty()) refused.push_back(problem);
     return refused;
 }

@@ -56,9 +56,9 @@ std::optional<std::string> witness_at_rest(Cluster& cluster, const Standing& sta
     if (cluster.witness() == nullptr || standing.somebody_down) return std::nullopt;
     const witness::Ballot& ballot = cluster.witness()->ballot();
     for (const Node* n : standing.up)
-        if (const WitnessWord word = n->witness_word();
-            word.step() == WitnessWord::Step::kWith && ballot.vote && ballot.round >= word)
-            return "Q3: " + n->name() + " relies on a round whose vote is spent";
+        if (n->timings().witness_line && cluster.witness()->serves(n->id()) && ballot.vote &&
+            ballot.round >= n->witness_word())
+            return "Q3: " + n->name() + " has not got past a round whose vote is spent";
     return std::nullopt;
 }
 

@@ -113,8 +113,7 @@ JOBS = [
         [Program(f'python3 tests/vm/arm64_vm.py {BUILD}/release/apt/pool/ha-suite_*_arm64.deb')]),
     *(port(f'debian{release}-readme', 55, f"the README's two commands on a fresh Debian {release}")
       for release in (12, 13)),
-    port('debian13-slow-1', 35, 'the longest stories there'),
-    port('debian13-slow-2', 35, 'the longest stories there'),
+    port('debian13-slow', 45, 'the longest stories there'),
     port('debian13-package', 30, 'dpkg-buildpackage there'),
     port('arm64', 30, "unit tests and some seeds under qemu's user emulation"),
 ]

@@ -199,8 +199,8 @@ def main() -> int:
     lock(pathlib.Path(BUILD))
     for name in [name for name in os.environ if name.startswith(('GTEST_', 'HA_LAB_'))]:
         del os.environ[name]  # they choose among the tests
-    os.environ.update(CCACHE_BASEDIR=os.getcwd(), CCACHE_NOHASHDIR='1', UBSAN_OPTIONS='print_stacktrace=1',
-                      ASAN_OPTIONS='detect_leaks=1:strict_string_checks=1')
+    os.environ.update(CCACHE_BASEDIR=os.getcwd(), CCACHE_NOHASHDIR='1', CCACHE_SLOPPINESS='locale',
+                      UBSAN_OPTIONS='print_stacktrace=1', ASAN_OPTIONS='detect_leaks=1:strict_string_checks=1')
     for number in signal.SIGTERM, signal.SIGHUP:
         if signal.getsignal(number) != signal.SIG_IGN:  # as under nohup
             signal.signal(number, signal.default_int_handler)

@@ -138,7 +138,7 @@ lab_test = executable('lab_test', get_option('unity') == 'on' ? joined_stories :
 # These take long, and mostly vary what shorter cases show. tools/check slow runs them.
 slow_cases = ':'.join(
   'Database.is_*', 'Database.moves_*', 'Of/DatabaseMidway.*', 'Handovers.*',
-  'DatabaseCare.*', 'ReplicaCare.*', 'Postgresql.*_is_named', 'Postgresql.a_restore_*',
+  'DatabaseCare.*', 'ReplicaCare.*', 'Postgresql.*_is_named', 'Postgresql.a_full_disk_*', 'Postgresql.a_restore_*',
   'Each/Articles.*', 'Each/LikeKeepalived.*', 'ReplaceHeartbeat.node_by_node_*', 'ReplaceHeartbeat.without_*',
   'Each/NodeChangeDeath.*', 'NodeChange.two_become_three_*', 'Edits.every_command_*', 'StoredState.every_file_*',
   'EveryAgent.*', 'OcfAgents.of_debian_*', 'Scripts.come_to_the_end_*', 'Fencing.levels_*', 'Fencing.the_second_node_*',

@@ -36,6 +36,34 @@ class Postgresql : public ::testing::Test {
         db().make_database(1);
         db().start();
     }
+    void run_on_small_disks() {
+        prepare(Arbiter::kWitness);
+        for (const unsigned n : {1U, 2U})
+            db().shell(n, fmt::format("mount -t tmpfs -o size=200M disk {0}; chown postgres {0}; "
+                                      "chmod 755 {0}",
+                                      kDisk));
+        db().make_database(1);
+        db().start();
+    }
+    void fill_disk(unsigned n) {
+        db().shell(n, fmt::format("cat /dev/zero >> {}/ballast 2>/dev/null || true", kDisk));
+    }
+    void free_disk(unsigned n) { node(n).remove_file(fmt::format("{}/ballast", kDisk)); }
+    bool takes_much_wal(unsigned n) {
+        try {
+            db().sql(n, "SELECT pg_logical_emit_message(true, '', repeat('x', 20000000))");
+            return true;
+        } catch (const LabError&) {
+            return false;
+        }
+    }
+    void wait_full_disk_named(unsigned n) {
+        db().wait("the other node names the full disk", [&] {
+            const nlohmann::json copy = db().copy(3 - n, n);
+            const std::string problem = copy.is_object() ? copy.at("problem").dump() : "";
+            return problem.contains("is full") || problem.contains("No space left on device");
+        });
+    }
     std::string hactl(unsigned n, Argv words, int exit_code = 0) {
         words.insert(words.begin(), "/media/bin/hactl");
         const CommandResult result = node(n).run(words, ReplicatedPostgresql::kGenerous);
@@ -255,29 +283,49 @@ TEST_F(Postgresql, a_link_that_is_not_there_is_named) {
 }
 
 TEST_F(Postgresql, a_full_disk_on_either_node_is_named) {
-    prepare(Arbiter::kWitness);
-    for (const unsigned n : {1U, 2U})
-        db().shell(n, fmt::format("mount -t tmpfs -o size=200M disk {0}; chown postgres {0}; "
-                                  "chmod 755 {0}",
-                                  kDisk));
-    db().make_database(1);
-    db().start();
+    run_on_small_disks();
     for (const unsigned n : {2U, 1U}) {
-        db().shell(n, fmt::format("cat /dev/zero > {}/ballast 2>/dev/null || true", kDisk));
-        try {
-            db().sql(1, "SELECT pg_logical_emit_message(true, '', repeat('x', 20000000))");
-        } catch (const LabError&) {
-            EXPECT_EQ(n, 1U) << "the replica's disk has failed a write of the primary";
-        }
-        db().wait("the other node names the full disk", [&] {
-            const nlohmann::json copy = db().copy(3 - n, n);
-            const std::string problem = copy.is_object() ? copy.at("problem").dump() : "";
-            return problem.contains("is full") || problem.contains("No space left on device");
-        });
+        fill_disk(n);
+        EXPECT_TRUE(takes_much_wal(1) || n == 1) << "the replica's disk has failed a write";
+        wait_full_disk_named(n);
         EXPECT_EQ(db().wait_writes(), 3 - n);
-        node(n).remove_file(fmt::format("{}/ballast", kDisk));
+        free_disk(n);
         db().judge_whole();
     }
+}
+
+// A backup server has such a slot. It is a reason to restart in place, but only where that helps.
+TEST_F(Postgresql, a_full_disk_moves_a_primary_with_a_slot) {
+    run_on_small_disks();
+    db().sql(1, "SELECT pg_create_physical_replication_slot('barman')");
+    db().wait("the status names the slot",
+              [&] { return db().shell(1, "hactl data || true").contains("barman"); });
+    unsigned crashes = 0;
+    for (; crashes < 5 && db().wait_writes() == 1; ++crashes) {
+        fill_disk(1);
+        ASSERT_FALSE(takes_much_wal(1));
+    }
+    EXPECT_EQ(crashes, 1U);
+    free_disk(1);
+    db().judge_whole();
+}
+
+// Disks of one size with the same data fill together.
+TEST_F(Postgresql, a_full_disk_on_both_nodes_needs_only_room) {
+    run_on_small_disks();
+    for (const unsigned n : {1U, 2U})
+        fill_disk(n);
+    db().wait("no write has passed for ten seconds", [&] {
+        for (const unsigned n : {1U, 2U})
+            EXPECT_FALSE(takes_much_wal(n));
+        return !db().writers().begun_after(LabClock::now() - 10s).has_value();
+    });
+    for (const unsigned n : {1U, 2U})
+        wait_full_disk_named(n);
+    for (const unsigned n : {1U, 2U})
+        free_disk(n);
+    db().wait_writes();
+    db().judge_whole();
 }
 
 TEST_F(Postgresql, a_setting_that_ends_the_wait_is_logged_and_undone) {

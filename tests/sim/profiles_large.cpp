@@ -48,6 +48,23 @@ void take_move_back(Cluster& cluster) {
         cluster.violated("D29 slow work lies outside the outage", "the move was not taken back");
 }
 
+// A slot keeps a crashed primary in place, unless it would only crash again.
+void crash_with_slot(Cluster& cluster) {
+    SimData& data = cluster.data().front();
+    data.set_slot(true);
+    for (const NodeId next : {kPrimaryNode, kReplicaNode}) {
+        pass(cluster, 20);
+        cluster.world().run_until(cluster.world().now() + 10s);  // the driver has been asked
+        cluster.disturbed();
+        if (next == kReplicaNode) data.set_full_disk(kPrimaryNode);
+        data.kill_backend(kPrimaryNode);
+        if (!wait_until(cluster, [&] { return data.can_acknowledge(next); }))
+            cluster.violated("D30 a ready replica takes over", "the wrong copy serves, or none");
+    }
+    data.set_full_disk({});
+    data.set_slot(false);
+}
+
 }  // namespace
 
 Profile data_recovery_is_long() {
@@ -81,8 +98,13 @@ Profile data_checkpoint_is_long() {
     });
 }
 
+// The seed chooses between a full disk and a long recovery.
 Profile data_large_primary_crashes() {
     return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        if (cluster.world().prng().chance(500)) {
+            crash_with_slot(cluster);
+            return;
+        }
         const Duration work = make_large(cluster);
         cluster.data().front().kill_backend(kPrimaryNode);
         if (longest_wait_until_served_by(cluster, kReplicaNode, work) > work / 2)

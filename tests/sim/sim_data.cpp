@@ -444,7 +444,9 @@ std::string SimData::copy_lines(NodeId node) const {
     if (own.server != 0) text += fmt::format("server={}\n", own.server);
     if (own.has_old_programs) text += "upgraded=auto\nrestart=its programs are old\nchores=yes\n";
     if (own.role == DataRole::kPrimary) text += "prepare=yes\n";
+    if (own.role == DataRole::kPrimary && has_slot_) text += "weakness=a slot stays behind\n";
     if (own.crashed) text += "crashed=yes\n";
+    if (own.crashed && full_disk_ == node) text += "unready=its disk is full\n";
     if (own.role == DataRole::kStopped && own.needs_recovery && long_work_ > 10s)
         text += fmt::format("unapplied={}\n", std::uint64_t{1} << 30U);
     text += fmt::format("stamp={}\n{}", own.stamp, history_lines(history_of(own)));

@@ -73,6 +73,9 @@ class SimData final : public SimStore {
     void kill_backend(NodeId node);
     // Recoveries and checkpoints take this long from now on.
     void make_large(Duration work) { long_work_ = work; }
+    // These two change only what the driver reports.
+    void set_slot(bool exists) { has_slot_ = exists; }
+    void set_full_disk(std::optional<NodeId> node) { full_disk_ = node; }
     void lose(NodeId node);
     void replace_programs(NodeId node);
     [[nodiscard]] unsigned restarts() const { return restarts_; }  // of primaries
@@ -140,6 +143,8 @@ class SimData final : public SimStore {
     unsigned restarts_before_replica_ = 0;
     bool has_lost_ = false;
     Duration long_work_{};
+    bool has_slot_ = false;
+    std::optional<NodeId> full_disk_;
 };
 
 }  // namespace hb::sim

@@ -15,9 +15,9 @@ class Crash {
     // `status` is the first one without the primary. `loses_by_move`: the last one had a weakness.
     void begin(const DriverStatus& status, bool loses_by_move, const DataFacts& facts) {
         // A copy that is not ready would crash again, and might then leave no replica in sync.
-        const bool is_long =
-            (status.server.unapplied >= kLongRecovery || !status.server.unready.empty()) &&
-            !loses_by_move;
+        // That is worse than what a move loses.
+        const bool is_long = !status.server.unready.empty() ||
+                             (status.server.unapplied >= kLongRecovery && !loses_by_move);
         gives_way_at_ = is_long ? facts.now : facts.now + kRecoveryPatience;
         is_known_to_be_long_ = is_long;
         revives_ = facts.in_maintenance && status.has_crashed && !facts.dropped.d30_revive;

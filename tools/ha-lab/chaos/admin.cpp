@@ -212,7 +212,11 @@ void Admin::tidy_up(const Scene& scene) {
         const auto turn = static_cast<std::ptrdiff_t>(repetitions_++ % debts_.size());
         const auto& [words, debt] = *std::next(debts_.begin(), turn);
         const std::string narrower(debt.step.kind->narrower_command);
-        if (!is_inviting || !debt.step.kind->has(kAddsGuest))
+        // A node whose state has gone back no longer knows which edit came first.
+        if (data_step_ && data_step_->kind->has(kForgetsVotes) && data_step_->kind->has(kReboots) &&
+            is_advised(scene, words + " --resolve", debt.step.node))
+            give(debt.step, debt.step.node, words + " --resolve", false);
+        else if (!is_inviting || !debt.step.kind->has(kAddsGuest))
             give(debt.step, debt.step.node,
                  debts_.size() > 1 && !narrower.empty() ? narrower : words, false);
     }

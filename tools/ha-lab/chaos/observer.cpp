@@ -48,7 +48,9 @@ void read_status(const nlohmann::json& status, Look& look) {
     }
     for (const nlohmann::json& problem : status.at("problems")) {
         look.problems.insert(problem.at("id").get<std::string>());
-        for (const Advice& advice : read_advice(problem.value("remedy", "")))
+        // The repair has made the stop quick again, and the details say what to do in that case.
+        const char* const member = problem.at("id") == "stop-too-slow" ? "details" : "remedy";
+        for (const Advice& advice : read_advice(problem.value(member, "")))
             look.advice.push_back(advice);
     }
 }

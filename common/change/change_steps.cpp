@@ -138,6 +138,9 @@ class ChangeRules {
             return {kArrived,
                     "this node is in contact with all nodes, and all of them have the new "
                     "configuration"};
+        // The others do not wait for a new node, so they may have decided without it.
+        if (any_stays(goes_on))
+            return {kArrived, "the other nodes have confirmed the new configuration"};
         if (!has_waited(2)) return {};
         return {kReverted,
                 fmt::format("the change is being rolled back, because {} did not start with the "

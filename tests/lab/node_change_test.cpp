@@ -158,6 +158,28 @@ TEST_F(NodeChange, a_host_that_never_starts_is_given_up) {
     add_node3();
 }
 
+// The old record stands for a cut just before the new host could confirm the change.
+TEST_F(NodeChange, a_new_host_that_missed_the_decision_stays) {
+    run_members(2);
+    hactl(3, invite_node3());
+    ASSERT_EQ(phase_on(3), ChangePhase::kSwitched);
+    const std::string record = said_by(3, kChangeFile);
+    cluster().start(3);
+    EXPECT_THAT(answer(), HasSubstr("exit 0"));
+    for (const unsigned n : {1U, 2U, 3U})
+        cluster().wait("the change has ended", [&] { return phase_on(n) == ChangePhase::kDone; });
+    for (const unsigned n : {3U, 2U, 1U})
+        node(n).power_off();
+    node(3).boot();
+    node(3).write_file(kChangeFile, record, 0600);
+    cluster().boot(2);
+    cluster().start(3);
+    cluster().wait(
+        "the two nodes serve", [&] { return node(2).holds(kVip) || node(3).holds(kVip); }, 40s);
+    cluster().boot(1);
+    wait_well(3);
+}
+
 TEST_F(NodeChange, a_setting_that_needs_a_restart_comes_into_effect) {
     run_members(2);
     edit(2, kChangedHaCf, "auto_failback on\n", "auto_failback on\nrtprio 5\nudpport 695\n");

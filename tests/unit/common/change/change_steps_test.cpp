@@ -200,6 +200,23 @@ TEST(ChangeSteps, AMemberWithTheNewFilesAndNoRecordHoldsNothingUpForEver) {
     EXPECT_EQ(next_change_step(facts).next, std::nullopt);
 }
 
+TEST(ChangeSteps, ANewNodeFollowsADecisionThatItHasMissed) {
+    ClusterStatus status;
+    status.nodes = {{.name = "a"}, {.name = "b", .in_view = true}, {.name = "c", .in_view = true}};
+    const ChangeFacts facts{.notice = kAdds,
+                            .phase = kSwitched,
+                            .self = kAdds.joining,
+                            .status = &status,
+                            .waited = kModelPatience,
+                            .patience = kModelPatience};
+    for (const ChangePhase peer : {kArrived, kFinishing, kDone}) {
+        status.nodes[1].record = {kAdds.id, peer};
+        EXPECT_EQ(next_change_step(facts).next, peer == kArrived ? kReverted : kArrived);
+    }
+    status.nodes[1].record = {kAdds.id + 1, kDone};
+    EXPECT_EQ(next_change_step(facts).next, kReverted) << "that was another change";
+}
+
 TEST(ChangeRecord, KeepsAllTextsUntilItHasEnded) {
     FileSet running;
     running.put({.name = "ha.cf", .text = "node a b\n"});

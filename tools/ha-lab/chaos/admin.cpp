@@ -213,7 +213,7 @@ void Admin::tidy_up(const Scene& scene) {
         const auto& [words, debt] = *std::next(debts_.begin(), turn);
         const std::string narrower(debt.step.kind->narrower_command);
         // A node whose state has gone back no longer knows which edit came first.
-        if (data_step_ && data_step_->kind->has(kForgetsVotes) && data_step_->kind->has(kReboots) &&
+        if (data_step_ && data_step_->kind->has(kRollsBack) &&
             is_advised(scene, words + " --resolve", debt.step.node))
             give(debt.step, debt.step.node, words + " --resolve", false);
         else if (!is_inviting || !debt.step.kind->has(kAddsGuest))

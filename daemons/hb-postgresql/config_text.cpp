@@ -166,12 +166,15 @@ std::string with_include(std::string_view text, std::string_view file) {
                        kOwnLineEnd);
 }
 
-std::string without_overrides(std::string_view text, const Settings& own) {
+std::string without_overrides(std::string_view text, const Settings& own, const Settings& admin) {
+    std::map<std::string, bool> overrides;  // the last line with a name counts
+    for (const auto& [name, value] : parse_settings(text))
+        overrides[name] = own.contains(name) && admin.contains(name) && admin.at(name) == value;
     std::string edited;
     while (!text.empty()) {
         const auto line = take_until(text, '\n');
         const auto setting = parse_setting(line);
-        if (setting && own.contains(setting->first)) edited += kDisabledLine;
+        if (setting && overrides[setting->first]) edited += kDisabledLine;
         edited.append(line) += '\n';
     }
     return edited;

@@ -57,8 +57,10 @@ struct Part {
 
 // postgresql.conf with the driver's file included as its last line.
 [[nodiscard]] std::string with_include(std::string_view text, std::string_view file);
-// postgresql.auto.conf is read last, so lines that contradict `own` become comments.
-[[nodiscard]] std::string without_overrides(std::string_view text, const Settings& own);
+// postgresql.auto.conf is read last, so lines that contradict `own` become comments. `own` was made
+// for `admin`, so a value that has been set since then stays until the next call.
+[[nodiscard]] std::string without_overrides(std::string_view text, const Settings& own,
+                                            const Settings& admin);
 // pg_hba.conf with the driver's lines first. `peers` are the addresses from which the suite's roles
 // may log in to a primary; if the suite has not said them, any address may.
 [[nodiscard]] std::string with_access_lines(std::string_view text, std::string_view user,

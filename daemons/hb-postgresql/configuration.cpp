@@ -70,10 +70,17 @@ std::string required_text(const Path& file) {
     return std::move(*text);
 }
 
+bool edit_required(const Path& file, const std::function<std::string(std::string_view)>& edit) {
+    return edit_text(file, [&](std::string_view text) {
+        if (text.empty()) std::ignore = required_text(file);
+        return edit(text);
+    });
+}
+
 // Returns true if a file has changed.
 bool write_settings(const Instance& instance, const Settings& admin, const Part& part) {
     const auto main_file = instance.config / "postgresql.conf";
-    const auto main_text = required_text(main_file);
+    std::ignore = required_text(main_file);
     auto own = own_settings(admin, part, instance.options.port, instance.own);
     if (!admin.contains("max_slot_wal_keep_size"))
         own["max_slot_wal_keep_size"] = slot_limit(instance);
@@ -88,10 +95,12 @@ bool write_settings(const Instance& instance, const Settings& admin, const Part&
             (value == "on" && !is_on(admin.at(name))))
             own[name] = value;
     bool changed = write_with_reserve(instance.settings_file(), settings_text(own));
-    changed |= write_text(main_file, with_include(main_text, instance.settings_file().string()));
-    const auto auto_file = instance.data / "postgresql.auto.conf";
-    if (const auto text = read_text(auto_file))
-        changed |= write_text(auto_file, without_overrides(*text, own));
+    changed |= edit_required(main_file, [&](std::string_view text) {
+        return with_include(text, instance.settings_file().string());
+    });
+    changed |= edit_text(instance.data / "postgresql.auto.conf", [&](std::string_view text) {
+        return without_overrides(text, own, admin);
+    });
     return changed;
 }
 
@@ -180,10 +189,11 @@ bool configure(const Instance& instance, const Part& part) {
     make_standby(instance);
     const auto admin = admin_settings(instance);
     bool changed = write_settings(instance, admin, part);
-    const auto access_file = access_files(instance, admin)[0];
-    const auto rules = with_access_lines(required_text(access_file), instance.user,
-                                         part.stream_role, instance.options.peers);
-    changed |= write_text(access_file, rules);
+    std::string rules;
+    changed |= edit_required(access_files(instance, admin)[0], [&](std::string_view text) {
+        rules = with_access_lines(text, instance.user, part.stream_role, instance.options.peers);
+        return rules;
+    });
     for (const auto& [file, text] :
          {std::pair(access_lines_file(instance), part_own_lines(rules).first),
           std::pair(data_note_file(instance), instance.data.string())}) {
@@ -194,10 +204,10 @@ bool configure(const Instance& instance, const Part& part) {
         }
     }
     if (!instance.cluster.empty()) {
-        const auto start_file = instance.config / "start.conf";
         try {
-            write_text(start_file,
-                       with_start_mode(read_text(start_file).value_or(""), "auto", "manual"));
+            edit_text(instance.config / "start.conf", [](std::string_view text) {
+                return with_start_mode(text, "auto", "manual");
+            });
         } catch (const Failure& trouble) {
             // A server that starts at boot is only a standby, so this is worth no failed promotion.
             fmt::print("{}\n", trouble.what());
@@ -229,9 +239,10 @@ bool refresh_configuration(const Instance& instance) {
     const auto admin = admin_settings(instance);
     const bool changed = write_settings(instance, admin, part);
     if (!lacks_access_lines(instance)) return changed;
-    const auto access_file = access_files(instance, admin)[0];
-    return write_text(access_file, required_text(access_lines_file(instance)) +
-                                       part_own_lines(required_text(access_file)).others);
+    const auto put_back = [&](std::string_view text) {
+        return required_text(access_lines_file(instance)) + part_own_lines(text).others;
+    };
+    return edit_required(access_files(instance, admin)[0], put_back) || changed;
 }
 
 bool lacks_access_lines(const Instance& instance) {

@@ -6,13 +6,58 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <cstdio>
 #include <tuple>
 
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-postgresql/deadline.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
 
 namespace hb::postgresql {
+namespace {
+
+// The condition is asked at the last moment, after the slow part.
+bool replace_file_if(const Path& file, std::string_view text, Lasting lasting,
+                     const std::function<bool()>& condition) {
+    // An admin's link to a configuration file stays a link.
+    const auto target = std::filesystem::weakly_canonical(file);
+    // A base backup skips names that begin like this.
+    const auto draft = target.parent_path() / ("pgsql_tmp." + target.filename().string());
+    const runtime::UniqueFd fd(
+        ::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
+    bool good = static_cast<bool>(fd);
+    if (struct stat old{}; good && ::stat(target.c_str(), &old) == 0)
+        good = ::fchmod(fd.get(), old.st_mode & 0777U) == 0;
+    while (good && !text.empty()) {
+        const auto written = ::write(fd.get(), text.data(), text.size());
+        good = written > 0;
+        if (good) text.remove_prefix(static_cast<std::size_t>(written));
+    }
+    if (good && lasting == Lasting::kOnDisk) good = ::fsync(fd.get()) == 0;
+    if (good && !condition()) {
+        ::unlink(draft.c_str());
+        return false;
+    }
+    if (!good || ::rename(draft.c_str(), target.c_str()) != 0) {
+        const int refused = errno;
+        ::unlink(draft.c_str());
+        errno = refused;
+        fail_with_errno("write", file);
+    }
+    if (lasting == Lasting::kOnDisk) sync_directory(target.parent_path());
+    return true;
+}
+
+// The kernel refuses a lease on such a file. It tells that only to the owner of the file.
+bool is_open_for_writing(const Path& file) {
+    const runtime::UniqueFd fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+    // A writer that comes during the lease would end this process with SIGIO. SIGURG is ignored.
+    return fd && ::fcntl(fd.get(), F_SETSIG, SIGURG) == 0 &&
+           ::fcntl(fd.get(), F_SETLEASE, F_RDLCK) != 0 && errno == EAGAIN;
+}
+
+}  // namespace
 
 std::optional<std::string> read_text(const Path& file, std::uint64_t from, std::size_t most) {
     const runtime::UniqueFd fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
@@ -33,30 +78,21 @@ std::optional<std::string> read_text(const Path& file, std::uint64_t from, std::
 }
 
 bool write_text(const Path& file, std::string_view text, Lasting lasting) {
-    if (read_text(file) == text) return false;
-    // An admin's link to a configuration file stays a link.
-    const auto target = std::filesystem::weakly_canonical(file);
-    // A base backup skips names that begin like this.
-    const auto draft = target.parent_path() / ("pgsql_tmp." + target.filename().string());
-    const runtime::UniqueFd fd(
-        ::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
-    bool good = static_cast<bool>(fd);
-    if (struct stat old{}; good && ::stat(target.c_str(), &old) == 0)
-        good = ::fchmod(fd.get(), old.st_mode & 0777U) == 0;
-    while (good && !text.empty()) {
-        const auto written = ::write(fd.get(), text.data(), text.size());
-        good = written > 0;
-        if (good) text.remove_prefix(static_cast<std::size_t>(written));
+    return read_text(file) != text && replace_file_if(file, text, lasting, [] { return true; });
+}
+
+bool edit_text(const Path& file, const std::function<std::string(std::string_view)>& edit) {
+    for (;;) {
+        const auto old = read_text(file);
+        const auto edited = edit(old.value_or(""));
+        if (edited == old.value_or("")) return false;
+        const auto is_unchanged = [&] {
+            // The limit is short, because a promotion may be waiting.
+            wait_until(1s, [&] { return !is_open_for_writing(file); });
+            return read_text(file) == old;
+        };
+        if (replace_file_if(file, edited, Lasting::kOnDisk, is_unchanged)) return true;
     }
-    if (!good || (lasting == Lasting::kOnDisk && ::fsync(fd.get()) != 0) ||
-        ::rename(draft.c_str(), target.c_str()) != 0) {
-        const int refused = errno;
-        ::unlink(draft.c_str());
-        errno = refused;
-        fail_with_errno("write", file);
-    }
-    if (lasting == Lasting::kOnDisk) sync_directory(target.parent_path());
-    return true;
 }
 
 // No block is freed or asked for, so no other writer can take it away. The old file becomes the

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,6 +29,9 @@ bool write_text(const Path& file, std::string_view text, Lasting lasting = Lasti
 // holds a block for that.
 bool write_with_reserve(const Path& file, std::string_view text,
                         Lasting lasting = Lasting::kOnDisk);
+// This is for a file that the admin or the server writes too: if they do so meanwhile, the edit is
+// made again on their text. A missing file counts as empty. Returns false if nothing had to change.
+bool edit_text(const Path& file, const std::function<std::string(std::string_view)>& edit);
 void copy_into(const Path& directory, const Path& file);
 enum class Twin { kMayLink, kCopy };
 // Makes `twin` equal to the file or symbolic link, in one step.

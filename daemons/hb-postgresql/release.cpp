@@ -13,7 +13,7 @@ namespace hb::postgresql {
 namespace {
 
 void remove_own_lines(const Path& file) {
-    if (const auto text = read_text(file)) write_text(file, part_own_lines(*text).others);
+    edit_text(file, [](std::string_view text) { return part_own_lines(text).others; });
 }
 
 }  // namespace
@@ -37,8 +37,9 @@ void release(const Instance& instance) {
     remove_own_slots(instance);
     drop_reserve(instance);
     remove_own_lines(instance.config / "postgresql.conf");
-    if (const auto start = instance.config / "start.conf"; !instance.cluster.empty())
-        write_text(start, with_start_mode(read_text(start).value_or(""), "manual", "auto"));
+    if (!instance.cluster.empty())
+        edit_text(instance.config / "start.conf",
+                  [](std::string_view text) { return with_start_mode(text, "manual", "auto"); });
     for (const auto& file : {instance.data / "standby.signal", instance.password_file(),
                              instance.own / "access-lines", instance.settings_file()})
         remove_file(file);

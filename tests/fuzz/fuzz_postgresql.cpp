@@ -24,9 +24,10 @@ int fuzz_postgresql(const std::uint8_t* data, std::size_t size) {
     HB_ASSERT(pg::end_in_wal_page(text, 0) < size + 8);
     static_cast<void>(pg::parse_pid_file(text));
     const auto lines = pg::parse_settings(text);
-    const auto own = pg::own_settings({lines.begin(), lines.end()}, {}, "", "/own");
-    const auto edited = pg::without_overrides(text, own);
-    HB_ASSERT(pg::without_overrides(edited, own) == edited);
+    const pg::Settings admin(lines.rbegin(), lines.rend());
+    const auto own = pg::own_settings(admin, {}, "", "/own");
+    const auto edited = pg::without_overrides(text, own, admin);
+    HB_ASSERT(pg::without_overrides(edited, own, admin) == edited);
     const std::vector<std::string> peers{"10.0.0.2", "fd00::2"};
     const auto access = pg::with_access_lines(text, "postgres", "role", peers);
     HB_ASSERT(pg::with_access_lines(access, "postgres", "role", peers) == access);

@@ -3,6 +3,7 @@
 
     night_test.py PROGRAM [CASE]...
 """
+import contextlib
 import fcntl
 import os
 import re
@@ -13,7 +14,7 @@ import sys
 
 sys.dont_write_bytecode = True
 from hosts import until  # noqa: E402
-from pairs import ROWS, a, add, b, case, give_database, has, main, pair, same  # noqa: E402
+from pairs import ROWS, a, add, append, b, case, give_database, has, main, pair, same  # noqa: E402
 
 SESSIONS = "select string_agg(pid::text, ' ') from pg_stat_activity where application_name = 'ha-suite'"
 
@@ -205,18 +206,52 @@ def a_preparation_leaves_little_for_the_stop():
     b.refuses('prepare')
 
 
+@contextlib.contextmanager
+def held_up(file, start_writer):
+    """The kernel holds up a writer that opens a file with a lease, and tells the holder."""
+    signal.signal(signal.SIGIO, signal.SIG_IGN)
+    with open(file) as held:
+        fcntl.fcntl(held, fcntl.F_SETLEASE, fcntl.F_RDLCK)
+        writer = start_writer()
+        until(lambda: fcntl.fcntl(held, fcntl.F_GETLEASE) == fcntl.F_UNLCK)
+        yield writer
+
+
+@contextlib.contextmanager
+def while_the_driver_writes(folder, name, *action):
+    draft = f'{folder}/pgsql_tmp.{name}'
+    a.sh(f'touch {draft}', as_postgres=True)
+    with held_up(a.path(draft), lambda: a.begin(*action)) as driver:
+        yield
+    same((driver.communicate()[0], driver.returncode), ('', 0))
+
+
+@case
+def what_the_admin_sets_while_the_driver_writes_stays():
+    pair()
+    with while_the_driver_writes(f'{a.data}.ha-suite', 'settings.conf', 'wait', 'none'):
+        a.sql("alter system set max_slot_wal_keep_size = '7MB'")
+        append(a.file('postgresql.conf'), 'work_mem = 5MB\n')
+    same(a.sql('show max_slot_wal_keep_size', 'show work_mem').split(), ['7MB', '5MB'])
+
+    a.sql("alter system set synchronous_standby_names = ''")
+    with while_the_driver_writes(a.data, 'postgresql.auto.conf', 'wait', 'b_t1'):
+        a.sql("alter system set work_mem = '6MB'")
+    same(a.sql('show synchronous_standby_names', 'show work_mem').split(), ['"b_t1"', '6MB'])
+
+    a.file('pg_hba.conf').write_text('')  # as cp begins
+    with while_the_driver_writes(a.data, 'pg_hba.conf', 'wait', 'b_t1'):
+        append(a.file('pg_hba.conf'), 'local all all trust\n')
+    has(a.file('pg_hba.conf').read_text(), 'ha_suite', 'local all all trust')
+
+
 @case
 def a_busy_checkpointer_does_not_keep_the_primary_from_going_alone():
     pair()
     a.sql('checkpoint', 'create table held with (autovacuum_enabled = off) as select 1', 'insert into held values (2)')
     b.do('stop')
     commit = a.waiting_commit('insert into t values (2)')
-    # The kernel holds up a writer that opens a file with a lease, and tells the holder.
-    signal.signal(signal.SIGIO, signal.SIG_IGN)
-    with open(a.file(a.sql("select pg_relation_filepath('held')"))) as held:
-        fcntl.fcntl(held, fcntl.F_SETLEASE, fcntl.F_RDLCK)
-        checkpoint = a.client('checkpoint')
-        until(lambda: fcntl.fcntl(held, fcntl.F_GETLEASE) == fcntl.F_UNLCK)
+    with held_up(a.file(a.sql("select pg_relation_filepath('held')")), lambda: a.client('checkpoint')) as checkpoint:
         going_alone = a.begin('wait', 'none')
         same((commit.communicate()[0], commit.returncode), ('', 0))
         a.sql('insert into t values (3)')

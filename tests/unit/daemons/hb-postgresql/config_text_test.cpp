@@ -48,9 +48,17 @@ TEST(PostgresqlConfig, TheIncludeIsAlwaysTheLastLine) {
 
 TEST(PostgresqlConfig, OverridesOfAlterSystemBecomeComments) {
     const Settings own{{"fsync", "on"}};
-    const auto text = without_overrides("FSync = 'off'\nwork_mem = '1MB'\n", own);
+    const Settings admin{{"fsync", "off"}, {"work_mem", "1MB"}};
+    const auto text = without_overrides("FSync = 'off'\nwork_mem = '1MB'\n", own, admin);
     EXPECT_EQ(text, "# disabled by ha-suite: FSync = 'off'\nwork_mem = '1MB'\n");
-    EXPECT_EQ(without_overrides(text, own), text);
+    EXPECT_EQ(without_overrides(text, own, admin), text);
+    EXPECT_TRUE(parse_settings(without_overrides("fsync = no\nfsync = off\n", own, admin)).empty());
+}
+
+TEST(PostgresqlConfig, AValueThatIsNewerThanTheDriversSettingsStays) {
+    const Settings own{{"wal_keep_size", "1GB"}, {"listen_addresses", "*"}};
+    const std::string text = "wal_keep_size = '8GB'\nlisten_addresses = '192.0.2.1'\n";
+    EXPECT_EQ(without_overrides(text, own, {{"listen_addresses", "localhost"}}), text);
 }
 
 TEST(PostgresqlConfig, OnlyAPrimaryAdmitsPeers) {

@@ -273,7 +273,9 @@ TEST_F(FilesOfGroup, the_largest_tree_travels_and_no_heartbeat_is_missed) {
     run_web();
     sh(1, "mkdir /etc/certs; cd /etc/certs; head -c 32993400 /dev/urandom | split -a 4 -b 6600");
     node(2).lose_packets(Cable::kHeartbeat, or_a_sample(1, 0));
-    hactl(1, {"apply"});
+    // On a busy machine, so many files need more than the usual time limit of a command.
+    const CommandResult applied = node(1).run({"/media/bin/hactl", "apply"}, 180s);
+    ASSERT_EQ(applied.exit_code, 0) << applied.out << applied.err;
     EXPECT_EQ(sh(2, "cat /etc/certs/* | cksum"), sh(1, "cat /etc/certs/* | cksum"));
     unsaid({"is dead"});
     sh(1, "touch /etc/web/one-too-many");

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemons/hb-resource/groups/group_runner.hpp"
 #include "daemons/shared/addresses/address_agent.hpp"
 
 namespace hb::resource {

@@ -1,5 +1,7 @@
 // Each kind of health check follows its conventions, a check on the owner restarts its service, and
 // checks survive what happens to the processes that make them (docs/guide/health.md).
+#include <fmt/format.h>
+
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/health_results.hpp"
 

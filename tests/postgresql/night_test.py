@@ -246,6 +246,17 @@ def what_the_admin_sets_while_the_driver_writes_stays():
 
 
 @case
+def a_program_that_keeps_a_file_open_does_not_prevent_a_promotion():
+    pair()
+    a.power_off()
+    with open(b.file('pg_hba.conf'), 'a') as rules:
+        print('local all app trust', file=rules, flush=True)
+        b.do('promote', 't2', 'none')
+    b.sql('insert into t values (2)')
+    has(b.file('pg_hba.conf').read_text(), 'replication ha_suite all scram-sha-256', 'local all app trust')
+
+
+@case
 def a_busy_checkpointer_does_not_keep_the_primary_from_going_alone():
     pair()
     a.sql('checkpoint', 'create table held with (autovacuum_enabled = off) as select 1', 'insert into held values (2)')

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "daemons/hb-master/state/generation_store.hpp"
+
 namespace hb::lab {
 namespace {
 
@@ -139,6 +141,12 @@ void all_power_lost(FaultPlay& p) {
     p.goes_on(back, other);
 }
 
+// The status does not tell this from `parting`, in which a node still stops without its peer (Q7).
+bool works_without_witness(const Node& node) {
+    const auto stored = master::parse_generations(node.read_file("/var/lib/ha-suite/generations"));
+    return stored && master::witness_word(*stored).step() == WitnessWord::Step::kWithout;
+}
+
 void lose_arbiter(FaultPlay& p) {
     if (p.third != 0) {
         p.power_off(p.third);
@@ -149,7 +157,10 @@ void lose_arbiter(FaultPlay& p) {
         return;
     }
     p.db.witness().connect(false);
-    WitnessHost::wait_counts(p.db.cluster(), false);
+    p.db.wait("the nodes have agreed to work without the witness", [&] {
+        return works_without_witness(p.db.cluster().node(p.primary)) &&
+               works_without_witness(p.db.cluster().node(p.replica));
+    });
     if (p.arbiter != kWitness) return;
     p.db.wait("the replica has yielded in advance",
               [&] { return p.db.copy(p.primary, p.replica).value("yielded", false); });

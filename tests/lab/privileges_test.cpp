@@ -223,8 +223,9 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
 
 TEST_F(Privileges, checks_and_messages_only_read_and_an_admins_programs_may_ask) {
     ClusterConfig config;
-    config.more = {"health all script /etc/ha.d/asker check",
-                   "health all user=root script /etc/ha.d/asker root-check",
+    // The interval is also the time limit, and the script starts hactl twice.
+    config.more = {"health all interval=10s script /etc/ha.d/asker check",
+                   "health all interval=10s user=root script /etc/ha.d/asker root-check",
                    "notify /etc/ha.d/asker notify",
                    "notify daemon /etc/ha.d/asker notify-of-user",
                    "notify /etc/ha.d/hb-message message",

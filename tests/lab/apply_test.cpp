@@ -247,7 +247,7 @@ TEST_F(Apply, changes_no_key_when_one_node_cannot_write) {
     for (int run = 0; run < 2; ++run)
         EXPECT_THAT(hactl(1, {"key", "rotate"}, 3), HasSubstr("Read-only file system"));
     EXPECT_EQ(node(1).read_file(kAuthkeys), keys);
-    shell(2, "umount /etc/ha.d");
+    shell(2, "mount -o remount,bind,rw /etc/ha.d");
     hactl(1, {"key", "rotate"});
     expect_same_files();
     unsaid({"is dead", "bad frame"});

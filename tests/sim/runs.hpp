@@ -1,21 +1,19 @@
-// What ha-sim does with its arguments: it plays one seed or many, and prints how they ended.
+// What the arguments of ha-sim mean for the run of a seed.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <string>
-#include <thread>
 #include <vector>
 
-namespace hb::sim {
+#include "tests/sim/scenario.hpp"
 
-inline constexpr unsigned kMostJobs = 64;
+namespace hb::sim {
 
 struct Arguments {
     std::uint64_t seed = 0;
     std::string seeds;
     std::size_t nodes = 0;
-    unsigned jobs = std::clamp(std::thread::hardware_concurrency(), 1U, kMostJobs);
+    unsigned jobs = 1;
     bool quiet = false;
     bool matrix = false;
     bool rules = false;
@@ -30,7 +28,7 @@ struct Arguments {
 [[nodiscard]] std::vector<std::string> rule_names();
 [[nodiscard]] std::vector<std::string> profile_names();  // those of the rules too
 
-// Returns the exit code: 1 for a violation or a kind of fault that was never played, 2 for a crash.
-[[nodiscard]] int carry_out(const Arguments& args);
+[[nodiscard]] RunOptions options_for(const Arguments& args, std::uint64_t seed);
+[[nodiscard]] std::string replay_command(const Arguments& args, std::uint64_t seed);
 
 }  // namespace hb::sim

@@ -137,6 +137,11 @@ def check_purity(name, text, pure):
             yield f'is pure, but uses {what}: let its caller ask the system'
 
 
+def check_simulator(text):
+    for header in filter(SYSTEM_HEADER.match, includes(text)):
+        yield f'includes {header}, but a seed must replay exactly: leave the system to tests/sim/main.cpp'
+
+
 def pure_files(sources, simulated):
     """The top folder of a daemon may also hold a core, or a shell that the simulator runs. These are
     pure too, and so are the headers beside them that they include."""
@@ -159,6 +164,8 @@ def findings(sources, simulated=()):
             found += [*check_direction(name, text), *check_words(name, text)]
         elif not name.startswith('tests/'):
             found.append('its folder has no place in the table of tests/tidy/folders.py')
+        if name.startswith('tests/sim/') and not name.endswith(('/main.cpp', '_test.cpp')):
+            found += check_simulator(text)
         if name in pure:
             found += check_purity(name, text, pure)
         yield from (f'{name}: {finding}' for finding in found)

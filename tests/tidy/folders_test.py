@@ -16,6 +16,7 @@ CASES = [
     ('#include "common/runtime/events.hpp"', 'daemons/hb-comm/media', 'daemons/hb-comm/links', 'is pure'),
     ('std::filesystem::exists(path);', 'common/config/checks', 'common/config/drivers', 'is pure'),
     ('runtime::now();', 'daemons/hb-master', 'daemons/hb-master/core', 'is pure'),
+    ('#include <sys/wait.h>', 'tests/lab', 'tests/sim', 'replay'),
     ('steady_clock::now();', 'common/runtime', 'daemons/hb-web', 'clock'),
     ('#include <event2/event.h>', 'common/runtime', 'common/net', 'belongs in'),
     ('#include "node.pb.h"', 'proto', 'tests/unit', 'belongs in'),

@@ -169,7 +169,7 @@ Event witness_word(WitnessWord word, bool by_vote) {
     if (word.step() == Step::kParting)
         return {"witness-lost",
                 Level::kWarn,
-                "lost contact with the witness: both nodes continue without it",
+                "lost contact with the witness: the nodes are agreeing to continue without it",
                 {field}};
     return {"witness-set-aside",
             Level::kInfo,

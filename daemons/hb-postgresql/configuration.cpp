@@ -13,6 +13,9 @@
 namespace hb::postgresql {
 namespace {
 
+// A forgotten descriptor must not keep the driver's lines out for ever.
+constexpr std::chrono::minutes kLongestPauseOfWriter{5};
+
 enum class Sources { kShared, kOfAdmin, kAll };
 
 struct ReadSettings {
@@ -249,6 +252,20 @@ bool lacks_access_lines(const Instance& instance) {
     const auto file = access_files(instance, admin_settings(instance))[0];
     const auto rules = is_forbidden(file) ? std::nullopt : read_text(file);
     return rules && !rules->starts_with(read_text(access_lines_file(instance)).value_or(""));
+}
+
+bool lacks_include(const Instance& instance) {
+    const auto file = instance.config / "postgresql.conf";
+    const auto text = is_forbidden(file) ? std::nullopt : read_text(file);
+    return text && !text->contains(with_include("", instance.settings_file().string()));
+}
+
+bool is_being_written(const Instance& instance) {
+    const auto has_writer = [](const Path& file) {
+        return age_of(file) < kLongestPauseOfWriter && is_open_for_writing(file);
+    };
+    return has_writer(instance.config / "postgresql.conf") ||
+           has_writer(access_files(instance, admin_settings(instance))[0]);
 }
 
 void store_password(const Instance& instance, const std::string& password) {

@@ -47,6 +47,10 @@ bool configure(const Instance& instance, const Part& part);
 bool refresh_configuration(const Instance& instance);
 // Another program has written pg_hba.conf without the driver's lines at the top.
 [[nodiscard]] bool lacks_access_lines(const Instance& instance);
+// Another program has written postgresql.conf without the line that includes the driver's settings.
+[[nodiscard]] bool lacks_include(const Instance& instance);
+// Another program is writing one of these two files, and would lose the rest if it were replaced.
+[[nodiscard]] bool is_being_written(const Instance& instance);
 
 void store_password(const Instance& instance, const std::string& password);
 

@@ -49,6 +49,8 @@ bool replace_file_if(const Path& file, std::string_view text, Lasting lasting,
     return true;
 }
 
+}  // namespace
+
 // The kernel refuses a lease on such a file. It tells that only to the owner of the file.
 bool is_open_for_writing(const Path& file) {
     const runtime::UniqueFd fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
@@ -56,8 +58,6 @@ bool is_open_for_writing(const Path& file) {
     return fd && ::fcntl(fd.get(), F_SETSIG, SIGURG) == 0 &&
            ::fcntl(fd.get(), F_SETLEASE, F_RDLCK) != 0 && errno == EAGAIN;
 }
-
-}  // namespace
 
 std::optional<std::string> read_text(const Path& file, std::uint64_t from, std::size_t most) {
     const runtime::UniqueFd fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
@@ -86,12 +86,19 @@ bool edit_text(const Path& file, const std::function<std::string(std::string_vie
         const auto old = read_text(file);
         const auto edited = edit(old.value_or(""));
         if (edited == old.value_or("")) return false;
+        bool was_closed = false;
         const auto is_unchanged = [&] {
             // The limit is short, because a promotion may be waiting.
-            wait_until(1s, [&] { return !is_open_for_writing(file); });
+            was_closed = wait_until(1s, [&] { return !is_open_for_writing(file); });
             return read_text(file) == old;
         };
-        if (replace_file_if(file, edited, Lasting::kOnDisk, is_unchanged)) return true;
+        if (!replace_file_if(file, edited, Lasting::kOnDisk, is_unchanged)) continue;
+        if (!was_closed)
+            fmt::print(
+                "{} had to be replaced while another program had it open. What that program "
+                "writes from now on is lost\n",
+                file.string());
+        return true;
     }
 }
 

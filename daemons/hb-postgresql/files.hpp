@@ -41,6 +41,7 @@ void make_directory(const Path& directory);
 void sync_directory(const Path& directory);
 
 [[nodiscard]] bool is_present(const Path& path);  // a dangling link is present, too
+[[nodiscard]] bool is_open_for_writing(const Path& file);
 // The names are sorted. A missing directory has none.
 [[nodiscard]] std::vector<std::string> names_in(const Path& directory);
 [[nodiscard]] std::uint64_t free_bytes(const Path& path);

@@ -47,6 +47,9 @@ void end_other_probes(Connection& session) {
 // Each sender of WAL decides for itself whether its replica counts, when it has read the reload.
 void await_standby_name(Connection& session, const Instance& instance, const std::string& name) {
     const auto has_name = [&] {
+        // Another program may have replaced the file just before the reload.
+        if (lacks_include(instance) && refresh_configuration(instance))
+            Server(instance).signal(SIGHUP);
         return session.value("SHOW synchronous_standby_names") == standby_names(name);
     };
     if (!wait_until(1s, has_name))
@@ -316,7 +319,7 @@ void restart_primary(const Instance& instance) {
     refresh_configuration(instance);
     remove_file(instance.data / "standby.signal");
     note->limits.clear();
-    note->log_start = server.start({});
+    note->log_start = server.start_configured({});
     Progress(instance).await([&] { return server.require_running().phase == Phase::kOpen; });
     write_text(instance.data / "standby.signal", "");
     remove_file(instance.promotion_marker());

@@ -290,7 +290,7 @@ void Server::restart(Purpose purpose, const Part& part) const {
     if (purpose == Purpose::kTrial)
         words.insert(words.end(), {"--logging_collector=off", "--log_destination=stderr",
                                    "--log_min_messages=warning"});
-    started.log_start = start(words);
+    started.log_start = start_configured(words);
     keep(started);
 }
 
@@ -308,6 +308,20 @@ std::uint64_t Server::start(const Words& options) const {
         return running && running->phase != Phase::kLaunching;
     });
     return log_start;
+}
+
+// Another program may replace postgresql.conf just before the server reads it. No reload would
+// repair that, because listen_addresses and wal_log_hints are taken only at the start.
+std::uint64_t Server::start_configured(const Words& options) const {
+    constexpr int kMostStarts = 3;
+    for (int starts = 0; starts < kMostStarts; ++starts) {
+        const auto log_start = start(options);
+        if (!lacks_include(instance_)) return log_start;
+        stop(Stop::kClean);
+        refresh_configuration(instance_);
+    }
+    fail("another program keeps removing the line of ha-suite from {}",
+         (instance_.config / "postgresql.conf").string());
 }
 
 std::string Server::end_of_log() const {

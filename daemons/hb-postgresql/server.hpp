@@ -73,6 +73,8 @@ class Server {
     void restart(Purpose purpose, const Part& part = {}) const;
     // Starts a server on the files as they are. Returns where its output begins in the log.
     [[nodiscard]] std::uint64_t start(const Words& options) const;
+    // As start(), but makes sure that the server has read the driver's settings.
+    [[nodiscard]] std::uint64_t start_configured(const Words& options) const;
     // Returns false if the server keeps waiting for WAL that it needs before it can open.
     [[nodiscard]] bool await_open() const;
     void stop(Stop how) const;

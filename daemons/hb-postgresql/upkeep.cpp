@@ -83,7 +83,8 @@ Upkeep upkeep_of(const Instance& instance, bool answers, const std::optional<Rep
     if (const auto running = server.find();
         running && running->phase == Phase::kOpen && server.note()) {
         const auto found = last_examination(instance);
-        has_chores = has_chores || (answers && found.is_due) || lacks_access_lines(instance);
+        has_chores = has_chores || (answers && found.is_due) || lacks_access_lines(instance) ||
+                     lacks_include(instance);
         unready = found.config.mistake.empty() ? found.unready : found.config.mistake;
         if (unready.empty() && replay) unready = replay_trouble(*replay, found);
         if (!found.problem.empty()) problems.push_back(found.problem);
@@ -113,7 +114,8 @@ void tend(const Instance& instance, const std::string& password) {
                !is_present(instance.promotion_marker()) && !is_present(instance.rejoin_marker());
     };
     const auto refresh = [&] {
-        if (is_own_and_open() && refresh_configuration(instance)) server.signal(SIGHUP);
+        if (is_own_and_open() && !is_being_written(instance) && refresh_configuration(instance))
+            server.signal(SIGHUP);
     };
     refresh();  // also because the room for the WAL changes
     if (is_own_and_open()) keep_reserve(instance);

@@ -251,9 +251,56 @@ def a_program_that_keeps_a_file_open_does_not_prevent_a_promotion():
     a.power_off()
     with open(b.file('pg_hba.conf'), 'a') as rules:
         print('local all app trust', file=rules, flush=True)
-        b.do('promote', 't2', 'none')
+        has(b.do('promote', 't2', 'none'), 'pg_hba.conf')
     b.sql('insert into t values (2)')
     has(b.file('pg_hba.conf').read_text(), 'replication ha_suite all scram-sha-256', 'local all app trust')
+
+
+def template_of(file):
+    return re.sub(r'.*# managed by ha-suite\n', '', file.read_text())
+
+
+@case
+def housekeeping_waits_for_a_slow_writer():
+    pair()
+    for file in a.file('postgresql.conf'), a.file('pg_hba.conf'):
+        template = template_of(file)
+        with open(file, 'w') as slow:
+            print(template, file=slow, flush=True)
+            a.do('tend')
+            a.shows(chores='yes')
+            print('# the end', file=slow)
+        a.do('tend')
+        has(file.read_text(), '# the end', '# managed by ha-suite')
+
+
+@case
+def a_server_has_the_drivers_settings_even_if_a_template_arrives_at_its_start():
+    pair()
+    for host, action, waits_for in (b, 'follow', '"no-replica"'), (a, 'restart', '"b_t1"'):
+        if action == 'follow':
+            host.do('stop')
+        file, log = host.file('postgresql.conf'), next(host.home.rglob('postgresql*.log'))
+        log.rename(log.with_suffix('.old'))  # a file that a server has open takes no lease
+        log.touch()
+        log.chmod(0o666)
+        with held_up(log, lambda: host.begin(action)) as driver:
+            file.write_text(template_of(file))
+        same((driver.communicate()[0], driver.returncode), ('', 0))
+        same(host.sql('show listen_addresses', 'show wal_log_hints', 'show synchronous_standby_names').split(),
+             ['*', 'on', waits_for])
+
+
+@case
+def a_template_that_arrives_before_a_reload_does_not_fail_a_promotion():
+    pair()
+    a.power_off()
+    file, draft = b.file('postgresql.conf'), 'pgsql_tmp.pg_hba.conf'
+    b.sh(f'touch {b.data}/{draft}', as_postgres=True)
+    with held_up(b.file(draft), lambda: b.begin('promote', 't2', 'a_t2')) as driver:
+        file.write_text(template_of(file))
+    same((driver.communicate()[0], driver.returncode), ('', 0))
+    b.shows(role='primary', waits='a_t2')
 
 
 @case

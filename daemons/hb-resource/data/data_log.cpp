@@ -34,8 +34,6 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
     if (action.verb == Verb::kStop) text = "is stopped";
     if (action.verb == Verb::kRestart) text = "was restarted, and is still the primary";
     if (action.verb == Verb::kRejoin) text = "was resynchronized from " + action.host;
-    if (std::string_view said = ended.text; action.verb == Verb::kRejoin && !said.empty())
-        text += ": " + plain_text(take_until(said, '\n'), limits::kDataProblemBytes);
     if (action.verb == Verb::kFollow && !action.host.empty())
         text = "now replicates from " + action.host;
     if (action.verb == Verb::kWait && action.name == kNoReplica)
@@ -49,6 +47,8 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
         text = "is now allowed to accept writes without replicating them, because the peer is " +
                action.name;
     if (text.empty()) return;
+    if (std::string_view said = ended.text; !said.empty())
+        text += ": " + plain_text(take_until(said, '\n'), limits::kDataProblemBytes);
     say_of_data(facts, Level::kInfo, "data-role",
                 fmt::format("the copy of {} on this node {}", name, text), out);
 }

@@ -40,8 +40,13 @@ void add_due_restart(const ClusterStatus& status, const DataSummary& data, const
     const std::string shown = shown_name(status, data);
     const std::string text = fmt::format("{} on {} has to be restarted, because {}", shown,
                                          host_of(status, copy), server.restart_due);
+    std::string remedy = fmt::format("run 'hactl data restart {}'", shown);
+    // D26 lets the primary wait for its replica, which may need the new setting to connect.
+    if (data.primary() == &copy && data.record.set.size() < 2)
+        remedy +=
+            fmt::format(", or 'hactl restart {}' if the replica cannot connect until then", shown);
     ProblemsOf{out, data.group}
-        .add("data-restart-due", text, fmt::format("run 'hactl data restart {}'", shown))
+        .add("data-restart-due", text, remedy)
         .allow(server.restarts_unasked ? kUpgradeTakes : kStepTime);
 }
 

@@ -89,7 +89,8 @@ void wait_for_restart(const Session& session, const ClusterStatus& before, const
     if (!session.await_database(is_over))
         fail(ExitCode::kNotYet,
              "the restart is not complete: see 'hactl status'. A primary that has not been "
-             "restarted yet waits for its replica, for five minutes at most");
+             "restarted yet waits for its replica, for five minutes at most. If the replica cannot "
+             "connect until then, use 'hactl restart', which does not wait");
     refuse_if(refused);
     fmt::print("The servers have been restarted.\n");
 }

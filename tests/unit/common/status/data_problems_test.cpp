@@ -57,6 +57,20 @@ TEST_F(DataProblems, ServersThatAreUnreadyUnequalOrDueForARestartAreNamed) {
     EXPECT_THAT(found(), ElementsAre(StartsWith("data-restart-due"), StartsWith("data-not-ready")));
 }
 
+TEST_F(DataProblems, ALonePrimaryIsOfferedARestartThatNeedsNoReplica) {
+    const auto offers_it = [&] {
+        Problems problems;
+        add_data_problems(status_, data_, problems);
+        return std::ranges::any_of(problems, [](const Problem& problem) {
+            return problem.id == "data-restart-due" && problem.remedy.contains("hactl restart db");
+        });
+    };
+    report(0).server.restart_due = "listen_addresses";
+    EXPECT_FALSE(offers_it());
+    data_.record.set.pop_back();
+    EXPECT_TRUE(offers_it());
+}
+
 TEST_F(DataProblems, ABlockedPrimaryNamesItsReplica) {
     report(0).is_blocked = true;
     data_.copies[1].report.reset();

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "common/base/text.hpp"
 #include "common/config/checks/assess.hpp"
 #include "common/runtime/program.hpp"
 #include "tools/hactl/host/this_host.hpp"
@@ -65,6 +66,12 @@ std::string why_not_running(const std::string& config_dir) {
                    ? "The suite is stopped, and does not start at boot. Run 'systemctl enable "
                      "--now ha-suite'.\n"
                    : "The suite is stopped. Run 'systemctl start ha-suite'.\n";
+    // A suite that fails at every start spends most of its time starting.
+    if (const std::string restarts = property_of_suite("NRestarts");
+        state != "active" && whole_number<unsigned>(restarts).value_or(0) > 1)
+        return fmt::format(
+            "The suite is starting or stopping, and systemd has restarted it {} times.\n{}",
+            restarts, last_errors_of_suite());
     return state.empty() ? "" : "The suite is starting or stopping. Ask again in a moment.\n";
 }
 

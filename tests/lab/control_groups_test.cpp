@@ -126,6 +126,7 @@ TEST_F(ControlGroups, so_is_one_of_a_suite_that_died) {
     if (!has_cgroups_) GTEST_SKIP() << "no control groups on this machine";
     const pid_t runaway = wait_for_runaway("slow");
     node(1).write_file("/run/quick", "");
+    node(2).write_file("/run/quick", "");  // it takes over if the restart outlasts the deadtime
     // All of the suite, nothing of its children.
     node(1).freeze();
     for (const char* daemon : {"hb-master", "hb-resource", "hb-membership", "hb-comm"})

@@ -190,11 +190,17 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(EventLoop& loop, const
 
     const PreparedExec prepared(spec, hold->read.get(), hold->write.get(), input.get(),
                                 output.write.get());
+    // Until the child has reset our handlers, they would pass its signals on to our event loop.
+    sigset_t all;
+    sigset_t usual;
+    ::sigfillset(&all);
+    ::sigprocmask(SIG_SETMASK, &all, &usual);
     pid_t pid = spec.cgroup ? fork_into(*spec.cgroup) : -1;
     if (pid > 0) child->cgroup_ = spec.cgroup;
     if (pid < 0) pid = ::fork();
-    if (pid < 0) return failure(std::string("fork: ") + std::strerror(errno));
     if (pid == 0) prepared.run();  // never returns
+    ::sigprocmask(SIG_SETMASK, &usual, nullptr);
+    if (pid < 0) return failure(std::string("fork: ") + std::strerror(errno));
 
     child->pid_ = pid;
     if (spec.cgroup && !child->cgroup_ && spec.cgroup->add(pid)) child->cgroup_ = spec.cgroup;

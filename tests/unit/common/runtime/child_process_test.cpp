@@ -61,6 +61,19 @@ TEST(ChildProcess, KilledByASignal) {
     EXPECT_EQ(run.status->to_string(), "killed by signal 9 (Killed)");
 }
 
+TEST(ChildProcess, ASignalBeforeTheProgramRunsEndsTheChildAndNotItsParent) {
+    Program run;
+    bool has_reached_parent = false;
+    const SignalEvent terminate(run.loop, SIGTERM, [&]() noexcept { has_reached_parent = true; });
+    ASSERT_TRUE(run.start({.argv = {"/bin/true"}},
+                          [](pid_t child) noexcept { return ::kill(child, SIGTERM) == 0; }));
+    run.loop.run();
+    run.loop.poll();
+    ASSERT_TRUE(run.status);
+    EXPECT_TRUE(run.status->signalled);
+    EXPECT_FALSE(has_reached_parent);
+}
+
 TEST(ChildProcess, APipeWithoutReaderEndsAProgramOnlyWhereThatIsAskedFor) {
     const std::string ignored = "sed -n 's/^SigIgn:.//p' /proc/self/status";
     Program service;

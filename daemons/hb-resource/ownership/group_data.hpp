@@ -152,7 +152,7 @@ struct GroupPorts {
 struct GroupKeeping {
     Maintenance maintenance;
     std::map<NodeId, Keeper> keepers;
-    bool others_knew = false;  // enough of them, of this word and that this node keeps it
+    bool others_knew = false;  // enough of them, of the maintenance and that this node keeps it
     bool agents_told = false;  // to leave it alone
     bool in_part = false;      // found so in maintenance: repaired when that ends
 };

@@ -79,8 +79,9 @@ Memory MaintenanceRules::memory() const {
 void MaintenanceRules::set(const Group& g, const Maintenance& to, const std::string& why) {
     const bool changed = g.maintenance.on != to.on;
     keeping_[g].maintenance = to;
-    keeping_[g].others_knew = false;
+    // M3. This node would keep the group if the newer word had never reached it.
     if (!changed) return;
+    keeping_[g].others_knew = false;
     outbox_.say_group(Level::kNotice, to.on ? "maintenance-on" : "maintenance-off", g,
                       fmt::format("{} is {} maintenance ({}){}", g.settings.shown(),
                                   to.on ? "in" : "no longer in", why,

@@ -420,6 +420,28 @@ TEST(Maintenance, TheFirstThatIsStartedAgainKeepsItWithoutAMajority) {
     }
 }
 
+// A node that joins asks for maintenance itself (N2), and may be heard before it gives a lease.
+TEST(Maintenance, OnlyItsEndMakesAKeeperWithoutAMajorityStop) {
+    OwnershipSettings s = settings(kA);
+    s.config.quorum = true;
+    s.memory["g"] = {.maintenance = {.counter = kOn.counter, .by = kA, .on = true},
+                     .keepers = {{kA, {.generation = 1, .step = 1, .released = false}}},
+                     .others_knew = true};
+    Scene a(kA, std::move(s));
+    a.tell(ipc::CommReady{.session = {}, .listens_since = a.now()});
+    a.kernel_says(GroupAnswer::kRunning);
+    a.ready();
+    a.run(5s);
+    a.peer_is(ipc::Hearing::kHeard);
+    a.peer_reports(GroupState::kStopped, 0, [](Report& r) { r.groups["g"].maintenance = kOn; });
+    EXPECT_EQ(a.mine().maintenance.by, kB);
+    EXPECT_FALSE(a.did<StopGroup>());
+    a.peer_reports(GroupState::kStopped, 0, [](Report& r) {
+        r.groups["g"].maintenance = {.counter = kOn.counter + 1, .by = kB, .on = false};
+    });
+    EXPECT_TRUE(a.did<StopGroup>());
+}
+
 TEST(Maintenance, WhatIsHereAgainThePeersMustKnowAnew) {
     for (const bool again : {false, true}) {
         SCOPED_TRACE(again);

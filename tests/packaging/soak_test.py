@@ -116,6 +116,17 @@ EVENTS = [move_nginx, move_the_database, put_a_node_on_standby, change_the_files
           do_maintenance]
 
 
+def descriptors_at_rest(process):
+    """A process at work can hold fewer than usual: hb-postgresql has a timer only while it waits."""
+    for _ in range(3000):
+        before = (process / 'status').read_text()  # this also counts how often the process has run
+        count = len(list((process / 'fd').iterdir()))
+        if re.search(r'State:\s*[SZ]', before) and (process / 'status').read_text() == before:
+            return count
+        time.sleep(0.01)
+    raise AssertionError(f'this process never rests: {before}')
+
+
 def measure(host, unit, directories):
     """Yields (what, unit of measure, figure) for the daemons and the state of a host."""
     for pid in machine.processes(host.unit_group(unit)):
@@ -123,7 +134,7 @@ def measure(host, unit, directories):
         with contextlib.suppress(OSError, TypeError):  # it has ended meanwhile
             name = (process / 'comm').read_text().strip()
             if name.startswith('hb-'):
-                yield f'{name}[{pid}]', 'descriptors', len(list((process / 'fd').iterdir()))
+                yield f'{name}[{pid}]', 'descriptors', descriptors_at_rest(process)
                 yield f'{name}[{pid}]', 'kB of memory', int(re.search(r'RssAnon:\s*(\d+)',
                                                                       (process / 'status').read_text())[1])
     for directory in directories:

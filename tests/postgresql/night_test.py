@@ -275,20 +275,60 @@ def housekeeping_waits_for_a_slow_writer():
 
 
 @case
+def housekeeping_does_not_wait_for_a_forgotten_descriptor():
+    pair()
+    for file in a.file('postgresql.conf'), a.file('pg_hba.conf'):
+        template = template_of(file)
+        with open(file, 'w') as forgotten:
+            print(template, '# the end', file=forgotten, flush=True)
+            written = file.stat().st_mtime
+            for minutes, is_repaired in (3, False), (6, True):
+                os.utime(file, (written, written - 60 * minutes))
+                a.do('tend')
+                same('# managed by ha-suite' in file.read_text(), is_repaired)
+        has(file.read_text(), '# the end')
+
+
+def new_log(host):
+    """A file that a server has open takes no lease."""
+    log = next(host.home.rglob('postgresql*.log'))
+    log.rename(log.with_suffix('.old'))
+    log.touch()
+    log.chmod(0o666)
+    return log
+
+
+@case
 def a_server_has_the_drivers_settings_even_if_a_template_arrives_at_its_start():
     pair()
     for host, action, waits_for in (b, 'follow', '"no-replica"'), (a, 'restart', '"b_t1"'):
         if action == 'follow':
             host.do('stop')
-        file, log = host.file('postgresql.conf'), next(host.home.rglob('postgresql*.log'))
-        log.rename(log.with_suffix('.old'))  # a file that a server has open takes no lease
-        log.touch()
-        log.chmod(0o666)
-        with held_up(log, lambda: host.begin(action)) as driver:
+        file = host.file('postgresql.conf')
+        with held_up(new_log(host), lambda: host.begin(action)) as driver:
             file.write_text(template_of(file))
         same((driver.communicate()[0], driver.returncode), ('', 0))
         same(host.sql('show listen_addresses', 'show wal_log_hints', 'show synchronous_standby_names').split(),
              ['*', 'on', waits_for])
+
+
+@case
+def a_template_that_arrives_at_every_start_fails_the_action_and_leaves_no_server():
+    pair()
+    b.do('stop')
+    file = b.file('postgresql.conf')
+    with contextlib.ExitStack() as held:
+        driver = held.enter_context(held_up(new_log(b), lambda: b.begin('follow')))
+        for _ in range(2):
+            file.write_text(template_of(file))
+            this_start = held.pop_all()
+            held.enter_context(held_up(new_log(b), this_start.close))
+        file.write_text(template_of(file))
+    has(driver.communicate()[0], 'postgresql.conf')
+    same(driver.returncode, 1)
+    b.shows(role='stopped', data='good')
+    b.do('follow')
+    same(b.sql('show listen_addresses').strip(), '*')
 
 
 @case

@@ -52,8 +52,10 @@ class NodeSearch {
                 fmt::format("{} is cut off from this node, and may be running the same groups", n),
                 fmt::format("switch {} off until the network between the nodes works", n));
         if (node_.leaving) {
-            out_.add("node-stopped", fmt::format("ha-suite was stopped on {}", n),
-                     fmt::format("run 'systemctl start ha-suite' on {}", n));
+            // Rejected packets suggest that it has started again, with other files.
+            out_.add("node-stopped", fmt::format("ha-suite was stopped on {}{}", n, refused()),
+                     refused().empty() ? fmt::format("run 'systemctl start ha-suite' on {}", n)
+                                       : compare_files());
             return;
         }
         if (is_only_cut_off(status_)) {
@@ -93,9 +95,11 @@ class NodeSearch {
 
     void look_at_membership() {
         const std::string& n = node_.name;
-        if (node_.status == NodeStatus::kInit && !is_self_ && !refused().empty()) {
+        // During a change, the nodes have different lists of nodes on purpose.
+        const bool is_changing = is_open(status_.nodes.at(rank(status_.self)).record.change_phase);
+        if (node_.status == NodeStatus::kInit && !is_self_ && !refused().empty() && !is_changing) {
             out_.add("node-dead", fmt::format("{} is unreachable{}", n, refused()),
-                     "check that authkeys is the same on both nodes; for details, run 'hactl net'");
+                     compare_files());
             return;
         }
         if (!status_.view || (node_.in_view && node_.status == NodeStatus::kActive)) return;
@@ -232,6 +236,13 @@ class NodeSearch {
         for (const LinkStatus& link : node_.links)
             if (!link.refused.empty()) return "; " + link.refused;
         return {};
+    }
+
+    [[nodiscard]] std::string compare_files() const {
+        return fmt::format(
+            "check that {} runs with the same authkeys and ha.cf as this node; for details, run "
+            "'hactl net'",
+            node_.name);
     }
 
     void look_at(const LinkStatus& link) {

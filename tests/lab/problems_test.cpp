@@ -81,6 +81,31 @@ TEST_F(Problems, of_nodes) {
     named(1, "node-dead");
 }
 
+// A backup from before a 'node add' or 'node remove' brings such a file back.
+TEST_F(Problems, of_a_node_that_returns_with_another_list_of_nodes) {
+    run({.keepalive = "200ms"});  // as three nodes need it
+    const auto blames_the_list = [&](unsigned n, const char* command) {
+        return cluster().hactl(n, {command}).out.contains("'node' lines");
+    };
+    const auto restart_with = [&](const std::string& text) {
+        cluster().stop(2);
+        node(2).write_file("/etc/ha.d/ha.cf", text);
+        cluster().start(2);
+    };
+    const std::string shared = node(2).read_file("/etc/ha.d/ha.cf");
+    restart_with(shared + "node node0\n");
+    for (const unsigned n : {1U, 2U}) {
+        cluster().wait("the status says why", [&] { return blames_the_list(n, "status"); });
+        EXPECT_TRUE(blames_the_list(n, "net"));
+    }
+    restart_with(shared);
+    cluster().wait_settled();
+    EXPECT_FALSE(blames_the_list(1, "net"));
+    cluster().stop(2);
+    named(1, "node-stopped");
+    EXPECT_TRUE(stays([&] { return !blames_the_list(1, "status"); }));
+}
+
 TEST_F(Problems, of_groups) {
     run({.groups = {{1, "thing"}, {1, "10.77.0.100/24 shared"}, {1, "10.77.0.51/24 shared"}}});
     named(1, "may-run-twice");

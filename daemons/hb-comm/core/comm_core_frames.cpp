@@ -117,6 +117,11 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
         return;
     }
     if (is_of_twin) complain_of_twin(now, out);
+    if (arrived.header.cluster != settings.cluster)
+        take(FramesRefused{.link = arrived.link,
+                           .from = arrived.from ? arrived.from->to_string() : "the other end",
+                           .reason = "the sender has other 'node' lines in ha.cf"},
+             now, out);
     Peer* peer = sender_of(arrived.link, arrived.header, now, out);
     if (peer == nullptr) return;
     addresses.control(settings.link_interfaces[index(arrived.link)]);
@@ -136,6 +141,7 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
     if (judgement.good() || judgement.link_works) {
         figures.arrived(node, arrived.link, arrived.header.sequence, now);
         if (arrived.from) peer->sends_from[arrived.link] = *arrived.from;
+        peer->refused.erase(arrived.link);  // or its next silence would get the old reason
     }
     if (!judgement.good()) {
         count_refused(arrived, judgement.verdict, now, out);

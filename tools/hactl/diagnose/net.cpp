@@ -12,6 +12,7 @@
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/wire/cluster_digest.hpp"
 #include "common/wire/envelope.hpp"
 #include "common/wire/heartbeat_frame.hpp"
 #include "daemons/control/client.hpp"
@@ -198,7 +199,8 @@ class NetLook {
         if (wire::is_heartbeat_frame(bytes)) return take_old_frame(datagram, bytes, keys, m);
         const auto frame = wire::open(datagram.payload, keys);
         std::string node;
-        if (frame) {
+        // A rank in another list of nodes does not tell the sender's name.
+        if (frame && frame->header.cluster == wire::cluster_digest(loaded_.settings.nodes)) {
             const std::size_t r = rank(frame->header.sender);
             if (r >= loaded_.settings.nodes.size() || frame->header.sender == loaded_.self) return;
             node = loaded_.settings.nodes[r];
@@ -206,8 +208,9 @@ class NetLook {
         }
         SenderFacts* sender = sender_of(datagram.from.to_string(), node, m);
         if (sender == nullptr) return;
-        if (!frame) {
-            sender->refused[wire::to_string(frame.error())]++;
+        if (node.empty()) {
+            sender->refused[frame ? "the sender has other 'node' lines in ha.cf"
+                                  : wire::to_string(frame.error())]++;
             return;
         }
         sender->node = node;

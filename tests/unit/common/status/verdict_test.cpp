@@ -41,6 +41,15 @@ TEST(Verdict, SaysThatAllIsWell) {
     EXPECT_EQ(headline(status, judge(status)), "All well: 2 nodes, 2 groups.");
 }
 
+TEST(Verdict, APeerThatHasNotSwitchedYetIsNotCalledDead) {
+    ClusterStatus status = healthy();
+    status.nodes[1].status = NodeStatus::kInit;
+    status.nodes[1].links[0].refused = "another list of nodes";
+    EXPECT_THAT(ids(status), testing::Contains("node-dead"));
+    status.nodes[0].record.change_phase = ChangePhase::kSwitched;
+    EXPECT_THAT(ids(status), testing::Not(testing::Contains("node-dead")));
+}
+
 // As hb-membership composes it, so long after the start.
 class VerdictOverTime : public testing::Test {
   protected:

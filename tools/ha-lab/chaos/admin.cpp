@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <sstream>
 
 #include "daemons/control/exit_code.hpp"
@@ -177,6 +178,16 @@ void Admin::decide_on_data(const Scene& scene) {
     }
 }
 
+// The only record of an apply that reached no peer is in the state directory of its node.
+void Admin::renew_forgotten_applies(const Scene& scene) {
+    if (!data_step_ || (data_step_->kind->restores & kState) == 0) return;
+    for (const Command& command : commands_ | std::views::drop(first_of_round_))
+        if (command.step.kind->must_be_finished && command.step.kind->has(kChangesFiles) &&
+            !command.is_tidying && command.node == data_step_->node &&
+            is_advised(scene, command.words, command.node))
+            debts_.try_emplace(command.words, Debt{command.step, clock_.now()});
+}
+
 void Admin::tidy_up(const Scene& scene) {
     free_guest(scene);
     // The nodes have to find each other by themselves.
@@ -207,6 +218,7 @@ void Admin::tidy_up(const Scene& scene) {
         give(*stop_, scene.looks.front().node, stop_->fill(stop_->kind->undo), true);
     }
     decide_on_data(scene);
+    renew_forgotten_applies(scene);
     if (!debts_.empty()) {
         // One at a time and in turn, because one of them may be refused until another is through.
         const auto turn = static_cast<std::ptrdiff_t>(repetitions_++ % debts_.size());

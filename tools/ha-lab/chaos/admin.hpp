@@ -20,7 +20,10 @@ class Admin {
     Admin(Stage& stage, Observer& observer, const Clock& clock)
         : stage_(stage), observer_(observer), clock_(clock) {}
 
-    void begin_round() { data_step_.reset(); }
+    void begin_round() {
+        data_step_.reset();
+        first_of_round_ = commands_.size();
+    }
     void begin(const Step& step);
     void end(const Step& step);
     // To be called often, so that the end of a command is seen soon.
@@ -38,6 +41,7 @@ class Admin {
     void interrupt(const Step& step);
     void free_guest(const Scene& scene);
     void decide_on_data(const Scene& scene);
+    void renew_forgotten_applies(const Scene& scene);
     // Returns false if no status advises that.
     bool force_fullest_copy(const Scene& scene);
 
@@ -61,6 +65,7 @@ class Admin {
     bool has_stopped_guest_ = false;
     Time next_tidying_{};
     std::size_t repetitions_ = 0;
+    std::size_t first_of_round_ = 0;  // a place in commands_
 };
 
 }  // namespace hb::chaos

@@ -150,13 +150,27 @@ class Player {
         }
     }
 
+    // N4: the others have rolled back, and this node has lost the record with its old files.
+    static bool has_missed_rollback(const Circumstances& so_far, const Step& step,
+                                    const Scene& scene) {
+        const auto is_through = [](const Look& look) {
+            return look.answered && !look.problems.contains("change-open");
+        };
+        if (step.kind->restores != kState || !so_far.has(kChangesNodes)) return false;
+        const Look& restored = scene.looks.at(step.node - 1);
+        const Look& intact = scene.looks.at(step.other - 1);
+        return is_through(restored) && is_through(intact) &&
+               restored.configured != intact.configured;
+    }
+
     // The suite takes restored files for an edit, and overwrites no edit.
-    void take_back_files() {
+    void take_back_files(const Scene& scene) {
         const Circumstances so_far(record_, clock_.now());
         for (const Act* act : so_far.acts()) {
             Step step = act->step;
-            if (!step.kind->has(kRevertsFiles) || observer_.files_agree(step.node, step.other))
+            if (!step.kind->has(kRevertsFiles) && !has_missed_rollback(so_far, step, scene))
                 continue;
+            if (observer_.files_agree(step.node, step.other)) continue;
             step.kind = find_kind(step.kind->taken_back_by);
             return begin(step);
         }
@@ -245,7 +259,7 @@ class Player {
             if (waited > kWaitForCopies) take_back_copy(scene);
             if (waited < files_due) continue;
             files_due = waited + 3 * kWaitForCopies;
-            take_back_files();
+            take_back_files(scene);
         }
     }
 

@@ -50,6 +50,7 @@ class LimitWatch final : public Limits {
         const std::optional<View>& view = host.resource()->seen().view;
         if (view && 2 * view->members.size() <= config_.nodes && !host.has_vote())
             started_without_arbiter_.insert(started_);
+        if (has_second_vote(host)) started_by_second_vote_.insert(started_);
         const bool has_witness = config_.witness && host.timings().witness_line;
         if (!config_.has_mirrors || has_witness || config_.fencing) return;
         const auto& options = config_.groups[started_].data;
@@ -111,6 +112,12 @@ class LimitWatch final : public Limits {
                restored_.size() == config_.nodes;
     }
 
+    // promises.md, "With a witness": a restored one may "vote for the other node too".
+    [[nodiscard]] bool vote_forgotten(const Violation& violation) const {
+        return config_.has_mirrors && is_parted_data(violation) &&
+               concerns(violation, started_by_second_vote_);
+    }
+
     // resources.md, "Copies on other nodes": it may have come with the start of another group.
     [[nodiscard]] bool copy_may_be_needed(const Violation& violation) const {
         return std::ranges::any_of(started_beside_copy_, [&](const auto& copy) {
@@ -153,6 +160,13 @@ class LimitWatch final : public Limits {
     }
 
   private:
+    [[nodiscard]] bool has_second_vote(const Node& host) const {
+        if (cluster_.witness() == nullptr || !host.has_vote()) return false;
+        const witness::Ballot& first = cluster_.witness()->forgotten();
+        return first.vote && first.vote != host.id() &&
+               first.round.round() == host.witness_word().round();
+    }
+
     void note_lies(NodeId starter) {
         for (std::size_t r = 0; r < cluster_.size(); r++) {
             if (!cluster_.fence().has_deceived(starter, node_id(r))) continue;
@@ -182,6 +196,7 @@ class LimitWatch final : public Limits {
     std::size_t started_ = 0;                   // the group of the newest start
     std::set<std::size_t> started_while_lost_;  // groups
     std::set<std::size_t> started_after_lie_;
+    std::set<std::size_t> started_by_second_vote_;
     std::set<std::size_t> forced_;
     std::set<std::size_t> risked_;
     std::set<std::size_t> started_without_arbiter_;
@@ -207,6 +222,7 @@ constexpr std::array kLimits{
     Limit{"forced-copy-prevails", &LimitWatch::forced_copy_prevails},
     Limit{"force-forgotten", &LimitWatch::force_forgotten},
     Limit{"record-forgotten", &LimitWatch::record_forgotten},
+    Limit{"vote-forgotten", &LimitWatch::vote_forgotten},
     Limit{"copy-may-be-needed", &LimitWatch::copy_may_be_needed},
     Limit{"copy-never-stopped", &LimitWatch::copy_never_stopped},
     Limit{"risky-failover", &LimitWatch::risky_failover},

@@ -117,6 +117,10 @@ void starts_as_the_nodes_part(Cluster& cluster, Faults&) {
 
 void group_is_back_before_the_word(Cluster& cluster, Faults&) {
     take_over_by_vote(cluster);
+    if (cluster.world().prng().chance(500)) {  // then only B's word tells of the vote
+        cluster.witness()->power_off();
+        cluster.witness()->boot(/*lose_disk=*/true);
+    }
     cluster.node(kOwner).set_disk(cluster.config().deadtime * 8);
     cut_nodes(cluster, false);
     cluster.witness()->cut(kOwner, true, true);

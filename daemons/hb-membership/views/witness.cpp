@@ -295,8 +295,7 @@ ipc::WitnessStanding Witness::standing() const {
     const bool is_outvoted = word_.step() == Step::kWith && is_ahead_by_vote(theirs, word_);
     // The line may have been removed before this node had a word.
     return {.word = matters() ? trusted_word() : std::max(word_, kFirstWitnessWord),
-            .supports_other = (given && seen_->frame.vote != settings_.self) ||
-                              (settings_.watchdog_evidence && is_outvoted),
+            .supports_other = (given && seen_->frame.vote != settings_.self) || is_outvoted,
             .voted = voted_,
             .is_returning =
                 is_ahead_by_vote(word_, theirs) || is_ahead_by_vote(theirs, word_) || is_next_round,

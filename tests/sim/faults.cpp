@@ -508,6 +508,16 @@ void Faults::end_maintenance() {
     }
 }
 
+// With many groups, systemd may clean up for minutes, and no suite hears the admin until then.
+void Faults::outwait_clean_up() {
+    for (std::size_t r = 0; r < cluster_.size(); r++)
+        if (cluster_.node(r).all_work()) return;
+    cluster_.world().after(cluster_.config().deadtime, [this] {
+        end_maintenance();
+        outwait_clean_up();
+    });
+}
+
 // ---- the end
 
 namespace {
@@ -565,6 +575,7 @@ void Faults::end(bool keep_start_failures) {
     end_maintenance();
     for (const Duration later : {cluster_.config().deadtime * 3, cluster_.config().deadtime * 12})
         cluster_.world().after(later, [this] { end_maintenance(); });
+    cluster_.world().after(cluster_.config().deadtime * 12, [this] { outwait_clean_up(); });
     if (keep_start_failures) return;
     // Twice: what an agent is doing now may still fail.
     const auto clean_up = [this] {

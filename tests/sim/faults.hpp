@@ -84,6 +84,7 @@ class Faults {
     void reload_groups();
     void kill_in_a_change(Node& n, WorldTime until);
     void end_maintenance();
+    void outwait_clean_up();
     void order(FaultKind kind);
     void settle_change();
 

@@ -145,6 +145,7 @@ void ResourceProcess::note(const ipc::MembershipToResource& message) {
             for (const GroupSpec& g : node().cluster().config().groups)
                 node().cluster().tell([&](Checker& c) { c.forgiven(node().id(), g.name); });
         if (q->kind == ipc::RequestKind::kTakeover) seen_.takeover_asked = now;
+        if (q->kind == ipc::RequestKind::kActive) seen_.active_asked = now;
         if (q->kind == ipc::RequestKind::kStandby) seen_.standby_asked = now;
         if (q->kind == ipc::RequestKind::kMove || q->kind == ipc::RequestKind::kMoveBack)
             seen_.move_asked = now;

@@ -28,6 +28,7 @@ struct Seen {
     std::map<IpAddress, Probe> probes;
     std::optional<WorldTime> asked_at;  // here, any request, the newest
     std::optional<WorldTime> takeover_asked;
+    std::optional<WorldTime> active_asked;
     std::optional<WorldTime> standby_asked;
     std::optional<WorldTime> move_asked;
     bool membership_there = false;  // MembershipReady came: what is published leaves at once

@@ -172,8 +172,11 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
         any([&](NodeId, const Word& w) { return w.group->move_to == row.owner; }) ||
         std::ranges::any_of(prior_, [&](const auto& p) { return moves_there(p.second.groups); }) ||
         author.seen().move_asked == cluster_.world().now();
+    // D29: the end of a standby takes back a move whose stop has not begun.
+    const bool is_taken_back = row.owner == self && owner.group->state == GroupState::kRunning &&
+                               author.seen().active_asked == cluster_.world().now();
     const bool asked =
-        owner.group->wanted || had_asked || move_asked ||
+        owner.group->wanted || had_asked || move_asked || is_taken_back ||
         (row.owner == self && author.seen().takeover_asked == cluster_.world().now());
     // Where an admin sent it, it stays until its preferred node has a new life: another view.
     const bool is_pinned = before != nullptr && (before->pinned || was_asked_for(*before));
@@ -189,8 +192,10 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
     if (before == nullptr) {
         if (any([](NodeId, const Word& w) { return w.group->state == GroupState::kUnknown; }))
             return "somebody's state is unknown";
-        const bool eligible_holder =
-            any([&](NodeId, const Word& w) { return w.eligible && runs(w); });
+        // D30: a crashed primary may give way in the first row of a view, as in any later one.
+        const bool eligible_holder = any([&](NodeId, const Word& w) {
+            return w.eligible && runs(w) && !w.group->conditions.has(ConditionKind::kCrashed);
+        });
         if (eligible_holder && !(owner.eligible && runs(owner)))
             return "an eligible member runs it, this one does not";
         return {};

@@ -43,6 +43,22 @@ bool is_server_process(int pid) {
     return name == "postgres\n" || name == "postmaster\n";
 }
 
+// A server that is killed before it has written the lock of a socket leaves an empty file, beside
+// which no server starts. Its postmaster.pid does not name the directory yet.
+void remove_empty_socket_locks(const Settings& settings) {
+    const auto name = fmt::format(".s.PGSQL.{}.lock", value_of(settings, "port", "5432"));
+    const std::string directories(
+        value_of(settings, "unix_socket_directories", "/var/run/postgresql"));
+    for (const auto listed : split(directories, ',')) {
+        const auto from = listed.find('/');
+        if (from == std::string_view::npos) continue;
+        const auto lock =
+            Path(listed.substr(from, listed.find_last_not_of(" \t\"") + 1 - from)) / name;
+        if (is_present(lock) && !is_open_for_writing(lock) && size_of(lock) == 0)
+            ::unlink(lock.c_str());
+    }
+}
+
 }  // namespace
 
 std::string process_identity(int pid) {
@@ -275,6 +291,7 @@ void Server::restart(Purpose purpose, const Part& part) const {
     const auto unit = "/run/systemd/units/invocation:postgresql@" + instance_.cluster + ".service";
     wait_until(10s, [&] { return !is_present(unit); });
 
+    remove_empty_socket_locks(effective_settings(instance_));
     ServerNote started{.commits_wait = true};
     Words words;
     const auto limits = raised_limits();

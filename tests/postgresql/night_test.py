@@ -289,6 +289,18 @@ def housekeeping_does_not_wait_for_a_forgotten_descriptor():
         has(file.read_text(), '# the end')
 
 
+@case
+def an_empty_lock_of_the_socket_is_removed_unless_it_is_being_written():
+    pair()
+    b.do('stop')
+    lock = '/run/postgresql/.s.PGSQL.5432.lock'
+    b.sh(f'touch {lock}', as_postgres=True)
+    with open(f'/proc/{b.holder.pid}/root{lock}', 'r+'):
+        has(b.refuses('follow'), '.s.PGSQL.5432.lock')
+    b.do('follow')
+    b.shows(role='replica')
+
+
 def new_log(host):
     """A file that a server has open takes no lease."""
     log = next(host.home.rglob('postgresql*.log'))

@@ -57,6 +57,7 @@ void DeviceTrust::heard(const ipc::DeviceAnswer& m, MonoTime now) {
     if (m.is_off) {
         if (!known_.s.dropped.g14_lies) said_off_[m.device] = {m.peer, m.generation, now};
     } else if (peer->second.is_heard() && false_.erase(m.device) > 0) {
+        said_off_.erase(m.device);  // or the peer's next frame would undo the repair
         save();
         outbox_.say(Level::kNotice, "device-true-again",
                     fmt::format("fence device {} says \"on\" again, and is believed from now on",

@@ -275,6 +275,51 @@ TEST(OwnershipFencing, TroubleOfDevicesIsPublished) {
     EXPECT_EQ(a.core().report().fence_trouble, "ipmi (for b): no answer");
 }
 
+// G14. b is heard, and what its device says is judged at b's next acknowledgement.
+class WrongFenceDevice : public ::testing::Test {
+  protected:
+    WrongFenceDevice() {
+        a_.tell(FenceHere{});
+        a_.both_up();
+    }
+    void device_says(bool is_off) {
+        const std::uint64_t mark = with_device().config.fencing.mark_of(0, kB, "b");
+        a_.tell(ipc::DeviceAnswer{.device = mark, .peer = kB, .generation = 7, .is_off = is_off});
+    }
+    bool is_false_once_b_has_answered() {
+        a_.run(10ms);
+        a_.acknowledged();
+        a_.run(250ms);
+        return a_.core().report().has_false_device;
+    }
+
+  private:
+    static OwnershipSettings with_device() {
+        OwnershipSettings s = fenced(kA);
+        s.config.fencing.devices = {{.type = "ipmi", .agent = "ipmi", .targets = {{kB, {}}}}};
+        return s;
+    }
+
+    Scene a_{kA, with_device()};
+};
+
+TEST_F(WrongFenceDevice, IsNotBlamedAgainForWhatItSaidBeforeItsRepair) {
+    device_says(/*is_off=*/true);
+    ASSERT_TRUE(is_false_once_b_has_answered());
+    device_says(/*is_off=*/true);
+    device_says(/*is_off=*/false);
+    EXPECT_FALSE(is_false_once_b_has_answered());
+    device_says(/*is_off=*/true);
+    EXPECT_TRUE(is_false_once_b_has_answered());
+}
+
+// A fencing may rest on that "off", and has to be withdrawn.
+TEST_F(WrongFenceDevice, CannotHideItsFirstLieByAQuickOn) {
+    device_says(/*is_off=*/true);
+    device_says(/*is_off=*/false);
+    EXPECT_TRUE(is_false_once_b_has_answered());
+}
+
 TEST(OwnershipConflicts, AreNamedInStatusForAWhileAndLoggedOncePerDeadtime) {
     Scene a(kA);
     a.kernel_says(GroupAnswer::kRunning);

@@ -125,6 +125,7 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
     const std::uint64_t number = call.number;
     if (call.result.outcome != OperationDone::Outcome::kOk) {
         bad_call_[group] = world_.now() + end;
+        failed_since_boot_.insert(group);
         if (operation.operation == Operation::kStatus) bad_status_[group] = world_.now() + end;
     }
     calls_.push_back(std::move(call));
@@ -262,6 +263,7 @@ void SimKernel::start_copy(std::size_t group, std::size_t resource) {
 void SimKernel::power_off() {
     copies_.clear();
     hanging_.clear();
+    failed_since_boot_.clear();
     boot_++;
     frozen_ = false;
     when_thawed_.clear();

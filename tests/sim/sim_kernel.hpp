@@ -148,6 +148,9 @@ class SimKernel {
     }
     // When a call of this group last failed or hung; what it was to do may be done much later.
     [[nodiscard]] WorldTime last_bad_call(std::size_t group) const { return bad_call_.at(group); }
+    [[nodiscard]] bool has_failed_since_boot(std::size_t group) const {
+        return failed_since_boot_.contains(group);
+    }
     [[nodiscard]] WorldTime last_bad_status(std::size_t group) const {
         return bad_status_.at(group);
     }
@@ -189,6 +192,7 @@ class SimKernel {
     std::set<std::pair<std::size_t, std::size_t>> copies_;  // group and resource
     std::set<std::pair<std::size_t, std::size_t>> seen_stopped_;
     std::set<std::size_t> hanging_;                         // groups
+    std::set<std::size_t> failed_since_boot_;               // groups
     std::map<std::size_t, std::uint32_t> metrics_;
     std::list<Call> calls_;
     std::uint64_t next_call_ = 1;

@@ -150,7 +150,8 @@ void VerdictTrial::forget_hidden_faults(WorldTime since) {
     for (std::size_t r = 0; r < cluster_.size(); r++) {
         SimKernel& kernel = cluster_.node(r).kernel();
         for (std::size_t g = 0; g < cluster_.config().groups.size(); g++)
-            if (kernel.last_bad_call(g) < since) kernel.faults(g) = {};
+            if (kernel.last_bad_call(g) < since || !kernel.has_failed_since_boot(g))
+                kernel.faults(g) = {};
     }
 }
 

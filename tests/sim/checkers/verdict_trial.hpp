@@ -4,8 +4,8 @@
 // Unlike a Checker it acts on the cluster, so it comes last in a run. It gives the cluster faults
 // that stay, waits, asks every node, and then deals the blow.
 //
-// NOT promised: faults that no node can know of, such as a script that has never been tried on the
-// standby, or a service cable that has a carrier and carries nothing.
+// NOT promised: faults that no node can know of, such as a script that has not been tried on the
+// standby since its boot, or a service cable that has a carrier and carries nothing.
 #pragma once
 
 #include <optional>

@@ -20,9 +20,10 @@ class Snapshot {
           data_(cluster.data().front().copy(node)) {}
 
     void restore_data() const { cluster_.data().front().restore(node_.id(), data_); }
+    void restore_state_directory() const { restore_state(node_, state_); }
     void restore_node() const {
         restore_data();
-        restore_state(node_, state_);
+        restore_state_directory();
     }
 
   private:
@@ -72,6 +73,13 @@ void wait_for_two_copies(Cluster& cluster) {
     if (!wait_until(cluster, [&] { return !data_not_at_rest(cluster, cluster.data().front()); }))
         cluster.violated("rest", "the data never comes in sync");
     pass(cluster, 4);
+}
+
+std::optional<CopyState> reported_state(Cluster& cluster, NodeId node) {
+    const ResourceProcess* const process = cluster.node(node).resource();
+    if (process == nullptr || !process->published() || process->published()->data.empty())
+        return std::nullopt;
+    return process->published()->data.front().state;
 }
 
 // The node that the group prefers is the replica from now on.
@@ -279,10 +287,9 @@ Profile data_fork_meets_a_renewal() {
         const WorldTime until = cluster.world().now() + cluster.config().deadtime * 15;
         bool knew_of_fork = false;
         wait_until(cluster, [&] {
-            const ResourceProcess* const process = cluster.node(kPrimaryNode).resource();
-            if (process == nullptr || !process->published() || process->published()->data.empty())
-                return false;
-            const bool knows = process->published()->data.front().state == CopyState::kSplit;
+            const std::optional<CopyState> state = reported_state(cluster, kPrimaryNode);
+            if (!state) return false;
+            const bool knows = state == CopyState::kSplit;
             if (std::exchange(knew_of_fork, knows) && !knows)
                 cluster.violated("D23 a fork lasts", "a has lost sight of it");
             return cluster.world().now() >= until;
@@ -290,6 +297,35 @@ Profile data_fork_meets_a_renewal() {
         if (!knew_of_fork) cluster.violated("D23 a fork lasts", "a has not found it");
         for (const NodeId node : {kPrimaryNode, kReplicaNode})
             cluster.node(node).set_disk({});
+    });
+}
+
+// Each node has served alone. After the restores, only the positions in the data still show that.
+Profile data_fork_is_forgotten() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        const Snapshot first(cluster, kPrimaryNode);
+        const Snapshot second(cluster, kReplicaNode);
+        const witness::Ballot ballot = cluster.witness()->ballot();
+        for (const NodeId node : {kPrimaryNode, kReplicaNode}) {
+            power_both_off(cluster);
+            restore_witness(cluster, ballot);
+            cluster.witness()->boot();
+            cluster.node(node).boot();
+            make_old_write(cluster, node);
+        }
+        power_both_off(cluster);
+        first.restore_state_directory();
+        second.restore_state_directory();
+        boot_both(cluster);
+        const WorldTime booted = cluster.world().now();
+        const auto both_ask_for_a_choice = [&] {
+            return reported_state(cluster, kPrimaryNode) == CopyState::kSplit &&
+                   reported_state(cluster, kReplicaNode) == CopyState::kSplit;
+        };
+        wait_until(cluster, both_ask_for_a_choice);
+        pass(cluster, 10);
+        if (!both_ask_for_a_choice() || cluster.data().front().acknowledged_at() > booted)
+            cluster.violated("D23 a fork lasts", "the nodes do not wait for an admin's choice");
     });
 }
 

@@ -20,6 +20,7 @@ namespace hb::sim::profiles {
 // Histories that once went wrong (regressions.hpp).
 [[nodiscard]] Profile data_branches_end_at_one_position();
 [[nodiscard]] Profile data_fork_meets_a_renewal();
+[[nodiscard]] Profile data_fork_is_forgotten();
 [[nodiscard]] Profile data_both_are_promoted_by_hand();
 [[nodiscard]] Profile data_volume_outlives_its_replacement();
 

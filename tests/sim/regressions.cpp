@@ -158,6 +158,7 @@ Profile dead_member_looks_better() {
 constexpr NamedProfile kRegressions[] = {
     {"equal-branches", data_branches_end_at_one_position},
     {"fork-and-renewal", data_fork_meets_a_renewal},
+    {"forgotten-fork", data_fork_is_forgotten},
     {"both-promoted-by-hand", data_both_are_promoted_by_hand},
     {"volume-outlives-replacement", data_volume_outlives_its_replacement},
     {"move-while-apart", moves_while_apart},

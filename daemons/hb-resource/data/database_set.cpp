@@ -489,11 +489,13 @@ void DatabaseSet::answer_start(const DataFacts& facts, DataOutput& out) {
     if (!serves() || facts.choice != Choice::kNone) return;
     const DataPeer* const other = facts.partner();
     if (other != nullptr && other->report != nullptr && other->report->state == CopyState::kAhead &&
-        other->report->token == primary_->token())
+        other->report->token == primary_->token()) {
+        replica_.partner_was_ahead();
         return operations_.answer(
             Operation::kStart, kFailed,
             fmt::format("the local database has lost data that still exists on {}", other->name),
             out);
+    }
     // No probe can pass, and a replica can be rebuilt only from a primary that stays.
     if (facts.spec.needs_two && primary_->is_blocked(facts))
         operations_.answer(Operation::kStart, kOk, "", out);

@@ -49,6 +49,7 @@ void ReplicaSide::ended(const LocalCopy::Ended& ended, MonoTime now) {
     // The admin has agreed to one try, and not to a deletion at some later time.
     if (action.deletes_first) deletes_first_ = false;
     note_link(ended);
+    if (ended.ok() && (action.verb == Verb::kProbe || !action.host.empty())) fork_ = {fork_.era};
     const bool is_outdated = std::exchange(is_call_outdated_, false);
     followed_.reset();
     if (ended.ok() && action.verb != Verb::kFollow) {
@@ -75,6 +76,8 @@ void ReplicaSide::judge(const DataFacts& facts, const LocalCopy& copy) {
     const bool is_used =
         copy.runs(Verb::kFollow) || facts.is_member() || copy.status().stamp == facts.entry.copy;
     if (facts.record().exists() && (!used_copy_ || is_used)) used_copy_ = facts.entry.copy;
+    if (fork_.era != facts.record().id.era) fork_ = {facts.record().id.era};
+    if (refusal(facts) == DriverDone::End::kAhead) fork_.is_own_ahead = true;
 }
 
 bool ReplicaSide::has_fresh_number(const DataFacts& facts) const {
@@ -83,8 +86,13 @@ bool ReplicaSide::has_fresh_number(const DataFacts& facts) const {
 
 bool ReplicaSide::is_split(const DataFacts& facts, const LocalCopy& copy) const {
     if (!copy.status().token.empty()) return false;
-    return facts.entry.is_split || facts.is_contested() ||
-           (check_.beside_partner(facts) == Kinship::kForeignFork && !facts.dropped.d23_fork);
+    if (facts.entry.is_split || facts.is_contested()) return true;
+    // While the other copy is promoted, this one has to report its refusal, which ends that start.
+    const bool refuse_each_other = fork_.is_own_ahead && fork_.is_partner_ahead &&
+                                   fork_.era == facts.record().id.era && facts.is_member() &&
+                                   facts.primary() == nullptr;
+    return (refuse_each_other || check_.beside_partner(facts) == Kinship::kForeignFork) &&
+           !facts.dropped.d23_fork;
 }
 
 // A refusal ends with the promotion that it was about: the copy may be the only one left then.

@@ -19,8 +19,10 @@ class ReplicaSide {
 
     void see(const DriverStatus& status, Duration patience, MonoTime now);
     void ended(const LocalCopy::Ended& ended, MonoTime now);
-    // Notes the copy number under which a replica may have confirmed.
+    // Notes the copy number under which a replica may have confirmed, and what a refusal has shown.
     void judge(const DataFacts& facts, const LocalCopy& copy);
+    // A start has failed here, because the other member has acknowledged writes of its own.
+    void partner_was_ahead() { fork_.is_partner_ahead = true; }
     // The driver is told once more whom to follow, with the present password.
     void repeat_follow(bool is_following) {
         followed_.reset();
@@ -55,6 +57,12 @@ class ReplicaSide {
         std::string token;  // of the primary; empty: the copy does not even start
         DriverDone::End end{};
     };
+    // D23: which copies were found to have acknowledged writes that the other one lacks.
+    struct Fork {
+        std::uint64_t era = 0;
+        bool is_own_ahead = false;
+        bool is_partner_ahead = false;
+    };
 
     [[nodiscard]] std::string host_of(const DataReport& primary) const;
     void note_link(const LocalCopy::Ended& ended);
@@ -66,6 +74,7 @@ class ReplicaSide {
     std::string last_token_;
     std::optional<DriverAction> followed_;
     std::optional<Refusal> refusal_;
+    Fork fork_;
     MonoTime received_at_{};
     std::optional<std::uint64_t> used_copy_;
     std::vector<std::string> failed_hosts_;  // the one that has failed last is at the end

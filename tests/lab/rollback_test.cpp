@@ -41,9 +41,10 @@ class Rollback : public ::testing::Test {
         for (const unsigned n : {1U, 2U})
             db().power_on(n);
     }
-    void back_up(unsigned n) {
+    void back_up() {
         reboot_both();
-        db().shell(n, fmt::format("tar cf /var/backup.tar {} {}", kDisk, kState));
+        for (const unsigned n : {1U, 2U})
+            db().shell(n, fmt::format("tar cf /var/backup.tar {} {}", kDisk, kState));
         cluster().start_all();
         db().wait_whole();
     }
@@ -51,8 +52,8 @@ class Rollback : public ::testing::Test {
         db().shell(
             n, fmt::format("rm -r {}; tar xf /var/backup.tar {}", directory, directory.substr(1)));
     }
-    // Commits a row, and waits until both nodes have saved a position after it.
-    void commit_and_save() {
+    // Commits a row, and waits until these nodes have saved a position after it.
+    void commit_and_save(std::initializer_list<unsigned> nodes = {1, 2}) {
         const unsigned primary = db().wait_writes();
         db().sql(primary, "INSERT INTO commits VALUES (-1)");
         const std::string end = db().sql(primary, "SELECT pg_current_wal_lsn() - '0/0'").at(0);
@@ -60,7 +61,7 @@ class Rollback : public ::testing::Test {
             "cat {}/ha-suite.stamp {}/data-marks | sed -n 's,.*x[0-9a-f]*/\\([0-9]*\\).*,\\1,p' | "
             "awk '$1 >= {}' | wc -l",
             kData, kState, end);
-        for (const unsigned n : {1U, 2U})
+        for (const unsigned n : nodes)
             db().wait("the position is saved", [&] { return db().shell(n, count_later) == "2\n"; });
     }
     bool has_row(unsigned n) { return !db().sql(n, "SELECT 1 FROM commits WHERE n = -1").empty(); }
@@ -70,6 +71,15 @@ class Rollback : public ::testing::Test {
     }
     void decide(unsigned n, const std::string& what) {
         db().shell(n, fmt::format("/media/bin/hactl data {} db --yes", what));
+    }
+    void force_alone(unsigned n) {
+        db().wait("the node has a view", [&] {
+            return cluster()
+                       .node(n)
+                       .run({"/media/bin/hactl", "data", "force", "db", "--dry-run"})
+                       .exit_code == 0;
+        });
+        decide(n, "force");
     }
 
     Cluster& cluster() { return *cluster_; }
@@ -83,7 +93,7 @@ class Rollback : public ::testing::Test {
 
 TEST_F(Rollback, restored_data_waits_for_the_intact_node) {
     run(Arbiter::kWitness);
-    back_up(1);
+    back_up();
     commit_and_save();
     reboot_both();
     restore(1, kDisk);
@@ -97,19 +107,13 @@ TEST_F(Rollback, restored_data_waits_for_the_intact_node) {
 
 TEST_F(Rollback, a_restored_node_that_was_forced_does_not_erase_the_intact_one) {
     run(Arbiter::kNone);
-    back_up(1);
+    back_up();
     commit_and_save();
     reboot_both();
     restore(1, kDisk);
     cluster().start(1);
     wait_problem(1, "data-outdated");
-    db().wait("node1 has a view", [&] {
-        return cluster()
-                   .node(1)
-                   .run({"/media/bin/hactl", "data", "force", "db", "--dry-run"})
-                   .exit_code == 0;
-    });
-    decide(1, "force");
+    force_alone(1);
     EXPECT_EQ(db().wait_writes(), 1U);
     EXPECT_FALSE(has_row(1));
     cluster().start(2);
@@ -124,6 +128,37 @@ TEST_F(Rollback, a_restored_node_that_was_forced_does_not_erase_the_intact_one) 
     decide(1, "rebuild");
     EXPECT_EQ(db().wait_whole().primary, 2U);
     EXPECT_TRUE(has_row(1));
+}
+
+TEST_F(Rollback, a_fork_that_both_nodes_have_forgotten_waits_for_a_choice) {
+    run(Arbiter::kNone);
+    back_up();
+    reboot_both();
+    cluster().start(1);
+    commit_and_save({1});
+    reboot_both();
+    cluster().start(2);
+    force_alone(2);
+    db().sql(db().wait_writes(), "CREATE TABLE only_on_node2 AS SELECT 1");
+    commit_and_save({2});
+    reboot_both();
+    for (const unsigned n : {1U, 2U})
+        restore(n, kState);
+    cluster().start_all();
+    for (const unsigned n : {1U, 2U})
+        db().wait("the copy waits for an admin", [&] {
+            const nlohmann::json copy = db().copy(n, n);
+            return copy.is_object() && copy.at("state") == "split-brain";
+        });
+    wait_problem(1, "data-split-brain");
+
+    decide(2, "force");
+    EXPECT_EQ(db().wait_writes(), 2U);
+    wait_problem(1, "data-needs-admin");
+    EXPECT_TRUE(has_row(1));
+    decide(1, "rebuild");
+    EXPECT_EQ(db().wait_whole().primary, 2U);
+    EXPECT_EQ(db().sql(1, "SELECT * FROM only_on_node2").size(), 1U);
 }
 
 // PostgreSQL would overwrite its WAL with that of a backup which is started in the primary's place.

@@ -48,7 +48,10 @@ class LimitWatch final : public Limits {
         for (std::size_t g = 0; g < config_.groups.size(); g++)
             if (g != started_ && host.kernel().has_copy(g)) started_beside_copy_.emplace(node, g);
         const std::optional<View>& view = host.resource()->seen().view;
-        if (view && 2 * view->members.size() <= config_.nodes && !host.has_vote())
+        // A vote is spent once the node has entered the next round.
+        const bool relies_on_vote =
+            host.has_vote() && host.witness_word().step() == WitnessWord::Step::kWithout;
+        if (view && 2 * view->members.size() <= config_.nodes && !relies_on_vote)
             started_without_arbiter_.insert(started_);
         if (has_second_vote(host)) started_by_second_vote_.insert(started_);
         const bool has_witness = config_.witness && host.timings().witness_line;

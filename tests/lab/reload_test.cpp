@@ -256,6 +256,7 @@ TEST_F(Reload, starts_and_ends_programs_of_changed_lines_only) {
             if (p.name != "sleep" || p.state == 'Z') continue;
             const std::string line =
                 node(1).run({"cat", "/proc/" + std::to_string(p.pid) + "/cmdline"}).out;
+            if (line.empty()) continue;  // it has ended since it was listed
             found[line.substr(line.size() - 5, 4)] = p.pid;
         }
         return found;

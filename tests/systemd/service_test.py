@@ -461,10 +461,11 @@ def a_missing_watchdog_device_has_softdog_loaded(cluster):
     owner = cluster.settle()
     name = cluster.other(owner)
     node = cluster.nodes[name]
-    node.run('systemctl', 'stop', c.UNIT)
     # A kernel that has the module, as far as the unit can see.
     node.write('/usr/sbin/modprobe', '#!/bin/sh\necho "$(uname -n) modprobe $*" >/srv/test/events\n', 0o755)
     for line, loads in (('watchdog /dev/none', True), ('watchdog /dev/null', False), ('', False)):
+        # A start would otherwise join systemd's own next attempt, which may have read the file before this one.
+        node.run('systemctl', 'stop', c.UNIT)
         node.write('/etc/ha.d/ha.cf', f'{c.HA_CF}{line}\n')
         began = time.monotonic()
         code, _ = node.call('systemctl', 'start', c.UNIT)

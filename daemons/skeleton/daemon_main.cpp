@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <cstdlib>
 #include <exception>
 #include <map>
 #include <optional>
@@ -138,6 +139,9 @@ int Skeleton::run() {
     open_master();
     loop_.run();
     last_words();
+    // hb-master kills a daemon that is slow to tidy up. It would then miss this code, and start a
+    // successor that does not come to the same conclusion.
+    if (exit_code_ == ipc::kNeverAgain) std::_Exit(exit_code_);
     return exit_code_;
 }
 

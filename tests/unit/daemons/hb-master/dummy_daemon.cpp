@@ -1,9 +1,11 @@
 // A daemon that does nothing but say what happens to it: hb-master is tested with four of these,
 // named by the links through which they are started.
 #include <fmt/format.h>
+#include <poll.h>
 #include <signal.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <memory>
 #include <string>
 
@@ -36,7 +38,8 @@ class Dummy final : public skeleton::Daemon {
         : host_(host),
           setup_(setup),
           program_(program),
-          misbehave_(host.loop(), SIGUSR1, [this]() noexcept { misbehave(); }) {
+          misbehave_(host.loop(), SIGUSR1, [this]() noexcept { misbehave(); }),
+          give_up_(host.loop(), SIGUSR2, [this]() noexcept { give_up_slowly(); }) {
         say(fmt::format("setup node {} incarnation {}.{} keys {} uid {}",
                         setup.settings.node_name(setup.self), setup.incarnation.generation,
                         setup.incarnation.respawn, setup.keys ? setup.keys->keys.size() : 0,
@@ -100,6 +103,11 @@ class Dummy final : public skeleton::Daemon {
                        ipc::IpfailToMembership(ipc::IpfailPublish{{{"router", "router"}, {}}}));
     }
 
+    // As hb-comm does on a clone. The handler stands for a host on which tidying up takes long.
+    void give_up_slowly() {
+        if (std::atexit([] { ::poll(nullptr, 0, -1); }) == 0) host_.exit(ipc::kNeverAgain);
+    }
+
     // An agent call that never ends, with a child, as scripts have.
     void start_call() {
         auto call = runtime::ChildProcess::start(
@@ -123,6 +131,7 @@ class Dummy final : public skeleton::Daemon {
     runtime::UniqueFd control_;
     std::unique_ptr<runtime::ChildProcess> call_;
     runtime::SignalEvent misbehave_;
+    runtime::SignalEvent give_up_;
 };
 
 }  // namespace

@@ -253,6 +253,15 @@ TEST_F(MasterRun, WhoBreaksTheRulesIsRespawnedNotWhoFoundIt) {
     EXPECT_EQ(pid_of("hb-membership"), membership);
 }
 
+TEST_F(MasterRun, ADaemonThatGivesUpForGoodEndsTheSuiteOnASlowHostToo) {
+    start_ready();
+    const pid_t comm = pid_of("hb-comm");
+    ::kill(comm, SIGUSR2);
+    ASSERT_TRUE(pump([&] { return exit_ || pid_of("hb-comm") != comm; })) << said();
+    ASSERT_TRUE(exit_) << said();
+    EXPECT_EQ(exit_->code, 6) << exit_->to_string();
+}
+
 TEST_F(MasterRun, KeysAreRereadAndRefusedWhenWrong) {
     start_ready();
     write("authkeys", "auth 2\n1 sha1 secret\n2 sha1 other\n");

@@ -145,12 +145,20 @@ TEST_F(Rollback, a_fork_that_both_nodes_have_forgotten_waits_for_a_choice) {
     for (const unsigned n : {1U, 2U})
         restore(n, kState);
     cluster().start_all();
-    for (const unsigned n : {1U, 2U})
-        db().wait("the copy waits for an admin", [&] {
-            const nlohmann::json copy = db().copy(n, n);
-            return copy.is_object() && copy.at("state") == "split-brain";
-        });
-    wait_problem(1, "data-split-brain");
+    const auto wait_for_split_brain = [&] {
+        for (const unsigned n : {1U, 2U})
+            db().wait("the copy waits for an admin", [&] {
+                const nlohmann::json copy = db().copy(n, n);
+                return copy.is_object() && copy.at("state") == "split-brain";
+            });
+        wait_problem(1, "data-split-brain");
+    };
+    wait_for_split_brain();
+    cluster().node(2).freeze();
+    cluster().node(2).power_off();
+    db().power_on(2);
+    cluster().start(2);
+    wait_for_split_brain();
 
     decide(2, "force");
     EXPECT_EQ(db().wait_writes(), 2U);

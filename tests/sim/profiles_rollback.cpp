@@ -322,10 +322,20 @@ Profile data_fork_is_forgotten() {
             return reported_state(cluster, kPrimaryNode) == CopyState::kSplit &&
                    reported_state(cluster, kReplicaNode) == CopyState::kSplit;
         };
-        wait_until(cluster, both_ask_for_a_choice);
-        pass(cluster, 10);
-        if (!both_ask_for_a_choice() || cluster.data().front().acknowledged_at() > booted)
-            cluster.violated("D23 a fork lasts", "the nodes do not wait for an admin's choice");
+        const auto expect_both_to_wait = [&] {
+            wait_until(cluster, both_ask_for_a_choice);
+            pass(cluster, 10);
+            if (!both_ask_for_a_choice() || cluster.data().front().acknowledged_at() > booted)
+                cluster.violated("D23 a fork lasts", "the nodes do not wait for an admin's choice");
+        };
+        expect_both_to_wait();
+        // What the refusals have shown is on no disk.
+        for (const NodeId node : {kPrimaryNode, kReplicaNode}) {
+            cluster.node(node).power_off();
+            pass(cluster, 4);
+            cluster.node(node).boot();
+            expect_both_to_wait();
+        }
     });
 }
 

@@ -19,6 +19,12 @@ bool needs_new_copy(const DataReport& report, const DataMember& named) {
     return !may_be_good || (report.entry.copy != 0 && report.entry.copy != named.copy);
 }
 
+// D23: a copy that reports a fork is about to see the promotion, and to refuse it.
+bool stays_down(const DataReport* report) {
+    return report != nullptr && report->is_down &&
+           (report->state != CopyState::kSplit || report->entry.is_split);
+}
+
 }  // namespace
 
 // Otherwise each status would make a new report.
@@ -145,8 +151,7 @@ bool PrimarySide::wants_drop(const DataFacts& facts) const {
     if (report != nullptr && report->state == CopyState::kAhead) return false;
     if (facts.now < parts_until_ && !facts.dropped.d27_part) return true;
     if (wished_candidate(facts) != nullptr && facts.now >= pause_.ends()) return true;
-    const bool is_missing = other == nullptr || other->is_absent ||
-                            (report != nullptr && report->is_down) ||
+    const bool is_missing = other == nullptr || other->is_absent || stays_down(report) ||
                             silence() >= facts.spec.patience;
     // With copies=2 nothing is acknowledged without the other member, so it may as well stay one.
     if (!is_missing || !facts.spec.needs_two) return is_missing;
@@ -160,8 +165,7 @@ std::optional<DataMember> PrimarySide::confirmed_candidate() const {
 bool PrimarySide::is_blocked(const DataFacts& facts) const {
     if (facts.record().set.size() == 1) return facts.spec.needs_two;
     const DataPeer* const other = facts.partner();
-    return other == nullptr || other->is_absent ||
-           (other->report != nullptr && other->report->is_down) ||
+    return other == nullptr || other->is_absent || stays_down(other->report) ||
            2 * silence() >= facts.spec.patience;
 }
 

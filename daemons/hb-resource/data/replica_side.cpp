@@ -77,7 +77,11 @@ void ReplicaSide::judge(const DataFacts& facts, const LocalCopy& copy) {
         copy.runs(Verb::kFollow) || facts.is_member() || copy.status().stamp == facts.entry.copy;
     if (facts.record().exists() && (!used_copy_ || is_used)) used_copy_ = facts.entry.copy;
     if (fork_.era != facts.record().id.era) fork_ = {facts.record().id.era};
-    if (refusal(facts) == DriverDone::End::kAhead) fork_.is_own_ahead = true;
+    // A partner that reports the split starts no more, so a rebooted node has to take its word.
+    const DataPeer* const partner = facts.partner();
+    const bool is_told = fork_.is_partner_ahead && partner != nullptr &&
+                         partner->report != nullptr && partner->report->state == CopyState::kSplit;
+    if (is_told || refusal(facts) == DriverDone::End::kAhead) fork_.is_own_ahead = true;
 }
 
 bool ReplicaSide::has_fresh_number(const DataFacts& facts) const {

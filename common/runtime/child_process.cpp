@@ -253,8 +253,10 @@ void ChildProcess::signal_group(int signal) noexcept {
 void ChildProcess::end(Duration grace) noexcept {
     if (pid_ < 0) return;
     terminated_ = true;
+    // A stopped process would not notice SIGTERM. SIGCONT comes first, because it would otherwise
+    // cancel the stop that LeakSanitizer waits for in a process that is exiting.
+    signal_group(SIGCONT);
     signal_group(SIGTERM);
-    signal_group(SIGCONT);  // a stopped one would not notice
     deadline_.arm(now() + grace);
 }
 

@@ -190,13 +190,15 @@ def stale_faults(browser):
 
     warning = 'document.querySelector("[role=alert]").innerText'
     browser.run('document.querySelector("summary").focus()')
+    focused = browser.run('return document.activeElement.parentElement.id')
     browser.tell('Fetch.enable')
     wait_until(f'{warning}.includes("does not answer") && document.title.startsWith("Out of date")')
     yield from browser.run(FAULTS)
     browser.tell('Fetch.disable')
     wait_until(f'!{warning}')
     if not browser.run('return document.activeElement.matches("details[open] > summary")'):
-        yield 'an update closes an incident, or takes the focus away'
+        now = browser.run('return [...document.querySelectorAll("details")].map(e => [e.id, e.open])')
+        yield f'an update closes {focused}, or takes the focus away; the page now has {now}'
     if 'paused' not in browser.run(f'document.querySelector("button").click(); return {warning}'):
         yield 'it does not say that updates are paused'
 

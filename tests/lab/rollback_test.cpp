@@ -159,6 +159,10 @@ TEST_F(Rollback, a_fork_that_both_nodes_have_forgotten_waits_for_a_choice) {
     db().power_on(2);
     cluster().start(2);
     wait_for_split_brain();
+    // A node takes no order while it saves the record.
+    for (const unsigned n : {1U, 2U})
+        db().wait("node1's promise has ended with node2's start",
+                  [&] { return !db().copy(n, 1).value("yielded", true); });
 
     decide(2, "force");
     EXPECT_EQ(db().wait_writes(), 2U);

@@ -24,14 +24,16 @@ class RoutingEntry {
           unlisted_("routing", call) {}
 
     [[nodiscard]] Answer start() const {
-        const auto added = ip(commands_.add);
-        if (!added && !added.error().text.contains("File exists")) {
+        auto added = ip(commands_.add);
+        // Another program may have deleted it already, which is no reason not to watch it.
+        if (exists_after(added) && !is_listed()) added = ip(commands_.add);
+        if (!exists_after(added)) {
             if (!is_optional_) return {Code::kGenericError, added.error().text};
             say("WARNING: an optional route or rule could not be added, so the group runs without "
                 "it: " +
                 added.error().text);
         }
-        return is_listed() ? unlisted_.clear() : unlisted_.set();
+        return added || is_listed() ? unlisted_.clear() : unlisted_.set();
     }
 
     [[nodiscard]] Answer stop() const {
@@ -47,6 +49,10 @@ class RoutingEntry {
     }
 
   private:
+    static bool exists_after(const Result<std::string>& added) {
+        return added || added.error().text.contains("File exists");
+    }
+
     // What it printed.
     static Result<std::string> ip(std::vector<std::string> words) {
         const std::string command = fmt::format("ip {}", fmt::join(words, " "));

@@ -4,8 +4,10 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <tuple>
 
 #include "tests/netns/netns_test.hpp"
+#include "tests/test_directory.hpp"
 #include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::agent {
@@ -57,6 +59,30 @@ TEST_F(Routing, EachKindComesAndGoes) {
         expect(0, "monitor", entry);
         expect(0, "stop", entry);
         EXPECT_EQ(kernel(), before) << entry;
+    }
+}
+
+// This ip(8) deletes what it has just added, the first time.
+TEST_F(Routing, AnEntryThatIsDeletedDuringItsStartIsStillWatched) {
+    const TestDirectory bin;
+    bin.write("ip", R"(#!/bin/sh
+PATH=${PATH#*:}
+ip "$@" || exit
+case $3 in add | prepend) ! rm "$0.armed" 2>/dev/null || ip -4 "$2" flush table 7 ;; esac
+)",
+              0755);
+    for (const auto& [kind, agent, words] :
+         {std::tuple{"route", "VirtualRoute", "default,via,10.0.0.9,table,7"},
+          std::tuple{"rule", "VirtualRule", "from,192.0.2.0/24,table,7,priority,9"}}) {
+        const std::string entry = fmt::format("{}={}", kind, words);
+        bin.write("ip.armed", "");
+        netns::must(fmt::format("PATH={}:$PATH OCF_RESKEY_{} {} {} start", bin.path().string(),
+                                entry, built_agent(), agent));
+        EXPECT_FALSE(std::filesystem::exists(bin.path() / "ip.armed"));
+        EXPECT_THAT(netns::must(fmt::format("ip {} list table 7", kind)),
+                    testing::Not(testing::IsEmpty()));
+        netns::must(fmt::format("ip {} flush table 7", kind));
+        expect(7, "monitor", entry);
     }
 }
 

@@ -2,7 +2,7 @@
 
 Importing this starts the program again in namespaces of its own. Its first argument is the driver.
 """
-import os
+import shutil
 import sys
 import time
 import traceback
@@ -10,7 +10,9 @@ import traceback
 from hosts import Host, enter_namespaces, kill_with_children, until
 
 directory = enter_namespaces()
-a, b = (Host(name, number, directory, os.path.abspath(sys.argv[1])) for number, name in enumerate('ab', 1))
+# The hosts would not see a build below /srv, because each has its own.
+driver = shutil.copy(sys.argv[1], directory)
+a, b = (Host(name, number, directory, driver) for number, name in enumerate('ab', 1))
 a.connect(b)
 TEMPLATE = directory / 'template'
 INITDB = '--no-sync --wal-segsize=1 --locale=C'

@@ -1,9 +1,11 @@
 """What steps and jobs need before they can run. Each function is called at most once in a check."""
+import fcntl
 import os
 import pathlib
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 
 from runs import HOUR, PROCESSORS, Failed, Run, introspect, tests_of
@@ -13,6 +15,24 @@ SANITIZED = 'build-fuzz'
 # All clones on a machine share this directory, and ccache's. Both may be deleted between two checks.
 CACHE = pathlib.Path(os.environ.get('XDG_CACHE_HOME') or pathlib.Path.home() / '.cache') / 'ha-suite'
 HUGE_PAGES = {'GLIBC_TUNABLES': 'glibc.malloc.hugetlb=1'}  # compilers fill gigabytes
+ASSERTIONS = '-D_GLIBCXX_ASSERTIONS'  # an empty optional or a wrong index ends the program
+
+
+def lock(folder: pathlib.Path) -> None:
+    """Until this process ends. Two checks in one folder would spoil each other's builds and results."""
+    folder.mkdir(exist_ok=True)
+    descriptor = os.open(folder, os.O_RDONLY)
+    os.set_inheritable(descriptor, True)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        sys.exit(f'Another tools/check or tools/demo is using {folder}. Wait for it, or use another clone.')
+
+
+def claim() -> None:
+    """Takes the build directory for this process, and lets ccache share its objects with other clones."""
+    lock(pathlib.Path(BUILD))
+    os.environ.update(CCACHE_BASEDIR=os.getcwd(), CCACHE_NOHASHDIR='1', CCACHE_SLOPPINESS='locale')
 
 
 def configure(run: Run, build: str, options: list[str], env: dict[str, str]) -> None:
@@ -46,7 +66,7 @@ def packages(run: Run) -> None:
 
 def configured(run: Run) -> None:
     run.call('tools/install-deps', 'build', 'run', 'demo', 'test-build')
-    options = run.call('tools/fast-options', 'g++').splitlines()
+    options = run.call('tools/fast-options', 'g++', ASSERTIONS).splitlines()
     configure(run, BUILD, [*options, '-Dwerror=true', '-Dportable=true'], {})
 
 
@@ -58,15 +78,15 @@ def programs(run: Run) -> None:
         compile_targets(run, BUILD, ['all', *targets_of(BUILD, 'unit', 'golden', 'fuzz')])
 
 
-def unit_tests(run: Run) -> None:
+def quick_tests(run: Run) -> None:
     configured(run)
-    compile_targets(run, BUILD, ['tests/sim/ha-sim', *targets_of(BUILD, 'unit', 'golden')])
+    compile_targets(run, BUILD, targets_of(BUILD, 'unit', 'golden', 'few-seeds', 'scenarios'))
 
 
 def sanitized(run: Run, *suites: str) -> None:
     """A build by clang with AddressSanitizer and UBSan, as libFuzzer wants it. g++ checks the format strings."""
     packages(run)
-    options = run.call('tools/fast-options', 'clang', '-g1', '-DFMT_CONSTEVAL=').splitlines()
+    options = run.call('tools/fast-options', 'clang', '-g1', ASSERTIONS, '-DFMT_CONSTEVAL=').splitlines()
     configure(run, SANITIZED, [*options, '-Doptimization=1', '-Dfuzz=true'],
               {'CXX': 'ccache clang++-19', 'CXX_LD': 'lld'})
     compile_targets(run, SANITIZED, targets_of(SANITIZED, *suites))
@@ -77,7 +97,7 @@ def sanitized_unit_tests(run: Run) -> None:
 
 
 def sanitized_programs(run: Run) -> None:
-    sanitized(run, 'sim', 'netns', 'lab', 'slow')
+    sanitized(run, 'few-seeds', 'sim', 'scenarios', 'netns', 'lab', 'slow')
 
 
 def fuzzers(run: Run) -> None:

@@ -16,7 +16,7 @@ from runs import introspect
 
 HERE = pathlib.Path(__file__).resolve().parent
 SMALL_TABLE = '''from rows import Program, Row
-STEPS, QUICK = [], Row('quick', 0, '', [], [])
+QUICK, REST = ([Row(name, 0, '', [], [Program(f'sh job {name} 1')])] for name in ('first', 'second'))
 JOBS = [Row(name, minutes, '', [], [Program('true'), Program(f'sh job {name} SEED')])
         for name, minutes in (('a', 0), ('long', 99), ('b', 0), ('c', 0))]
 '''
@@ -28,13 +28,18 @@ JOB = '''echo $1 $2 >>$PLAYED
 
 
 class Table(unittest.TestCase):
-    TESTS = [test for row in table.STEPS + table.JOBS for test in row.tests]
+    TESTS = [test for row in table.QUICK + table.REST + table.JOBS for test in row.tests]
 
     def test_every_suite_is_run(self):
         run = {name for test in self.TESTS if isinstance(test, Suites) and test.build == BUILD
                for name in test.names.split()}
         tests = introspect(os.environ['BUILD'], '--tests')
         self.assertEqual({suite.rpartition(':')[2] for test in tests for suite in test['suite']}, run)
+
+    def test_the_default_check_runs_no_suite_twice(self):
+        run = [name for row in table.QUICK + table.REST for test in row.tests if isinstance(test, Suites)
+               for name in test.names.split()]
+        self.assertCountEqual(run, set(run))
 
     def test_every_program_with_hosts_is_run(self):
         lines = ' '.join(test.line for test in self.TESTS if isinstance(test, Program))
@@ -70,6 +75,11 @@ class Runner(unittest.TestCase):
     def behind(self):
         self.check('--behind', code=1)
         return [line.split()[0] for line in self.said.splitlines()]
+
+    def test_quick_and_the_rest_make_the_default_check(self):
+        self.assertEqual(list(self.check('quick')), ['first'])
+        self.assertEqual(list(self.check('rest')), ['second'])
+        self.assertEqual(list(self.check()), ['first', 'second'])
 
     def test_a_failed_job_comes_first_and_keeps_its_seed(self):
         first = self.check('--for', '50', code=1, FAILS='b')

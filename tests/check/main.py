@@ -1,13 +1,14 @@
 """Installs what is missing, builds with warnings as errors, and runs tests.
 
-Without arguments, the steps of the default check run. All other tests are jobs, and tests/jobs.txt
-records when each of them last passed. A name also stands for all names that continue it with a hyphen.
+Without arguments, the steps of the default check run. The name `quick` stands for the first of them,
+which need no server, browser or linter, and `rest` for the others. All other tests are jobs, and
+tests/jobs.txt records when each of them last passed. A name also stands for all names that continue it
+with a hyphen.
 
 If one step fails, the others still run. The output of each is kept in build-check/check/NAME.log.
 The last line is "N passed, N failed", and the exit code says whether all passed.
 """
 import argparse
-import fcntl
 import os
 import pathlib
 import random
@@ -20,7 +21,7 @@ from collections.abc import Callable
 
 import record
 import table
-from builds import BUILD
+from builds import BUILD, claim, lock
 from results import Results, end_of
 from rows import Row
 from runs import Failed, Run
@@ -134,17 +135,6 @@ class Check:
         return 1 if self.failed else 0
 
 
-def lock(folder: pathlib.Path) -> None:
-    """Until this process ends. Two checks in one folder would spoil each other's builds and results."""
-    folder.mkdir(exist_ok=True)
-    descriptor = os.open(folder, os.O_RDONLY)
-    os.set_inheritable(descriptor, True)
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        sys.exit(f'check: another tools/check is using {folder}. Wait for it, or use another clone.')
-
-
 def go_on_in_clone() -> None:
     """The jobs test the last commit in a clone of their own, so that work can go on here."""
     lock(JOBS_CLONE)
@@ -159,7 +149,7 @@ def go_on_in_clone() -> None:
 
 
 def parse_arguments() -> tuple[argparse.Namespace, list[Row]]:
-    groups = {'steps of the default check': table.STEPS, 'only by name': [table.QUICK], 'jobs': table.JOBS}
+    groups = {'quick': table.QUICK, 'rest': table.REST, 'jobs': table.JOBS}
     parser = argparse.ArgumentParser(
         'tools/check', description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, allow_abbrev=False,
         epilog='\n\n'.join(f'{title}:' + ''.join(f'\n  {row.name:17} {row.about}' for row in rows)
@@ -173,7 +163,10 @@ def parse_arguments() -> tuple[argparse.Namespace, list[Row]]:
     parser.add_argument('--behind', action='store_true', help='list the jobs that have not passed on the last commit')
     parser.add_argument('--record', type=pathlib.Path, help=argparse.SUPPRESS)
     given = parser.parse_intermixed_args()
-    every = [table.QUICK, *table.STEPS, *table.JOBS]
+    steps = table.QUICK + table.REST
+    every = steps + table.JOBS
+    parts = {part: [row.name for row in groups[part]] for part in ('quick', 'rest')}
+    given.names = [each for name in given.names for each in parts.get(name, [name])]
     if unknown := [name for name in given.names if not any(row.is_called(name) for row in every)]:
         parser.error(f'there is no step or job {", ".join(unknown)} (try --help)')
     if given.minutes is not None and (not given.minutes > 0 or given.names or given.full or given.vm):
@@ -183,7 +176,7 @@ def parse_arguments() -> tuple[argparse.Namespace, list[Row]]:
     if given.names:
         names = given.names + [longer for name in given.names if given.full for longer in table.LONGER.get(name, ())]
         return given, [row for row in every if any(map(row.is_called, names + ['vm'] * given.vm))]
-    return given, table.STEPS + [row for row in table.JOBS if (given.vm if row.is_called('vm') else given.full)]
+    return given, steps + [row for row in table.JOBS if (given.vm if row.is_called('vm') else given.full)]
 
 
 def main() -> int:
@@ -196,11 +189,10 @@ def main() -> int:
         return 1 if behind else 0
     if given.minutes and not given.record:
         go_on_in_clone()
-    lock(pathlib.Path(BUILD))
+    claim()
     for name in [name for name in os.environ if name.startswith(('GTEST_', 'HA_LAB_'))]:
         del os.environ[name]  # they choose among the tests
-    os.environ.update(CCACHE_BASEDIR=os.getcwd(), CCACHE_NOHASHDIR='1', CCACHE_SLOPPINESS='locale',
-                      UBSAN_OPTIONS='print_stacktrace=1', ASAN_OPTIONS='detect_leaks=1:strict_string_checks=1')
+    os.environ.update(UBSAN_OPTIONS='print_stacktrace=1', ASAN_OPTIONS='detect_leaks=1:strict_string_checks=1')
     for number in signal.SIGTERM, signal.SIGHUP:
         if signal.getsignal(number) != signal.SIG_IGN:  # as under nohup
             signal.signal(number, signal.default_int_handler)

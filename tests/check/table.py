@@ -27,13 +27,21 @@ def port(name: str, minutes: int, about: str) -> Row:
     return Row(name, minutes, about, [b.packages], [Program(f'tests/ports/check {name}')])
 
 
-STEPS = [
-    Row('build', 0, 'the programs and their tests, by g++', [b.programs], []),
+# The default check is QUICK and then REST.
+QUICK = [
+    Row('quick-build', 0, 'the programs and their short tests, by g++', [b.quick_tests], []),
+    Row('unit', 1, 'unit and golden tests', [b.quick_tests], [Suites('unit golden')]),
+    Row('few-seeds', 1, 'the simulator with its first 200 seeds', [b.quick_tests], [Suites('few-seeds')]),
+    Row('scenarios', 1, 'short stories with the real programs', [b.quick_tests], [Suites('scenarios', STORIES)]),
+]
+
+REST = [
+    Row('build', 0, 'the programs and all their tests, by g++', [b.programs], []),
     Row('deps', 0, 'the Debian packages that the tests need', [b.packages], []),
     Row('lint', 6, 'formatters and linters, on the files added since the first release', LAB,
         [Program(f'python3 tests/tidy/lint.py {BUILD}')]),
-    Row('unit', 1, "unit and golden tests, and the fuzzers' corpora", [b.programs], [Suites('unit golden fuzz')]),
-    Row('sim', 3, 'the simulator with scenes, scripts and fixed seeds', [b.programs], [Suites('sim')]),
+    Row('corpora', 1, "the fuzzers' corpora", [b.programs], [Suites('fuzz')]),
+    Row('sim', 3, 'the simulator with scenes, scripts and more fixed seeds', [b.programs], [Suites('sim')]),
     Row('lab', 9, 'the real programs on hosts of their own', LAB, [Suites('runtime netns lab', STORIES)]),
     Row('install', 0, 'what is put on a host, and how large it is', [b.programs],
         [Program(f'tests/packaging/staged-install {BUILD}')]),
@@ -42,9 +50,6 @@ STEPS = [
     Row('portable', 2, 'the package on two clean hosts with Debian 13, and every hactl command', HOSTS,
         [on_hosts('hosts_test', 'trixie trixie')]),
 ]
-
-QUICK = Row('quick', 1, 'while you work: unit and golden tests, and some seeds', [b.unit_tests],
-            [Suites('unit golden'), Program(f'{SIM} --seeds 1..200')])
 
 JOBS = [
     Row('seeds', 15, 'the mixed profile of the simulator', [b.programs], [Program(f'{SIM} --seeds SEEDS:20000')]),
@@ -98,9 +103,10 @@ JOBS = [
     Row('fuzz', 18, 'libFuzzer on every target', [b.fuzzers],
         [Suites('fuzz', SLOWER, SANITIZED), Program(f'tests/fuzz/run-all {SANITIZED} 15 SEED')]),
     Row('sanitized-sim', 15, 'the simulator under the sanitizers', [b.sanitized_programs],
-        [Suites('sim', SLOWER, SANITIZED)]),
+        [Suites('few-seeds sim', SLOWER, SANITIZED)]),
     *Row('sanitized-lab', 20, 'the lab under the sanitizers', [b.sanitized_programs],
-         [Suites('netns lab slow', f'{SLOWER} --num-processes 3', SANITIZED, is_sample=False)]).in_parts(6),
+         [Suites('scenarios netns lab slow', f'{SLOWER} --num-processes 3', SANITIZED,
+                 is_sample=False)]).in_parts(6),
 
     Row('package', 5, 'the package of dpkg-buildpackage, also over each release; needs Debian 12',
         [b.packages, b.old_releases, b.debian_package],

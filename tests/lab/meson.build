@@ -12,10 +12,6 @@ watchdog_shim = shared_library('watchdog_shim', watchdog_shim_source,
 # All that may run in a lab.
 lab_programs = [lab_init, watchdog_shim, hactl] + suite_programs + heartbeat_commands
 
-if not get_option('tests')
-  subdir_done()
-endif
-
 # One file per story with the real programs, one program for all of them. The plain stories are told by
 # ha-lab (scenarios.cpp).
 #   parts   tests that its cases are shared out to

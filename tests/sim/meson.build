@@ -57,7 +57,9 @@ endforeach
 # Fixed seeds, in parts of one process each. The sanitizers need fewer to see all of the code.
 few = get_option('fuzz')
 sim_runs = {
-  'mixed_1': ['--seeds', few ? '1..200' : '1..600'],
+  'first_1': ['--seeds', few ? '1..50' : '1..100'],
+  'first_2': ['--seeds', few ? '101..150' : '101..200'],
+  'mixed_1': ['--seeds', few ? '201..300' : '201..600'],
   'mixed_2': ['--seeds', few ? '601..800' : '601..1200'],
   'mixed_3': ['--seeds', few ? '1201..1400' : '1201..1800'],
   # Each cell with two nodes is played twice.
@@ -68,5 +70,6 @@ sim_runs = {
   'many_groups': ['--profile', 'many-groups', '--seeds', few ? '1..5' : '1..30'],
 }
 foreach name, arguments : sim_runs
-  test('sim_' + name, ha_sim, args: ['--jobs', '1'] + arguments, suite: 'sim', timeout: 900, priority: 5)
+  test('sim_' + name, ha_sim, args: ['--jobs', '1'] + arguments,
+    suite: name.startswith('first') ? 'few-seeds' : 'sim', timeout: 900, priority: 5)
 endforeach

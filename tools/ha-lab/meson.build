@@ -1,6 +1,3 @@
-# What every `ha-lab scenario` plays with. It looks for them before it begins.
-scenario_programs = [lab_init, hactl] + suite_links
-
 # For people, from the build directory; it is not installed.
 ha_lab = executable('ha-lab',
   'bench.cpp',
@@ -28,7 +25,6 @@ ha_lab = executable('ha-lab',
   'scenarios/scenarios_data.cpp',
   'scenarios/scenarios_rolling.cpp',
   link_with: chaos_lib, dependencies: [lab_dep, core_dep, cli11_dep], link_depends: [lab_init, slow_shim, watchdog_shim])
-alias_target('first-story', ha_lab, scenario_programs)
 alias_target('demo', ha_lab, lab_programs)
 
 # Every story is judged: two owners, and the lines that tell why.
@@ -36,9 +32,9 @@ scenarios = [
   'orderly-stop', 'standby', 'power-off', 'witness', 'postgresql', 'public-cable', 'ping-dead', 'both-blind', 'cables-in-turn', 'all-cables',
   'firewall', 'firewall-start', 'kill', 'kill-master', 'kill-all', 'kill-watchdog', 'freeze', 'rolling-restart', 'rolling-change', 'rolling-reload',
 ]
-foreach name : get_option('tests') ? scenarios : []
-  test('scenario ' + name, ha_lab, args: ['scenario', name],
-    depends: lab_programs,
-    suite: name.contains('cables') ? 'slow' : 'lab',  # these wait for the failback_delay
-    timeout: 180)
+# The others take seconds and need no server. The two with cables wait for the failback_delay.
+suites_of_scenarios = {'postgresql': 'lab', 'cables-in-turn': 'slow', 'all-cables': 'slow'}
+foreach name : scenarios
+  test('scenario ' + name, ha_lab, args: ['scenario', name], depends: lab_programs,
+    suite: suites_of_scenarios.get(name, 'scenarios'), timeout: 180)
 endforeach

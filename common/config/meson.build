@@ -70,6 +70,7 @@ common_sources += files(
   'host/rc_scripts.cpp',
   'host/script_environment.cpp',
   'host/script_facts.cpp',
+  'resolved.cpp',
 )
 
 # The built-in agents. daemons/meson.build has their other files.

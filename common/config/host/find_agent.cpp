@@ -17,15 +17,11 @@
 #include "common/config/data_spec.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/suggest.hpp"
 
 namespace hb::config {
 namespace {
-
-constexpr std::array<std::string_view, 6> kUnitEndings = {".service", ".socket", ".target",
-                                                          ".mount",   ".timer",  ".path"};
-constexpr const char* kProvider = "heartbeat";
-constexpr const char* kOwnProvider = "ha-suite";
 
 // They want to be promoted on one of several nodes where they run: nobody here does that.
 constexpr auto kPromotableOnly = std::to_array<std::string_view>(
@@ -76,31 +72,15 @@ bool is_masked(const std::string& path) {
 
 // ---- OCF
 
-struct OcfName {
-    std::string provider;
-    std::string type;
-};
-
-// "heartbeat:apache", "apache"
-std::optional<OcfName> split_ocf_name(std::string_view text) {
-    const std::size_t colon = text.find(':');
-    OcfName name{kProvider, std::string(text)};
-    if (colon != std::string_view::npos)
-        name = {std::string(text.substr(0, colon)), std::string(text.substr(colon + 1))};
-    for (const std::string& part : {name.provider, name.type})
-        if (part.empty() || part.find_first_of("/:") != std::string::npos || part.front() == '.')
-            return std::nullopt;
-    return name;
-}
-
-Result<FoundAgent> ocf_agent(const OcfName& name, const AgentDirectories& in) {
+Result<FoundAgent> ocf_agent(const ResourceAgent& name, const AgentDirectories& in) {
     FoundAgent found{
         .kind = AgentKind::kOcf,
         .path = fmt::format("{}/resource.d/{}/{}", in.ocf_root, name.provider, name.type),
         .provider = name.provider,
-        .type = name.type};
+        .type = name.type,
+        .parameters = {name.parameters.begin(), name.parameters.end()}};
     if (!is_executable_file(found.path)) {
-        if (name.provider == kProvider && !has_resource_agents(in))
+        if (name.provider == kUsualProvider && !has_resource_agents(in))
             return failure(
                 fmt::format("the OCF agent {} is missing; {}", found.path, kInstallResourceAgents));
         return failure(fmt::format("the OCF agent {} is missing or not executable", found.path));
@@ -115,31 +95,6 @@ Result<FoundAgent> ocf_agent(const OcfName& name, const AgentDirectories& in) {
             "OCF agent {}:{} requires Pacemaker, which cannot be used together with ha-suite",
             name.provider, name.type));
     return found;
-}
-
-// name=value; what has no name belongs to the value before it, which contained "::".
-Result<void> named_parameters(const std::vector<std::string>& args, std::size_t first,
-                              FoundAgent& found) {
-    for (std::size_t i = first; i < args.size(); i++) {
-        const std::string& arg = args[i];
-        const std::size_t equals = arg.find('=');
-        const bool is_name =
-            equals != std::string::npos && equals > 0 &&
-            arg.substr(0, equals).find_first_not_of(
-                "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") ==
-                std::string::npos;
-        if (is_name) {
-            found.parameters.emplace_back(arg.substr(0, equals), arg.substr(equals + 1));
-        } else if (!found.parameters.empty()) {
-            found.parameters.back().second += "::" + arg;
-        } else {
-            return failure(
-                fmt::format("'{}' is not in the name=value form that OCF agents need: write "
-                            "ocf::{}:{}::name=value::...",
-                            printable(arg), found.provider, found.type));
-        }
-    }
-    return {};
 }
 
 // Of an agent of ours what may be given is known, however it is called.
@@ -170,11 +125,7 @@ Result<void> refuse_replication(const FoundAgent& found) {
 }
 
 // Heartbeat's OCF::TYPE::INSTANCE: the parameters are lines of a file, as a shell would read them.
-Result<FoundAgent> ocf_instance(const Resource& resource, const AgentDirectories& in) {
-    const std::string& type = resource.args[0];
-    auto found = ocf_agent({kProvider, type}, in);
-    if (!found) return found;
-    const std::string path = fmt::format("{}/{}/{}", in.ocf_instances, type, resource.args[1]);
+Result<void> read_parameters(const std::string& path, FoundAgent& found) {
     std::ifstream file(path);
     if (!file) return failure(fmt::format("cannot read this resource's parameter file {}", path));
     for (std::string line; std::getline(file, line);) {
@@ -187,35 +138,21 @@ Result<FoundAgent> ocf_instance(const Resource& resource, const AgentDirectories
         if (value.size() >= 2 && (value.front() == '"' || value.front() == '\'') &&
             value.back() == value.front())
             value = value.substr(1, value.size() - 2);
-        found->parameters.emplace_back(std::move(name), std::move(value));
+        found.parameters.emplace_back(std::move(name), std::move(value));
     }
-    if (auto good = refuse_replication(*found); !good) return std::unexpected(good.error());
-    return found;
+    return {};
 }
 
 std::optional<Result<FoundAgent>> named_ocf(const Resource& resource, const AgentDirectories& in) {
-    std::string_view name;
-    std::size_t first = 0;
-    if (resource.type == "OCF" && resource.args.size() == 2 &&
-        resource.args[1].find('=') == std::string::npos)
-        return ocf_instance(resource, in);
-    if ((resource.type == "ocf" || resource.type == "OCF") && !resource.args.empty()) {
-        name = resource.args[0];
-        first = 1;
-    } else if (resource.type.starts_with("ocf:")) {
-        name = std::string_view(resource.type).substr(4);
-    } else {
+    const ResourceAgent agent = agent_of(resource);
+    if (agent.spelling != AgentSpelling::kOcf && agent.spelling != AgentSpelling::kOcfFile)
         return std::nullopt;
-    }
-    const auto split = split_ocf_name(name);
-    if (!split)
-        return failure(fmt::format(
-            "'{}' is not a valid OCF agent name; write ocf::heartbeat:TYPE::name=value::...",
-            printable(name)));
-    auto found = ocf_agent(*split, in);
+    if (!agent.mistake.empty()) return failure(agent.mistake);
+    auto found = ocf_agent(agent, in);
     if (!found) return found;
-    if (auto done = named_parameters(resource.args, first, *found); !done)
-        return std::unexpected(done.error());
+    if (!agent.file.empty())
+        if (auto read = read_parameters(in.ocf_instances + "/" + agent.file, *found); !read)
+            return std::unexpected(read.error());
     if (auto good = refuse_replication(*found); !good) return std::unexpected(good.error());
     if (found->provider == kOwnProvider)
         if (auto good = check_own(*found); !good) return std::unexpected(good.error());
@@ -231,7 +168,7 @@ std::optional<Result<FoundAgent>> wrapped_ocf(const Resource& resource,
                                               const AgentDirectories& in) {
     const auto wrapper = std::ranges::find(kWrappers, resource.type, &Wrapper::type);
     if (wrapper == kWrappers.end()) return std::nullopt;
-    auto found = ocf_agent({kProvider, resource.type}, in);
+    auto found = ocf_agent({.provider = std::string(kUsualProvider), .type = resource.type}, in);
     if (!found) return std::nullopt;  // a unit of that name may be there
     for (std::size_t i = 0; i < resource.args.size(); i++) {
         const std::string& arg = resource.args[i];
@@ -257,12 +194,12 @@ Result<FoundAgent> built_in(const BuiltInAgent& agent, const Resource& resource,
                             const AgentDirectories& in) {
     FoundAgent found{.kind = AgentKind::kOcf,
                      .path = in.hb_agent,
-                     .provider = kOwnProvider,
+                     .provider = std::string(kOwnProvider),
                      .type = std::string(agent.type),
                      .args = {std::string(agent.type)}};
-    const Arguments arguments = built_in_arguments(agent, resource.args);
-    if (arguments.refused) return failure(arguments.refused->text);
-    if (const ParameterProblems problems = check_parameters(agent, arguments.given);
+    const ResourceAgent written = agent_of(resource);
+    if (!written.mistake.empty()) return failure(written.mistake);
+    if (const ParameterProblems problems = check_parameters(agent, written.parameters);
         !problems.empty())
         return failure(problems.front().text);
     if (!is_executable_file(found.path))
@@ -270,7 +207,7 @@ Result<FoundAgent> built_in(const BuiltInAgent& agent, const Resource& resource,
     if (const auto script = find_script(resource.type, in))
         found.warning = fmt::format("{} is built into ha-suite, so the script {} is not used",
                                     resource.type, *script);
-    found.parameters.assign(arguments.given.begin(), arguments.given.end());
+    found.parameters.assign(written.parameters.begin(), written.parameters.end());
     return found;
 }
 
@@ -347,8 +284,7 @@ std::optional<std::string> find_script(const std::string& type, const AgentDirec
 }
 
 std::optional<UnitFile> find_unit(const std::string& type, const AgentDirectories& in) {
-    const auto ends = [&](std::string_view ending) { return type.ends_with(ending); };
-    const std::string name = std::ranges::any_of(kUnitEndings, ends) ? type : type + ".service";
+    const std::string name = full_unit_name(type);
     std::string file = name;  // of an instance: its template
     if (const std::size_t at = name.find('@'); at != std::string::npos)
         file = name.substr(0, at + 1) + name.substr(name.rfind('.'));
@@ -386,7 +322,7 @@ bool has_resource_agents(const AgentDirectories& directories) {
 }
 
 Result<FoundAgent> find_agent(const Resource& resource, const AgentDirectories& directories) {
-    if (is_address_type(resource.type)) return FoundAgent{.kind = AgentKind::kBuiltIn};
+    if (is_address(resource)) return FoundAgent{.kind = AgentKind::kBuiltIn};
     const BuiltInAgent* const own = find_built_in(resource.type);
     if (own != nullptr && !own->gives_way) return built_in(*own, resource, directories);
     if (auto path = find_script(resource.type, directories))

@@ -86,15 +86,21 @@ struct PingNode {
 };
 
 // One resource word of haresources. An address word (`10.0.0.5/24/eth0`) has type "IPaddr".
+// resolved.hpp says what the words mean.
 struct Resource {
     std::string type;
     std::vector<std::string> args;
     std::string word;  // as written, but without the options of replicated data
     Position position;
     bool is_drbd = false;  // drbddisk or datadisk, and the built-in driver runs it
+    // The name by which an OCF agent knows it, if that is not the usual one (instance_names.hpp).
+    std::string instance = {};
+    // What the parameter file of OCF::Filesystem::INSTANCE says about the mount.
+    std::map<std::string, std::string> from_file = {};
     HB_FIELDS(Resource, HB_F(type, Bytes{kWordBytes}),
               HB_F(args, Most{kFileLines}, Bytes{kWordBytes}), HB_F(word, Bytes{kWordBytes}),
-              HB_F(position), HB_F(is_drbd))
+              HB_F(position), HB_F(is_drbd), HB_F(instance, Bytes{kWordBytes}),
+              HB_F(from_file, Most{kFileLines}, Bytes{kWordBytes}, Bytes{kWordBytes}))
 };
 
 // One logical line of haresources.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <set>
 
 #include "common/base/fingerprint.hpp"
@@ -73,10 +74,23 @@ std::vector<FilesLine> files_of(const Settings& settings, const Group& group,
         if (is_line_of(line, group)) lines.push_back(line);
     if (lines.empty()) return lines;
     for (const DataSpec& spec : data_specs(settings))
-        for (FilesLine& line : lines)
+        for (FilesLine& line : lines) {
+            const DriverRow& row = spec.row();
+            if (row.files == nullptr) continue;
+            std::ranges::move(row.files(spec.instance), std::back_inserter(line.driver_files));
+            line.driver_files.emplace_back(row.moved_files);
             if (spec.group == group.name && has_files_of(line, spec))
-                spec.row().complete_files_line(spec, find_driver(spec.driver), line);
+                row.complete_files_line(spec, find_driver(spec.driver), line);
+        }
     return lines;
+}
+
+bool is_driver_file(const FilesLine& line, const std::string& path) {
+    const std::string name = path.substr(path.rfind('/') + 1);
+    return std::ranges::any_of(line.driver_files, [&](const std::string& file) {
+        return file.starts_with('/') ? is_below(path, file)
+                                     : ::fnmatch(file.c_str(), name.c_str(), 0) == 0;
+    });
 }
 
 bool has_files_of(const FilesLine& line, const DataSpec& spec) {

@@ -26,6 +26,9 @@ using FindDriver = std::string (*)(const std::string& driver);
 [[nodiscard]] std::vector<FilesLine> files_of(const Settings& settings, const Group& group,
                                               FindDriver find_driver = installed_driver);
 [[nodiscard]] bool has_files_of(const FilesLine& line, const DataSpec& spec);
+// Only in such a file is a line with the suite's mark a driver's own (common/model/own_lines.hpp).
+// The line must come from files_of().
+[[nodiscard]] bool is_driver_file(const FilesLine& line, const std::string& path);
 // As it follows `files` in ha.cf.
 [[nodiscard]] std::string line_of(const FilesLine& line);
 

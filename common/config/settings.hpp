@@ -352,11 +352,14 @@ struct FilesLine {
     bool reloads_everywhere = false;
     bool is_automatic = false;
     Position position = {};
+    // Where a driver adds lines of its own: paths or, without a slash, patterns for a name.
+    std::vector<std::string> driver_files = {};
     HB_FIELDS(FilesLine, HB_F(group, Bytes{kWordBytes}),
               HB_F(paths, Most{kFileLines}, Bytes{kWordBytes}),
               HB_F(exceptions, Most{kFileLines}, Bytes{kWordBytes}), HB_F(user, Bytes{kWordBytes}),
               HB_F(test, Bytes{kWordBytes}), HB_F(reload, Bytes{kWordBytes}),
-              HB_F(reloads_everywhere), HB_F(is_automatic), HB_F(position))
+              HB_F(reloads_everywhere), HB_F(is_automatic), HB_F(position),
+              HB_F(driver_files, Most{kFileLines}, Bytes{kWordBytes}))
 };
 
 struct Settings {

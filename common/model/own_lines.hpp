@@ -1,5 +1,5 @@
-// The lines that a driver adds to the admin's files. They differ between the nodes, so the files of
-// a group are compared and copied without them. Pure, and a header because drivers link no library.
+// The lines that a driver adds to the admin's files. They differ between the nodes, so the driver's
+// files are compared and copied without them. Pure, and a header because drivers link no library.
 #pragma once
 
 #include <algorithm>

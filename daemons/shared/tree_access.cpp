@@ -132,9 +132,11 @@ Result<std::string> read_entry(int directory, const std::string& path, TreeEntry
     return content;
 }
 
-Result<std::string> read_shared_part(int directory, const std::string& path, TreeEntry::Kind kind) {
+Result<std::string> read_shared_part(int directory, const std::string& path, TreeEntry::Kind kind,
+                                     const config::FilesLine& line) {
     Result<std::string> content = read_entry(directory, path, kind);
-    if (content && kind == TreeEntry::Kind::kFile) return part_own_lines(*content).others;
+    if (content && kind == TreeEntry::Kind::kFile && config::is_driver_file(line, path))
+        return part_own_lines(*content).others;
     return content;
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/base/result.hpp"
+#include "common/config/files_lines.hpp"
 #include "common/model/file_tree.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/unique_fd.hpp"
@@ -54,8 +55,10 @@ class ActingUser {
 // The content of a file, or the target of a link. After a failure errno is set.
 [[nodiscard]] Result<std::string> read_entry(int directory, const std::string& path,
                                              TreeEntry::Kind kind);
-// The same without the lines that a driver has added, which are neither compared nor copied.
+// The same without the lines that a driver has added to its files, which are neither compared nor
+// copied.
 [[nodiscard]] Result<std::string> read_shared_part(int directory, const std::string& path,
-                                                   TreeEntry::Kind kind);
+                                                   TreeEntry::Kind kind,
+                                                   const config::FilesLine& line);
 
 }  // namespace hb::master

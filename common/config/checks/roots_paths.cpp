@@ -48,6 +48,7 @@ Settings without_harmless_paths(const Settings& given) {
         for (FilesLine& line : files_of(given, group, nearby_driver)) {
             line.paths.clear();  // hb-files refuses these if they have other writers
             line.exceptions.clear();
+            line.driver_files.clear();
             rest.files.push_back(std::move(line));
         }
     return rest;

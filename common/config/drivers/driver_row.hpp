@@ -35,6 +35,8 @@ struct DriverRow {
     std::vector<std::string> (*files)(const std::string& instance) = nullptr;
     void (*complete_files_line)(const DataSpec& spec, const std::string& program,
                                 FilesLine& line) = nullptr;
+    // The driver adds lines to those files, and to files elsewhere whose names match this pattern.
+    std::string_view moved_files = {};
 
     [[nodiscard]] bool is_built_in() const { return !name.empty(); }
 };

@@ -97,6 +97,7 @@ constexpr DriverRow kPostgresqlRow{.name = "postgresql",
                                    .identity = postgresql_directory,
                                    .unit = postgresql_unit,
                                    .files = postgresql_files,
-                                   .complete_files_line = complete_postgresql_line};
+                                   .complete_files_line = complete_postgresql_line,
+                                   .moved_files = "*hba*"};
 
 }  // namespace hb::config

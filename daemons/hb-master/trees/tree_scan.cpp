@@ -283,7 +283,8 @@ Result<void> read_contents(const FilesLines& lines, const std::vector<TreeEntry*
             directory = std::move(*next);
             opened = std::move(parent);
         }
-        Result<std::string> content = read_shared_part(directory.get(), entry->path, entry->kind);
+        Result<std::string> content =
+            read_shared_part(directory.get(), entry->path, entry->kind, *place->line);
         if (!content) return std::unexpected(content.error());
         std::string hash = hash_of(*content);
         if (content->size() > entry->size || (!entry->mark.empty() && entry->mark != hash))

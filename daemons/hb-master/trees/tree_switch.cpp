@@ -247,16 +247,19 @@ class StepPlaces {
         return {};
     }
 
-    [[nodiscard]] std::string present_text() const {
+    // Returns the present text, unless the listing has all of it. Then no line is a driver's.
+    [[nodiscard]] std::string text_with_own_lines() const {
         if (!step_.before) return {};
         const Result<UniqueFd> place = open_parent(step_.root, step_.path());
-        return place ? read_entry(place->get(), step_.path(), EntryKind::kFile).value_or("") : "";
+        const std::string text =
+            place ? read_entry(place->get(), step_.path(), EntryKind::kFile).value_or("") : "";
+        return hash_of(text) == step_.before->mark ? "" : text;
     }
 
     [[nodiscard]] Result<void> write_file(const TreeEntry& entry, const Flushes& flushes) const {
         if (!entry.content) return failure(entry.path + " has arrived without its content");
         // A database that read its settings without these lines would stop waiting for its replica.
-        const std::string text = with_own_lines_of(present_text(), *entry.content);
+        const std::string text = with_own_lines_of(text_with_own_lines(), *entry.content);
         const timespec modified{static_cast<time_t>(entry.modified / 1'000'000'000),
                                 static_cast<long>(entry.modified % 1'000'000'000)};
         const std::array times = {modified, modified};
@@ -286,8 +289,11 @@ class StepPlaces {
     [[nodiscard]] bool holds(const TreeEntry& entry) const {
         if (entry.kind == EntryKind::kDirectory)
             return open_directory(place_.get(), entry.path).has_value();
-        const Result<std::string> text = read_shared_part(place_.get(), entry.path, entry.kind);
-        return text && (entry.kind == EntryKind::kLink ? *text : hash_of(*text)) == entry.mark;
+        const Result<std::string> text = read_entry(place_.get(), entry.path, entry.kind);
+        if (!text) return false;
+        if (entry.kind == EntryKind::kLink) return *text == entry.mark;
+        // The journal does not say which files are a driver's.
+        return hash_of(*text) == entry.mark || hash_of(part_own_lines(*text).others) == entry.mark;
     }
 
     const TreeStep& step_;

@@ -55,14 +55,15 @@ std::string site_directives(std::string_view text) {
 }
 
 // It follows no link, because another user may control the directory.
-FileOfGroup describe_file(const std::string& root, const std::string& path, bool is_link) {
+FileOfGroup describe_file(const config::FilesLine& line, const std::string& root,
+                          const std::string& path, bool is_link) {
     FileOfGroup file;
     std::error_code ignored;
     if (is_link) file.target = std::filesystem::weakly_canonical(path, ignored);
     const Result<runtime::UniqueFd> parent = master::open_parent(root, path);
     if (!parent) return file;
     const Result<std::string> text = master::read_shared_part(
-        parent->get(), path, is_link ? TreeEntry::Kind::kLink : TreeEntry::Kind::kFile);
+        parent->get(), path, is_link ? TreeEntry::Kind::kLink : TreeEntry::Kind::kFile, line);
     if (!text) return file;
     file.content = fingerprint64(path + '\0' + *text);
     if (const std::string sites = site_directives(*text); !sites.empty())
@@ -86,7 +87,7 @@ void add_files_below(const std::string& root, const config::FilesLine& line,
                     waiting.emplace_back(inner, is_leftover || config::is_excepted(narrow, inner));
         } else if (is_regular_file(status) || is_symlink(status)) {
             FileOfGroup& file = all[path];
-            if (!is_leftover) file = describe_file(root, path, is_symlink(status));
+            if (!is_leftover) file = describe_file(line, root, path, is_symlink(status));
             file.group = &group;
             file.is_leftover = is_leftover;
         }

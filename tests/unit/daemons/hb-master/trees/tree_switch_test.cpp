@@ -159,6 +159,20 @@ TEST_F(TreeOnDisk, a_switch_brings_the_new_set_and_keeps_what_it_replaces) {
     shell("rmdir state/replaced-files");
 }
 
+TEST_F(TreeOnDisk, marked_lines_stay_on_their_node_only_in_the_files_of_a_driver) {
+    lines_.front().driver_files = {top_ / "etc/second", "*hba*"};
+    const auto tree = [](const char* word) {
+        return fmt::format(R"(mkdir site second; for f in site/shop site/my_hba second/db; do
+            printf '{0} # managed by ha-suite\n{0}\n' >$f; done)",
+                           word);
+    };
+    const TreeChange change = change_to(tree("new").c_str(), tree("old").c_str());
+    play(change);
+    EXPECT_EQ(digest(), change.to.digest);
+    shell(R"sh(cd etc; test "$(cut -c1-3 site/shop | xargs)" = 'new new'
+        test "$(cut -c1-3 site/my_hba second/db | xargs)" = 'old new old new')sh");
+}
+
 TEST_F(TreeOnDisk, a_kill_at_any_step_leaves_the_old_set_or_the_new) {
     const TreeChange change = change_to(kNewTree);
     unsigned call = 1;

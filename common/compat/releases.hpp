@@ -59,6 +59,12 @@ namespace hb {
     return release.version.empty() || !is_older(release, "0.4.0");
 }
 
+// Whether a change restarts what stands to the right of a new file system, and stops an OCF
+// resource under its old name.
+[[nodiscard]] inline bool restarts_for_changes(const Release& release) {
+    return release.version.empty() || !is_older(release, "0.5.0");
+}
+
 // The earlier releases refuse a `files` line in ha.cf.
 [[nodiscard]] inline bool keeps_group_files(const Release& release) {
     return release.version != kUntoldVersion && release.version != "0.2.0";

@@ -28,6 +28,8 @@ struct ReloadChange {
     // The difference as a sentence, for a change that is not a plain setting; otherwise empty.
     std::string wording = {};
     GroupName stops = {};  // this group stops as a whole; empty: none does
+    // The names of the resources of `stops` that stay in it, and are started again.
+    std::vector<std::string> restarts = {};
     HB_FIELDS(ReloadChange, HB_F(at, Sentence{limits::kReloadTextBytes}),
               HB_F(what, Sentence{limits::kReloadTextBytes}),
               HB_F(before, Sentence{limits::kReloadTextBytes}),
@@ -36,7 +38,8 @@ struct ReloadChange {
               HB_F(note, Sentence{limits::kReloadTextBytes}), HB_F(is_new_address),
               HB_F(gained, Most{limits::kResourcesPerGroup}),
               HB_F(wording, Sentence{limits::kReloadTextBytes}),
-              HB_F(stops, NameOrNone{limits::kGroupNameBytes}))
+              HB_F(stops, NameOrNone{limits::kGroupNameBytes}),
+              HB_F(restarts, Most{limits::kResourcesPerGroup}, Sentence{limits::kReloadTextBytes}))
 };
 
 // What the reading of the files found.

@@ -160,6 +160,7 @@ constexpr const char* kReleaseBeforeApply = "f724cc6";
 constexpr const char* kFirstReleaseWithApply = "e360721";
 constexpr const char* kFirstReleaseWithData = "aea21af0";
 constexpr const char* kFirstReleaseWithOrders = "942283ed";
+constexpr const char* kFirstReleaseWithDrains = "5a4d1a58";
 
 std::vector<std::string> releases() {
     std::ifstream list(source_path("tests/releases.txt"));
@@ -483,6 +484,24 @@ TEST_F(BesideRelease, a_group_moves_both_ways_without_a_drain) {
     EXPECT_NO_THROW(WaitingClients(lab().client(), kVip, 1));
     EXPECT_TRUE(node(1).holds(kVip));
     EXPECT_FALSE(blames_release());
+}
+
+TEST_F(BesideRelease, either_node_drains_for_the_other) {
+    run_with_release(
+        kFirstReleaseWithDrains, {2},
+        {.deadtime = "3s", .initdead = "3s", .auto_failback = "off", .more = {"drain 5min"}});
+    for (const unsigned n : {1U, 2U})
+        start_silent_server(node(n));
+    for (const unsigned from : {1U, 2U}) {
+        const auto drains = [&] { return node(from).holds(AddressWatch::drained(kVip)); };
+        {
+            const WaitingClients clients(lab().client(), kVip, 1);
+            const LabTime since = LabClock::now();
+            hactl(from, {"move", kVip, node(3 - from).name()});
+            EXPECT_TRUE(stays([&] { return drains() && clients.greeted_since(since).empty(); }));
+        }
+        cluster().wait("the drain ends with its client", [&] { return !drains(); });
+    }
 }
 
 // The released node lacks the line of the new group, as before an upgrade of its files.

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/change/cluster_change.hpp"
+#include "common/config/container_groups.hpp"
 #include "common/model/file_tree.hpp"
 #include "common/model/orders.hpp"
 #include "common/model/outage_record.hpp"
@@ -20,6 +21,9 @@
 #include "daemons/hb-master/state/generation_store.hpp"
 #include "daemons/hb-postgresql/config_text.hpp"
 #include "daemons/hb-resource/data/marks_file.hpp"
+#include "daemons/hb-resource/ownership/chosen_copies.hpp"
+#include "daemons/hb-resource/ownership/device_trust.hpp"
+#include "daemons/hb-resource/ownership/pair_watchdog.hpp"
 #include "daemons/hb-witness/witness_store.hpp"
 #include "daemons/shared/data/data_file.hpp"
 #include "proto/codec.hpp"
@@ -138,6 +142,44 @@ TEST(ReleasedFiles, PageOfConnections) {
         }
         EXPECT_EQ(clients, (std::vector<std::string>{"10.0.0.7", "10.0.0.8", "fd00::7"}));
         EXPECT_EQ(connections::encode_page(page), sample.text);
+    }
+}
+
+TEST(ReleasedFiles, PeerWatchdog) {
+    for (const StoredSample& sample : stored_samples("peer-watchdog")) {
+        const auto read = resource::parse_peer_watchdog(sample.text);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        EXPECT_EQ(read->armed, "node2");
+    }
+}
+
+TEST(ReleasedFiles, FalseDevices) {
+    for (const StoredSample& sample : stored_samples("false-devices")) {
+        const auto read = resource::parse_false_devices(sample.text);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        ASSERT_EQ(read->size(), 1U);
+        EXPECT_TRUE(sample.text.ends_with("\n" + std::to_string(*read->begin()) + "\n"));
+    }
+}
+
+TEST(ReleasedFiles, ChosenCopies) {
+    for (const StoredSample& sample : stored_samples("chosen-copies")) {
+        const auto read = resource::parse_chosen_copies(sample.text);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        ASSERT_EQ(read->size(), 1U);
+        const auto& [name, choice] = *read->begin();
+        EXPECT_TRUE(sample.text.contains(name + " " + std::to_string(choice.on.era) + " " +
+                                         std::to_string(choice.on.number) + " "));
+        EXPECT_EQ(choice.absent, NodeSet{node_id(1)});
+    }
+}
+
+TEST(ReleasedFiles, Containers) {
+    for (const StoredSample& sample : stored_samples("containers")) {
+        const config::ContainerGroups read = config::parse_container_groups(sample.text);
+        EXPECT_TRUE(read.is_in_force) << sample.path;
+        ASSERT_EQ(read.groups.size(), 1U) << sample.path;
+        EXPECT_EQ(read.groups.front().resources.size(), 1U);
     }
 }
 

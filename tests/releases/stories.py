@@ -348,6 +348,15 @@ def driver(hosts, see):
     two_copies(see, data, 'node2', yields=True)
     see.ask('hactl data --json', 'grep -q "the first note" /var/lib/notes/journal', node='node2')
     see.state('calls', lambda: driver_calls(hosts))
+    if see.since('5a4d1a58'):
+        see.scene = 'forced'
+        hosts.lab('power-off', 'node2')
+        see.until('.nodes[node2] status="dead"', '.nodes[node2] in_view=false', '.view installed=true')
+        # The file has the choice only until the copy has been promoted.
+        hosts.shell('node1', f'sed -i "1a grep -qs notes {STATE}/chosen-copies && cp {STATE}/chosen-copies /tmp" '
+                             '/etc/ha.d/replication.d/journal')
+        see.do('hactl data force notes --yes')
+        see.opaque_files('node1', '/tmp/chosen-copies')
 
 
 def change(hosts, see):
@@ -416,7 +425,52 @@ def orders(hosts, see):
     see.opaque_files('node1', f'{STATE}/outages')
 
 
+def drains(hosts, see):
+    """A connection outlasts a move, and then the old host is unfit."""
+    boot(hosts, f'status_page {PAGE}\ndrain 5min\n'
+                'health web interval=4s timeout=4s fall=1 rise=1 file /run/service\n', f'web = {VIP}')
+    hosts.everywhere('touch /run/service')
+    hosts.shell('node1', 'python3 -m http.server 8000 >/dev/null 2>&1 &')
+    hosts.start()
+    runs_on(see, 'node1')
+    all_well(see)
+    see.succeeds('ss -ltn | grep -q :8000')
+    hosts.shell('client', 'bash -c "exec 3</dev/tcp/10.77.0.100/8000; read -t 120 <&3" >/dev/null 2>&1 &')
+    see.succeeds('ss -tn | grep -q 10.77.0.100:8000')
+
+    see.scene = 'draining'
+    see.do('hactl move web node2')
+    runs_on(see, 'node2')
+    see.ask('ip link show ha-drain0')
+    status(see, by_chance=('cause',))
+
+    see.scene = 'unfit'
+    hosts.shell('node1', 'rm /run/service')
+    status(see, by_chance=('cause',))
+    see.metrics()
+
+
+def proofs(hosts, see):
+    """A node notes its peer's watchdog, a fence device that lies, and the containers of its groups."""
+    boot(hosts, 'stonith_host * fence_sample nodes=node1:1,node2:2\nwatchdog /run/watchdog\nwatchdog_evidence on\n',
+         f'web = {VIP}\nnode1 box = Container::box')
+    hosts.everywhere('mount -t tmpfs -o mode=755 agents /usr/local/sbin; touch /run/watchdog')
+    hosts.install('/usr/local/sbin/fence_sample', FENCE_AGENT)
+    hosts.add_witness()
+    hosts.start()
+    runs_on(see, 'node1')
+    see.scene = 'a lie'
+    hosts.shell('node1', 'touch /tmp/off')
+    see.ask('hactl fence test node2')
+    see.succeeds(f'grep -q node2 {STATE}/peer-watchdog && grep -qx "[0-9]*" {STATE}/false-devices')
+    # A device stays false across an upgrade only if its fingerprint is the same.
+    see.state('fingerprints', lambda: {
+        ('line', line) for line in hosts.shell('node1', f'cat {STATE}/false-devices').stdout.splitlines()})
+    see.opaque_files('node1', *(f'{STATE}/{name}' for name in ('peer-watchdog', 'false-devices', 'containers')))
+
+
 # Each story, with the first release that can play it.
 STORIES = {story.__name__: (release, story) for release, story in (
     ('f724cc6', pair), ('f724cc6', quorum), ('f724cc6', fencing), ('e360721', witness), ('e360721', phrases),
-    ('aea21af0', postgresql), ('aea21af0', driver), ('aea21af0', change), ('942283ed', orders))}
+    ('aea21af0', postgresql), ('aea21af0', driver), ('aea21af0', change), ('942283ed', orders),
+    ('5a4d1a58', drains), ('5a4d1a58', proofs))}

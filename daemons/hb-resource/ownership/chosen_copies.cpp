@@ -12,6 +12,8 @@ namespace {
 
 constexpr std::string_view kChosenHeading = "ha-suite chosen-copies 1";
 
+}  // namespace
+
 // NAME ERA NUMBER, and the ranks of the absent nodes.
 Result<std::map<DataName, ChosenCopy>> parse_chosen_copies(std::string_view text) {
     if (take_until(text, '\n') != kChosenHeading) return failure("unknown format");
@@ -31,8 +33,6 @@ Result<std::map<DataName, ChosenCopy>> parse_chosen_copies(std::string_view text
     }
     return all;
 }
-
-}  // namespace
 
 ChosenCopies::ChosenCopies(const Situation& known, Outbox& outbox)
     : outbox_(outbox), all_(outbox.recall(StateFile::kChosenCopies, parse_chosen_copies)) {

@@ -18,6 +18,9 @@ struct ChosenCopy {
     bool is_void = false;  // only in memory
 };
 
+// Reads the state file `chosen-copies`.
+[[nodiscard]] Result<std::map<DataName, ChosenCopy>> parse_chosen_copies(std::string_view text);
+
 class ChosenCopies {
   public:
     ChosenCopies(const Situation& known, Outbox& outbox);

@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::string_view kFalseDevicesHeading = "ha-suite false-devices 1";
 
+}  // namespace
+
 Result<std::set<std::uint64_t>> parse_false_devices(std::string_view text) {
     if (take_until(text, '\n') != kFalseDevicesHeading) return failure("unknown format");
     std::set<std::uint64_t> marks;
@@ -21,8 +23,6 @@ Result<std::set<std::uint64_t>> parse_false_devices(std::string_view text) {
     }
     return marks;
 }
-
-}  // namespace
 
 DeviceTrust::DeviceTrust(const Situation& known, Outbox& outbox, const Contact& contact)
     : known_(known),

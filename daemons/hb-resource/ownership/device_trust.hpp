@@ -15,6 +15,9 @@
 
 namespace hb::resource {
 
+// Reads the state file `false-devices`.
+[[nodiscard]] Result<std::set<std::uint64_t>> parse_false_devices(std::string_view text);
+
 class DeviceTrust {
   public:
     DeviceTrust(const Situation& known, Outbox& outbox, const Contact& contact);

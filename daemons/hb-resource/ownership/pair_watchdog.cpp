@@ -15,6 +15,8 @@ std::string peer_watchdog_text(const PeerWatchdog& known) {
     return fmt::format("{}\n{}\n{}\n", kPeerWatchdogHeading, known.armed, known.vote.number);
 }
 
+}  // namespace
+
 Result<PeerWatchdog> parse_peer_watchdog(std::string_view text) {
     if (take_until(text, '\n') != kPeerWatchdogHeading || !text.ends_with('\n'))
         return failure("unknown format");
@@ -23,8 +25,6 @@ Result<PeerWatchdog> parse_peer_watchdog(std::string_view text) {
     if (!word) return failure("line 3 should be a number");
     return PeerWatchdog{std::string(name), {*word}};
 }
-
-}  // namespace
 
 PairWatchdog::PairWatchdog(const Situation& known, Outbox& outbox, const Contact& contact)
     : known_(known),

@@ -16,6 +16,9 @@ struct PeerWatchdog {
     bool operator==(const PeerWatchdog&) const = default;
 };
 
+// Reads the state file `peer-watchdog`.
+[[nodiscard]] Result<PeerWatchdog> parse_peer_watchdog(std::string_view text);
+
 class PairWatchdog {
   public:
     PairWatchdog(const Situation& known, Outbox& outbox, const Contact& contact);

@@ -179,7 +179,15 @@ void Cluster::answered(NodeId n, const ipc::AdminAnswer& answer) {
     tell([&](Checker& c) { c.granted(n, requests_.at(answer.id - 1)); });
 }
 
-void Cluster::violated(std::string property, std::string detail) {
+void Cluster::note_excuse(Excuse excuse) {
+    const auto index = static_cast<std::size_t>(excuse);
+    if (violation_ || excuses_.test(index)) return;
+    world_.say("CHECKER", "excuses {}", kExcuseNames.at(index));
+    excuses_.set(index);
+}
+
+void Cluster::violated(std::string property, std::string detail, std::optional<Excuse> excuse) {
+    if (excuse) return note_excuse(*excuse);
     if (violation_) return;
     world_.say("CHECKER", "{}: {}", property, detail);
     violation_ = Violation{std::move(property), std::move(detail), world_.now()};

@@ -10,6 +10,7 @@
 
 #include "tests/sim/checkers/checker.hpp"
 #include "tests/sim/cluster_config.hpp"
+#include "tests/sim/excuses.hpp"
 #include "tests/sim/fence_device.hpp"
 #include "tests/sim/node.hpp"
 #include "tests/sim/service_net.hpp"
@@ -24,7 +25,7 @@
 namespace hb::sim {
 
 struct Violation {
-    std::string property;  // "S1 one owner", "I3 one author"
+    std::string property;  // "I10 one owner", "I3 one author"
     std::string detail;
     WorldTime when{};
 };
@@ -85,7 +86,10 @@ class Cluster {
         for (const auto& checker : checkers_)
             function(*checker);
     }
-    void violated(std::string property, std::string detail);
+    // With an excuse the history goes on, and is counted under that excuse.
+    void violated(std::string property, std::string detail, std::optional<Excuse> excuse = {});
+    void note_excuse(Excuse excuse);
+    [[nodiscard]] const Excuses& excuses() const { return excuses_; }
     [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }
     // A fault or a wish happened: what is expected of a quiet cluster is off for a while.
     void disturbed() {
@@ -116,6 +120,7 @@ class Cluster {
     std::vector<SimStore*> stores_;
     std::vector<std::unique_ptr<Checker>> checkers_;
     std::optional<Violation> violation_;
+    Excuses excuses_;
     std::deque<ipc::AdminRequest> requests_;
     std::set<std::uint64_t> granted_;
     std::uint64_t disturbances_ = 0;

@@ -40,7 +40,7 @@ void FenceDevice::check_asker(NodeId by, NodeId victim) {
     if (sick.resource() != nullptr && sick.resource()->published())
         for (const auto& [name, g] : sick.resource()->published()->groups)
             if (g.state == GroupState::kFailed) return;
-    cluster_.violated("V1 nobody fences the healthy",
+    cluster_.violated("G nobody fences the healthy",
                       cluster_.node(by).name() + " asks for " + sick.name());
 }
 

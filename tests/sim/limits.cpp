@@ -20,7 +20,7 @@ bool is_one_of(const Violation& violation, std::initializer_list<std::string_vie
 
 bool is_second_owner(const Violation& violation) {
     return is_one_of(violation,
-                     {"S1 one owner", "S3 one owner, though a stop failed", "L11 one address"});
+                     {"I10 one owner", "I6 one owner, though a stop failed", "L11 one address"});
 }
 
 bool is_parted_data(const Violation& violation) {
@@ -155,7 +155,7 @@ class LimitWatch final : public Limits {
 
     // limits.md, "Fencing": the holder's suite did not answer on the service network.
     [[nodiscard]] bool unrevealed_lie(const Violation& violation) const {
-        if (is_second_owner(violation) || violation.property.starts_with("S4"))
+        if (is_second_owner(violation) || violation.property.starts_with("M4"))
             return started_after_lie_.contains(started_);
         return (is_parted_data(violation) || violation.property == kNoTugOfWar ||
                 violation.property == kBestRoute) &&

@@ -16,6 +16,7 @@
 #include "tests/sim/limits.hpp"
 #include "tests/sim/rules.hpp"
 #include "tests/sim/runs.hpp"
+#include "tests/sim/shares.hpp"
 
 using namespace hb::sim;
 
@@ -60,6 +61,15 @@ int run_one(const Arguments& args, std::uint64_t seed) {
     return 1;
 }
 
+struct Count {
+    std::atomic<std::uint64_t> histories;
+    std::atomic<std::uint64_t> example;  // a seed
+
+    void add(std::uint64_t seed) {
+        if (histories++ == 0) example = seed;
+    }
+};
+
 // What the processes of a run share. Each takes the next seed as soon as it is free: some seeds
 // take a hundred times as long as others.
 struct Progress {
@@ -68,8 +78,8 @@ struct Progress {
     std::atomic<std::uint64_t> failures;
     std::atomic<std::uint64_t> virtual_ms;
     std::array<std::atomic<std::uint64_t>, kFaultKinds> played;
-    std::array<std::atomic<std::uint64_t>, kMostLimits> limits;
-    std::array<std::atomic<std::uint64_t>, kMostLimits> examples;  // a seed for each limit
+    std::array<Count, kMostLimits> limits;
+    std::array<Count, kExcuseNames.size()> excuses;
 };
 
 void run_seeds(const Arguments& args, std::uint64_t last, Progress& progress) {
@@ -82,8 +92,9 @@ void run_seeds(const Arguments& args, std::uint64_t last, Progress& progress) {
         progress.virtual_ms += static_cast<std::uint64_t>(hb::to_ms(result.length));
         for (std::size_t k = 0; k < kFaultKinds; k++)
             progress.played.at(k) += result.played.at(k);
-        if (result.limit && progress.limits.at(*result.limit)++ == 0)
-            progress.examples.at(*result.limit) = seed;
+        if (result.limit) progress.limits.at(*result.limit).add(seed);
+        for (std::size_t e = 0; e < result.excuses.size(); e++)
+            if (result.excuses.test(e)) progress.excuses.at(e).add(seed);
         if (!result.violation) continue;
         progress.failures++;
         fmt::print("seed {}: VIOLATED {}: {}\n  replay: {}\n", seed, result.violation->property,
@@ -118,12 +129,38 @@ int run_in_processes(const Arguments& args, std::uint64_t last, Progress& progre
     return worst;
 }
 
-void print_limits(const Progress& progress) {
-    const std::vector<std::string_view> names = limit_names();
-    for (std::size_t l = 0; l < names.size(); l++)
-        if (const std::uint64_t count = progress.limits.at(l); count > 0)
-            fmt::print("limit {}: {} (such as seed {})\n", names[l], count,
-                       progress.examples.at(l).load());
+// Returns null for a run that tools/check does not play.
+const hb::lab::Shares* recorded_shares(const Arguments& args) {
+    std::string name;
+    if (args.matrix) name += " --matrix";
+    if (args.nodes > 0) name += fmt::format(" --nodes {}", args.nodes);
+    if (!args.profile.empty()) name += " --profile " + args.profile;
+    const auto found = std::ranges::find(kRecordedShares, name.empty() ? name : name.substr(1),
+                                         &hb::lab::Shares::name);
+    return found == kRecordedShares.end() || args.links > 0 || !args.drop.empty() ? nullptr
+                                                                                  : &*found;
+}
+
+// Prints each limit and excuse that was met. Returns whether all are within their ceilings.
+bool check_ceilings(const Arguments& args, const Progress& progress) {
+    const hb::lab::Shares* const shares = recorded_shares(args);
+    bool is_within = true;
+    const auto check = [&](const char* kind, std::string_view name, const Count& count) {
+        const std::uint64_t histories = count.histories;
+        if (histories == 0) return;
+        fmt::print("{} {}: {} (such as seed {})\n", kind, name, histories, count.example.load());
+        if (shares == nullptr) return;
+        const std::uint64_t most = hb::lab::ceiling_for(shares->expected(name, progress.runs));
+        if (histories <= most) return;
+        fmt::print("TOO OFTEN: {}, whose ceiling is {} by tests/sim/shares.hpp\n", name, most);
+        is_within = false;
+    };
+    const std::vector<std::string_view> limits = limit_names();
+    for (std::size_t l = 0; l < limits.size(); l++)
+        check("limit", limits[l], progress.limits.at(l));
+    for (std::size_t e = 0; e < kExcuseNames.size(); e++)
+        check("excuse", kExcuseNames.at(e), progress.excuses.at(e));
+    return is_within;
 }
 
 // Only the whole mixed profile can play every kind.
@@ -164,14 +201,15 @@ int run_many(const Arguments& args) {
     const std::uint64_t runs = progress.runs;
     const std::uint64_t failures = progress.failures;
     const bool is_complete = check_played(args, progress);
-    print_limits(progress);
+    const bool is_within = check_ceilings(args, progress);
     fmt::print("{} seeds, {} failed, {:.0f} s of virtual time in {:.1f} s ({:.0f} seeds/s)\n", runs,
                failures, static_cast<double>(progress.virtual_ms) / 1000, real.count(),
                static_cast<double>(runs) / real.count());
-    return failures > 0 || !is_complete ? std::max(code, 1) : code;
+    return failures > 0 || !is_complete || !is_within ? std::max(code, 1) : code;
 }
 
-// Returns the exit code: 1 for a violation or a kind of fault that was never played, 2 for a crash.
+// Returns the exit code: 1 for a violation, an excuse beyond its ceiling or a kind of fault that
+// was never played, and 2 for a crash.
 int carry_out(const Arguments& args) {
     std::signal(SIGABRT, on_abort);
     if (!args.rules) return args.seeds.empty() ? run_one(args, args.seed) : run_many(args);

@@ -162,7 +162,8 @@ class Run {
         RunResult result{.violation = cluster_.violation(),
                          .steps = world_.steps(),
                          .length = world_.now(),
-                         .played = faults_.played()};
+                         .played = faults_.played(),
+                         .excuses = cluster_.excuses()};
         if (result.violation && limits_ != nullptr)
             result.limit = limits_->explain(*result.violation);
         if (result.limit) result.violation.reset();
@@ -294,13 +295,15 @@ class Run {
         if (world_.stopped()) return;
         // What was planned before (a systemd that had waited) may still happen, also at the very
         // instant at which the peace began: no peace, no claim.
-        if (cluster_.last_disturbance() >= since - d) return;
-        if (auto problem = not_at_rest(cluster_)) cluster_.violated("rest does not last", *problem);
+        const auto excuse =
+            excuse_if(cluster_.last_disturbance() >= since - d, Excuse::kDisturbedRest);
+        if (auto problem = not_at_rest(cluster_))
+            cluster_.violated("rest does not last", *problem, excuse);
         // A lossy network may cost a view now and then; never many.
         if (views_->views_accepted() - views > 4 * cluster_.size())
-            cluster_.violated("W1 views come to rest", "views go on at rest");
+            cluster_.violated("views come to rest", "views go on at rest", excuse);
         if (rows_since(rows) > 4 * cluster_.config().groups.size())
-            cluster_.violated("W1 rows come to rest", "rows go on at rest");
+            cluster_.violated("rows come to rest", "rows go on at rest", excuse);
     }
     void try_the_verdict() {
         // The trial takes as long as the faults, and depends little on them.

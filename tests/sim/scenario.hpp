@@ -53,6 +53,7 @@ struct RunResult {
     WorldTime length{};
     std::optional<std::size_t> limit;  // instead of a violation: an index into limit_names()
     Weights played{};
+    Excuses excuses;
 };
 
 [[nodiscard]] ClusterConfig random_config(Prng& prng, const Profile& profile, std::size_t nodes);

@@ -334,7 +334,7 @@ void standby_and_kill(Cluster& cluster, Faults&) {
     cluster.disturbed();
     wait(cluster, cluster.config().deadtime * 8);
     if (moved && cluster.holders(0) != cluster.node(other).name())
-        cluster.violated("L5 an explicit move was undone",
+        cluster.violated("T4 an explicit move was undone",
                          fmt::format("{} is on {} again", group.name, cluster.holders(0)));
 }
 

@@ -239,7 +239,7 @@ void slow_stop_was_seen(Cluster& cluster, Faults&) {
     cut_off(cluster, kOwner);
     wait_deadtimes(cluster, 150);
     if (cluster.holders(0).size() > 1)
-        cluster.violated("A1 all well is true",
+        cluster.violated("all well is true",
                          "all was well; then a was cut off, and the group runs twice");
 }
 

@@ -206,10 +206,10 @@ TEST(Promise, Table) {
     const auto with = [&](auto change) {
         PromiseFacts f = healthy;
         change(f);
-        return promised(f);
+        return !why_not_promised(f);
     };
     using F = PromiseFacts;
-    EXPECT_TRUE(promised(healthy)) << "heartbeat cut, service net whole";
+    EXPECT_FALSE(why_not_promised(healthy)) << "heartbeat cut, service net whole";
     EXPECT_FALSE(with([](F& f) { f.service_whole = false; })) << "off all cables, ARP only";
     EXPECT_TRUE(with([](F& f) {
         f.service_whole = false;

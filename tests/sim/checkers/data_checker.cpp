@@ -11,20 +11,25 @@ const DataEntry* entry_on(Node& node, const SimData& data) {
     return find_entry(node.disk().data, data.name());
 }
 
+std::optional<Excuse> if_restored(const SimData& data) {
+    return excuse_if(data.has_gone_back(), Excuse::kRestoredData);
+}
+
 }  // namespace
 
 void DataChecker::recorded(NodeId node, const DataEntries& entries) {
     for (SimData& data : cluster_.data()) {
         const DataEntry* const entry = find_entry(entries, data.name());
-        if (entry == nullptr || data.has_gone_back()) continue;
+        if (entry == nullptr) continue;
         Known& known = known_[data.name()];
         const DataRecord& record = entry->record;
         if (record.id == known.newest.id && record.set != known.newest.set)
             cluster_.violated(
                 "D3 one record for each number",
                 fmt::format("{} has another record {} of {}", cluster_.node(node).name(),
-                            record.id.number, data.name()));
-        if (record.id <= known.newest.id) continue;
+                            record.id.number, data.name()),
+                if_restored(data));
+        if (record.id <= known.newest.id || data.has_gone_back()) continue;
         if (record.id.era != known.newest.id.era) {
             for (const DataMember& member : known.newest.set)
                 if (member.node != node && known.newest.set.size() == 1)
@@ -56,23 +61,26 @@ void DataChecker::check_members(const SimData& data, const Known& known) {
 }
 
 void DataChecker::data_changed(const SimData& data) {
-    if (data.has_gone_back()) return;
     const Known& known = known_[data.name()];
+    std::optional<Excuse> excuse = if_restored(data);
     std::string able;
     for (std::size_t r = 0; r < cluster_.size(); r++) {
         if (!data.can_acknowledge(node_id(r))) continue;
-        if (known.overruled.contains(node_id(r))) return;
+        if (!excuse && known.overruled.contains(node_id(r))) excuse = Excuse::kForceBehindCut;
         able += cluster_.node(r).name();
     }
     if (able.size() > 1)
         cluster_.violated("D one primary acknowledges",
-                          fmt::format("{} can be written on {}", data.name(), able));
-    if (!known.overruled.empty() && cluster_.config().forces_behind_cuts) return;
+                          fmt::format("{} can be written on {}", data.name(), able), excuse);
+    if (!excuse && !known.overruled.empty() && cluster_.config().forces_behind_cuts)
+        excuse = Excuse::kForceBehindCut;
     for (std::size_t r = 0; r < cluster_.size(); r++)
         if (data.can_acknowledge(node_id(r)) && !data.copy(node_id(r)).has_all(data.acknowledged()))
             cluster_.violated("D no acknowledged write is lost",
-                              fmt::format("the primary of {} on {} lacks some", data.name(), able));
-    check_members(data, known);
+                              fmt::format("the primary of {} on {} lacks some", data.name(), able),
+                              excuse);
+    // Under an excuse the newest record is not known, and only what clients get is counted.
+    if (!excuse) check_members(data, known);
 }
 
 void DataChecker::reported(NodeId node, const Report& report) {
@@ -109,17 +117,16 @@ void DataChecker::discards(const SimData& data, NodeId node, bool by_admin) {
     if (entry != nullptr && entry->is_member(node))
         cluster_.violated("D9 no member is rebuilt", who);
     if (!by_admin) check_saved_writes(data, node);
-    if (data.has_gone_back()) return;
     const bool has_records = entry != nullptr && !cluster_.node(node).disk().was_lost;
     if (!by_admin && has_records && known.overruled.contains(node) &&
         data.copy(node).data == CopyState::kGood)
-        cluster_.violated("D12 an overruled copy is kept", who);
+        cluster_.violated("D12 an overruled copy is kept", who, if_restored(data));
     bool is_elsewhere = false;
     for (std::size_t r = 0; r < cluster_.size(); r++)
         is_elsewhere = is_elsewhere ||
                        (node_id(r) != node && data.copy(node_id(r)).has_all(data.acknowledged()));
     if (!is_elsewhere && data.copy(node).has_all(data.acknowledged()))
-        cluster_.violated("D9 the last copy is never destroyed", who);
+        cluster_.violated("D9 the last copy is never destroyed", who, if_restored(data));
 }
 
 std::optional<std::string> record_not_at_rest(Cluster& cluster, const DataName& name,

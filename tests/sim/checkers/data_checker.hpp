@@ -6,7 +6,8 @@
 // meet.
 //
 // Once data, records or votes have gone back to an earlier state, one promise is left: the suite
-// erases no acknowledged write that lies before the copy's saved position (D22).
+// erases no acknowledged write that lies before the copy's saved position (D22). Both
+// exceptions are counted, as Excuse::kForceBehindCut and kRestoredData.
 #pragma once
 
 #include <map>

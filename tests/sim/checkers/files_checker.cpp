@@ -21,13 +21,13 @@ void FilesChecker::reported(NodeId node, const Report& report) {
 void FilesChecker::starts(NodeId id, const GroupName& group) {
     Node& n = cluster_.node(id);
     MembershipProcess* const membership = n.membership();
-    if (membership == nullptr || !membership->accepted() || n.respawns(Kind::kMembership) > 1)
-        return;
-    if (is_open(n.disk().change.phase)) return;  // N7: it takes no other files then
-    if (n.disk().files_refused > n.born_at(Kind::kMembership)) return;
-    if (const auto held = held_before_view_.find(id);
-        held != held_before_view_.end() && held->second >= n.born_at(Kind::kMembership))
-        return;
+    if (membership == nullptr || !membership->accepted()) return;
+    const auto held = held_before_view_.find(id);
+    const bool has_cause =
+        n.respawns(Kind::kMembership) > 1 ||
+        is_open(n.disk().change.phase) ||  // N7: it takes no other files then
+        n.disk().files_refused > n.born_at(Kind::kMembership) ||
+        (held != held_before_view_.end() && held->second >= n.born_at(Kind::kMembership));
     for (const Member& member : membership->accepted()->members) {
         Node& other = cluster_.node(member.node);
         const bool had_them_before =
@@ -35,11 +35,12 @@ void FilesChecker::starts(NodeId id, const GroupName& group) {
             other.files_since() + cluster_.config().deadtime < n.born_at(Kind::kMembership);
         const bool was_off = joined_[id] >= n.born_at(Kind::kMembership) &&
                              joined_[id] < other.born_at(Kind::kMembership);
-        if (had_them_before && !was_off)
+        if (had_them_before)
             cluster_.violated(
                 "F5 newest files first",
                 fmt::format("{} starts {} with files {}, and {} has {}", n.name(), group,
-                            n.files().in_force.count, other.name(), other.files().in_force.count));
+                            n.files().in_force.count, other.name(), other.files().in_force.count),
+                excuse_if(has_cause || was_off, Excuse::kOldFiles));
     }
 }
 

@@ -52,9 +52,7 @@ void LeaveChecker::expect_successor(NodeId node, std::size_t group, WorldTime re
     const ClusterConfig& c = cluster_.config();
     const Duration bound = c.window() / 3;
     if (maintained(group)) return;
-    if (released - cluster_.last_fault() < c.deadtime * 2) return;
-    if (cluster_.last_fault() > released || !cluster_.holders(group).empty()) return;
-    if (cluster_.last_disturbance() > released + bound) return;
+    if (!cluster_.holders(group).empty()) return;
     std::size_t leaving = 0;
     for (std::size_t r = 0; r < cluster_.size(); r++)
         if (cluster_.node(r).stopping() || !cluster_.node(r).suite_wanted()) leaving++;
@@ -68,6 +66,8 @@ void LeaveChecker::expect_successor(NodeId node, std::size_t group, WorldTime re
     }
     const GroupName& name = c.groups[group].name;
     if (const auto it = started_.find(name); it != started_.end() && it->second >= released) return;
+    bool has_cause = released - cluster_.last_fault() < c.deadtime * 2 ||
+                     cluster_.last_disturbance() > released + bound;
     bool somebody = false;
     for (std::size_t r = 0; r < cluster_.size(); r++) {
         Node& n = cluster_.node(r);
@@ -81,14 +81,15 @@ void LeaveChecker::expect_successor(NodeId node, std::size_t group, WorldTime re
         const auto probe = probes.find(c.groups[group].address);
         if (g.gate_rule == "G8" && probe != probes.end() &&
             probe->second.contested_at >= released - c.deadtime)
-            return;
+            has_cause = true;
         somebody = somebody || (!g.conditions.has(ConditionKind::kStartFailed) && !g.move_away &&
                                 !g.conditions.has(ConditionKind::kNoData));
     }
     if (!somebody) return;
     cluster_.violated("V6, T12 hand-over",
                       fmt::format("{} left {} in order, and nobody began to start it in time",
-                                  cluster_.node(node).name(), name));
+                                  cluster_.node(node).name(), name),
+                      excuse_if(has_cause, Excuse::kDisturbedHandover));
 }
 
 }  // namespace hb::sim

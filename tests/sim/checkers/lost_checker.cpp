@@ -86,22 +86,24 @@ bool LostChecker::is_unwarned(NodeId node) const {
 void LostChecker::starts(NodeId node, const GroupName& group) {
     const ClusterConfig& config = cluster_.config();
     const bool has_database = config.groups[config.group_index(group)].data && !config.has_mirrors;
-    if (must_wait(node) && !has_database)
+    if (losses_.contains(node) && !has_database)
         cluster_.violated(kLostNodeWaits,
-                          fmt::format("{} starts {}", config.node_name(node), group));
+                          fmt::format("{} starts {}", config.node_name(node), group),
+                          excuse_if(is_unwarned(node), Excuse::kUnwarnedLostNode));
 }
 
 // O5 may have stopped the survivor by now. The database then has two histories all the same.
 void LostChecker::data_changed(const SimData& data) {
     for (const auto& [node, loss] : losses_) {
-        if (!must_wait(node) || !data.is_primary(node)) continue;
+        if (!data.is_primary(node)) continue;
         const bool is_beside = data.is_primary(loss.survivor);
         const bool is_second = is_beside || !data.copy(node).has_all(data.acknowledged());
         cluster_.violated(
             is_second ? kSecondPrimary : kLostNodeWaits,
             fmt::format("{} promotes its old copy of {} {}", cluster_.node(node).name(),
                         data.name(),
-                        is_beside ? "beside the survivor's" : "in the survivor's place"));
+                        is_beside ? "beside the survivor's" : "in the survivor's place"),
+            excuse_if(is_unwarned(node), Excuse::kUnwarnedLostNode));
     }
 }
 

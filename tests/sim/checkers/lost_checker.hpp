@@ -40,9 +40,6 @@ class LostChecker final : public Checker {
 
     void look();
     void follow(NodeId node, Loss& loss);
-    [[nodiscard]] bool must_wait(NodeId node) const {
-        return losses_.contains(node) && !is_unwarned(node);
-    }
 
     Cluster& cluster_;
     std::map<NodeId, Loss> losses_;

@@ -17,21 +17,22 @@ void OwnerChecker::starts(NodeId node, const GroupName& name) {
         PromiseFacts facts = promise_facts(cluster_, node, holder.id(), group);
         facts.remembered = book_.somebody_remembers(node, holder.id(), name);
         facts.may_keep = facts.in_maintenance && book_.others_know(holder.id(), name);
-        if (!promised(facts)) {
+        if (const std::optional<Excuse> excuse = why_not_promised(facts)) {
             const GroupSpec& spec = cluster_.config().groups[group];
             if ((spec.has_address || spec.is_routed) && holder.kernel().up(group, 0) &&
                 address_promised(facts))
                 cluster_.violated("L11 one address",
                                   fmt::format("{} starts {} while {} has its address",
                                               starter.name(), name, holder.name()));
+            cluster_.note_excuse(*excuse);
             continue;
         }
         const bool failed =
             holder.resource() != nullptr && holder.resource()->state(name) == GroupState::kFailed;
-        const std::string property = facts.remembered  ? "S4 one owner, who kept it in maintenance"
-                                     : failed          ? "S3 one owner, though a stop failed"
-                                     : facts.same_view ? "S2 one owner in a view"
-                                                       : "S1 one owner";
+        const std::string property = facts.remembered  ? "M4 one owner, who kept it in maintenance"
+                                     : failed          ? "I6 one owner, though a stop failed"
+                                     : facts.same_view ? "I5 one owner in a view"
+                                                       : "I10 one owner";
         cluster_.violated(property, fmt::format("{} starts {} while {} holds it", starter.name(),
                                                 name, holder.name()));
     }
@@ -51,29 +52,31 @@ void ThawChecker::thawed(NodeId node, Duration frozen_for, bool clock_stood) {
                 cluster_.network().reaches(node, peer) && cluster_.node(r).works(Kind::kComm) &&
                 cluster_.node(r).works_since(Kind::kComm) < thaw - frozen_for);
     }
-    if (!told || config.link.loss_per_mille > 0) return;
+    const bool is_told = told && config.link.loss_per_mille == 0;
     const Duration bound = config.keepalive * 3 + config.longest_start() + config.longest_stop() +
                            config.channel.longest() * 10 + 10ms + config.deadtime / 8;
     for (std::size_t g = 0; g < config.groups.size(); g++) {
         if (!thawed.kernel().holds(g) || cluster_.holders(g).size() < 2) continue;
-        cluster_.world().after(bound, [this, node, g, thaw] { expect_let_go(node, g, thaw); });
+        cluster_.world().after(
+            bound, [this, node, g, thaw, is_told] { expect_let_go(node, g, thaw, is_told); });
     }
 }
 
-void ThawChecker::expect_let_go(NodeId node, std::size_t group, WorldTime thaw) {
+void ThawChecker::expect_let_go(NodeId node, std::size_t group, WorldTime thaw, bool is_told) {
     Node& thawed = cluster_.node(node);
-    if (cluster_.last_disturbance() > thaw || thawed.thawed_at() != thaw) return;
-    if (thawed.in_maintenance(cluster_.config().groups[group].name)) return;  // M3
+    if (!thawed.kernel().address_up(group) || cluster_.holders(group).size() < 2) return;
     if (thawed.kernel().address_changed(group) > thaw) return;  // it let go, or may have it again
-    if (!thawed.all_work() || thawed.kernel().any_fault()) return;
-    if (thawed.kernel().last_bad_call(group) > thaw) return;  // a stop failed, or hung
+    bool has_cause = !is_told || cluster_.last_disturbance() > thaw || thawed.thawed_at() != thaw ||
+                     thawed.in_maintenance(cluster_.config().groups[group].name) ||  // M3
+                     !thawed.all_work() || thawed.kernel().any_fault() ||
+                     thawed.kernel().last_bad_call(group) > thaw;  // a stop failed, or hung
     for (Kind k : kKinds)
         // L5 is about daemons that stood still. One that was started afterwards knows of no pause.
-        if (thawed.works_since(k) > thaw + 1ms || thawed.born_at(k) >= thaw) return;
-    if (!thawed.kernel().address_up(group) || cluster_.holders(group).size() < 2) return;
+        has_cause = has_cause || thawed.works_since(k) > thaw + 1ms || thawed.born_at(k) >= thaw;
     cluster_.violated("L5 bounded",
                       fmt::format("{} came back and keeps {} beside its new owner", thawed.name(),
-                                  cluster_.config().groups[group].name));
+                                  cluster_.config().groups[group].name),
+                      excuse_if(has_cause, Excuse::kDisturbedThaw));
 }
 
 }  // namespace hb::sim

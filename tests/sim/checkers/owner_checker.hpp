@@ -1,4 +1,4 @@
-// S1, S2, S3: nobody begins to start a group while another node holds it, wherever the rules
+// I5, I6, I10: nobody begins to start a group while another node holds it, wherever the rules
 // promise so (promise.hpp). Asked at every start; a hold is an address or service that is up, or a
 // start under way, also by the agent of a dead hb-resource.
 #pragma once
@@ -36,7 +36,7 @@ class ThawChecker final : public Checker {
     void thawed(NodeId node, Duration frozen_for, bool clock_stood) override;
 
   private:
-    void expect_let_go(NodeId node, std::size_t group, WorldTime thaw);
+    void expect_let_go(NodeId node, std::size_t group, WorldTime thaw, bool is_told);
     Cluster& cluster_;
 };
 

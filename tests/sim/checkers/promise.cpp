@@ -8,22 +8,22 @@
 
 namespace hb::sim {
 
-bool promised(const PromiseFacts& f) {
-    if (f.holder_off) return false;
-    if (f.always || f.fencing || f.same_view || f.remembered || f.heartbeat_heard) return true;
-    if (f.either_stood_still) return false;
+std::optional<Excuse> why_not_promised(const PromiseFacts& f) {
+    if (f.always || f.fencing || f.same_view || f.remembered || f.heartbeat_heard) return {};
+    if (f.either_stood_still) return Excuse::kPausedNode;
     const bool answers =
         f.has_address && f.service_whole && (f.holder_kernel_speaks || f.holder_claim_speaks);
-    if (answers) return true;
-    if (f.may_keep) return false;
+    if (answers) return {};
+    if (f.may_keep) return Excuse::kKeptInMaintenance;
     // It notices by itself that it must let go (L2, L3), before others may start.
-    const bool lets_go = f.holder_can_let_go && f.stops_in_time;
-    return lets_go && (f.quorum || (f.ping_nodes && f.has_address && !f.holder_in_touch));
+    if (!f.quorum && !(f.ping_nodes && f.has_address && !f.holder_in_touch))
+        return Excuse::kNoArbiter;
+    return excuse_if(!f.holder_can_let_go || !f.stops_in_time, Excuse::kSlowRelease);
 }
 
 bool address_promised(PromiseFacts f) {
     f.stops_in_time = f.removes_address;
-    return promised(f);
+    return !why_not_promised(f);
 }
 
 namespace {
@@ -117,7 +117,6 @@ PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder, std:
         f.same_view = mine && mine == j.membership()->accepted() && i.resource() != nullptr &&
                       i.resource()->seen().view && i.resource()->seen().view->id == mine->id;
     }
-    f.holder_off = !j.powered();
     f.either_stood_still = stood_still(cluster, i) || stood_still(cluster, j);
     f.holder_kernel_speaks = j.kernel().address_up(group) && j.kernel_answers() &&
                              since(j.kernel().address_changed(group), window);

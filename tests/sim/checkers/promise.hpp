@@ -1,7 +1,7 @@
 // What the rules promise (docs/reference/promises.md), as a function of the configuration and of
 // what happened: may this node begin to start a group now, although that one still holds it?
 //
-// NOT promised, and so not checked here:
+// NOT promised, and counted as excuses:
 // - nothing configured (ARP only): the holder is, or was a moment ago, off the service network;
 //   the heartbeats are cut and the service network flaps;
 // - anything about a paused machine until it had the time to notice and to stop (checked for its
@@ -26,6 +26,7 @@
 #pragma once
 
 #include "common/model/ids.hpp"
+#include "tests/sim/excuses.hpp"
 
 namespace hb::sim {
 
@@ -42,7 +43,6 @@ struct PromiseFacts {
     bool removes_address = false;  // the address itself is not what is slow, and its state is known
     // the two
     bool same_view = false;
-    bool holder_off = false;            // no power: it holds nothing
     bool either_stood_still = false;    // frozen, or thawed too lately to have let go
     bool holder_kernel_speaks = false;  // the address is up, for a window, and the kernel answers
     bool holder_claim_speaks = false;   // its hb-comm works, and has for a window
@@ -55,7 +55,8 @@ struct PromiseFacts {
     bool service_whole = false;    // between the two, for more than d
 };
 
-[[nodiscard]] bool promised(const PromiseFacts& f);
+// The holder has power. Nothing is returned where the rules promise one owner.
+[[nodiscard]] std::optional<Excuse> why_not_promised(const PromiseFacts& f);
 // L11: the same for the address alone, however long the services take to stop.
 [[nodiscard]] bool address_promised(PromiseFacts f);
 [[nodiscard]] PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder,

@@ -167,11 +167,15 @@ void ReachChecker::moved(NodeId author, const GroupName& group, const Row& from,
     const std::string what = fmt::format("{} moves from {} to {}", group,
                                          config.node_name(from.owner), config.node_name(to.owner));
     waited(author, group, view, to.version, what);
-    const WorldTime lately = ways_[author].fresh + word();
-    if (cluster_.world().now() <= lately) return;
     has_a_reason(author, from.owner, what);
     not_to_the_blind(author, to.owner, for_carrier(to), what);
     not_against_a_wish(author, group, from.owner, what);
+}
+
+// What a new process of the author knows is still being found out.
+std::optional<Excuse> ReachChecker::excuse_of(NodeId author, NodeId node) {
+    return excuse_if(cluster_.world().now() <= ways_[author].fresh + word() || !knows(node),
+                     Excuse::kUnknownReach);
 }
 
 // Where the ways of its owner are what they were when it was wanted there, and the owner knew them:
@@ -183,8 +187,8 @@ void ReachChecker::not_against_a_wish(NodeId author, const GroupName& group, Nod
         return;
     const Way& way = ways_[from];
     const Duration known = at_most(deadping()) * 2 + seen_again() + word();
-    if (knows(from) && wish->second.when - std::max(way.changed, way.fresh) > known)
-        cluster_.violated("T4 an explicit move stands", what);
+    if (wish->second.when - std::max(way.changed, way.fresh) > known)
+        cluster_.violated("T4 an explicit move stands", what, excuse_of(author, from));
 }
 
 bool ReachChecker::surely_whole(const Way& way) const {
@@ -200,8 +204,8 @@ void ReachChecker::failed_back(NodeId author, const GroupName& group, const Row&
     const ClusterConfig& config = cluster_.config();
     const Way& there = ways_[to.owner];
     const Way& here = ways_[from.owner];
-    if (now <= ways_[author].fresh + word() || !surely_whole(here)) return;
-    if (!knows(to.owner) || !knows(from.owner)) return;
+    if (!surely_whole(here)) return;
+    const std::optional<Excuse> excuse = excuse_of(author, knows(to.owner) ? from.owner : to.owner);
     const std::string what = fmt::format("{} fails back from {} to {}", group,
                                          config.node_name(from.owner), config.node_name(to.owner));
     const auto for_longer = [&](const Since& since, Duration than) {
@@ -214,14 +218,14 @@ void ReachChecker::failed_back(NodeId author, const GroupName& group, const Row&
     if (!has_address && !config.pings_answer()) return;
     if ((has_address && for_longer(there.no_carrier, 0s)) ||
         for_longer(there.broken, at_most(deadping())))
-        cluster_.violated("T4 failback only to a node no worse off", what);
+        cluster_.violated("T4 failback only to a node no worse off", what, excuse);
     const WorldTime all_known =
         std::max({ways_[author].fresh, there.fresh, here.fresh, here.broken.when + seen_again(),
                   owned_since_[group], leads_since_[author], named_since_[{to.owner, group}],
                   named_since_[{author, group}]});
     if (there.worse_until > WorldTime{} && there.worse_from > all_known + word() &&
         now - there.worse_until < at_least(hold(1)))
-        cluster_.violated("T4 failback waits for the hold time", what);
+        cluster_.violated("T4 failback waits for the hold time", what, excuse);
 }
 
 // It heard nobody there since its hb-resource lives, or has a carrier: its switch does not forward.
@@ -238,21 +242,21 @@ void ReachChecker::not_behind_a_silent_port(NodeId author, const GroupName& grou
                           fmt::format("{} fails back to {}", group, config.node_name(to)));
 }
 
-void ReachChecker::has_a_reason(NodeId, NodeId from, const std::string& what) {
+void ReachChecker::has_a_reason(NodeId author, NodeId from, const std::string& what) {
     const Way& way = ways_[from];
-    if (way.broken.holds || !knows(from)) return;
+    if (way.broken.holds) return;
     const Duration ago = cluster_.world().now() - std::max(way.broken.when, way.fresh);
     if (ago > seen_again() + word())
-        cluster_.violated("T4 a move for connectivity has a reason", what);
+        cluster_.violated("T4 a move for connectivity has a reason", what, excuse_of(author, from));
 }
 
 // A node that is cut off knows it as soon as the carrier is lost; is unsure of every ping node
 // when that is late (ping_late, from the last request that was answered, which left before); and
 // after deadping reaches none. The last alone forbids a move from a node without carrier.
-void ReachChecker::not_to_the_blind(NodeId, NodeId to, bool for_carrier, const std::string& what) {
+void ReachChecker::not_to_the_blind(NodeId author, NodeId to, bool for_carrier,
+                                    const std::string& what) {
     const ClusterConfig& c = cluster_.config();
     const Way& way = ways_[to];
-    if (!knows(to)) return;
     const auto for_longer = [&](const Since& since, Duration than) {
         return since.holds &&
                cluster_.world().now() - std::max(since.when, way.fresh) > than + word();
@@ -261,7 +265,7 @@ void ReachChecker::not_to_the_blind(NodeId, NodeId to, bool for_carrier, const s
     const Duration noticed = at_most(for_carrier ? deadping() : ping_late(deadping(), interval));
     const bool is_cut = c.pings_answer() && for_longer(way.cut, noticed);
     if (for_longer(way.no_carrier, 0s) || is_cut)
-        cluster_.violated("T4 both blind: nothing moves", what);
+        cluster_.violated("T4 both blind: nothing moves", what, excuse_of(author, to));
 }
 
 // 2 d after the first move, twice as long after each further one; 5 min at most, unless 2 d are

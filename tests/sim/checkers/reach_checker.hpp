@@ -22,6 +22,7 @@
 #include <utility>
 
 #include "tests/sim/checkers/checker.hpp"
+#include "tests/sim/excuses.hpp"
 #include "tests/sim/world.hpp"
 
 namespace hb::sim {
@@ -97,6 +98,7 @@ class ReachChecker final : public Checker {
     void waited(NodeId author, const GroupName& group, const ViewId& view, std::uint64_t version,
                 const std::string& what);
     [[nodiscard]] bool knows(NodeId node) const;
+    [[nodiscard]] std::optional<Excuse> excuse_of(NodeId author, NodeId node);
     [[nodiscard]] Duration word() const;
     [[nodiscard]] Duration seen_again() const;
     [[nodiscard]] Duration deadping() const;

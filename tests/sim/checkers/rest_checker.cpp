@@ -30,12 +30,12 @@ std::optional<std::string> views(Cluster& cluster, Standing& standing) {
     for (Node* n : standing.up) {
         const auto& accepted = n->membership()->accepted();
         if (!accepted) return n->name() + " has no view";
-        if (accepted != view) return "L1: one network, several views";
-        if (!accepted->contains(n->id())) return "L1: the view leaves " + n->name() + " out";
+        if (accepted != view) return "one network, several views";
+        if (!accepted->contains(n->id())) return "the view leaves " + n->name() + " out";
         if (!n->resource()->seen().view || n->resource()->seen().view->id != accepted->id)
             return n->name() + "'s hb-resource lags behind";
     }
-    if (view->members.size() != standing.up.size()) return "L1: the view has members that are down";
+    if (view->members.size() != standing.up.size()) return "the view has members that are down";
     for (Node* n : standing.up)
         if (n->files().in_force != standing.up.front()->files().in_force)
             return fmt::format("F4: {} and {} have different files", n->name(),
@@ -79,9 +79,9 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
         if (!report || !report->groups.contains(spec.name)) return n->name() + " says nothing";
         const GroupReport& g = report->groups.at(spec.name);
         if (n->kernel().has_copy(index)) return copy_left_over(spec.name, n->name());
-        if (g.move_away) return "L5: move-away left over on " + n->name();
+        if (g.move_away) return "move-away left over on " + n->name();
         if (g.maintenance.on) return "M1: maintenance left over on " + n->name();
-        if (g.move_to) return "L5: a move left over on " + n->name();
+        if (g.move_to) return "a move left over on " + n->name();
         // What can start nowhere is tried now and then.
         const bool hopeless = n->kernel().faults(index).start_fails;
         if (g.state == GroupState::kUnknown ||
@@ -102,14 +102,16 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
             eligible += n->name();
     }
     if (blocked) return "a stop failed and was never cleaned up";
-    if (holders.size() > 1) return fmt::format("L1: several owners of {}: {}", spec.name, holders);
-    if (eligible.empty()) return std::nullopt;
+    if (holders.size() > 1) return fmt::format("several owners of {}: {}", spec.name, holders);
     const bool minority = config.quorum && 2 * standing.up.size() <= config.nodes;
     const bool gate_may_last = minority || config.service.proxy;
-    if (holders.empty() && gate_may_last) return std::nullopt;
-    if (holders.empty()) return fmt::format("L1: no owner of {}", spec.name);
+    if (eligible.empty() || (holders.empty() && gate_may_last)) {
+        if (holders.empty()) cluster.note_excuse(Excuse::kNoFitNode);
+        return std::nullopt;
+    }
+    if (holders.empty()) return fmt::format("no owner of {}", spec.name);
     if (eligible.find(holders) == std::string::npos)
-        return fmt::format("L1: the owner of {} is not eligible", spec.name);
+        return fmt::format("the owner of {} is not eligible", spec.name);
     const std::string preferred = config.node_name(spec.preferred);
     if (config.auto_failback && !pinned && holders != preferred &&
         eligible.find(preferred) != std::string::npos)

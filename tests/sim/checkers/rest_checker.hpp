@@ -1,4 +1,4 @@
-// L1, L5 at rest: when the network is whole and nothing more goes wrong, then soon every node that
+// At rest: when the network is whole and nothing more goes wrong, then soon every node that
 // runs is in one view, every group has exactly one owner that may have it, and nothing changes any
 // more.
 //

@@ -46,9 +46,10 @@ class StopChecker final : public Checker {
     void starts(NodeId node, const GroupName& group) override {
         const auto book = groups_.find(group);
         if (book != groups_.end() && book->second.newest.is_stopped &&
-            book->second.saved.size() == cluster_.size() && !has_lost_state_)
+            book->second.saved.size() == cluster_.size())
             cluster_.violated("O1 stays stopped",
-                              cluster_.config().node_name(node) + " starts " + group);
+                              cluster_.config().node_name(node) + " starts " + group,
+                              excuse_if(has_lost_state_, Excuse::kForgottenStop));
     }
 
   private:

@@ -52,11 +52,10 @@ void TruthChecker::reported(NodeId node, const Report& report) {
         const bool has_primary = std::ranges::any_of(cluster_.stores(), [&](const SimStore* store) {
             return store->group() == group && store->is_primary(node);
         });
-        if (g.state == GroupState::kRunning && !n.kernel().any_up(group) && !has_primary &&
-            !just_died && !cannot_know)
-            cluster_.violated(
-                "published is true",
-                fmt::format("{} says running, and has nothing of {}", n.name(), name));
+        if (g.state == GroupState::kRunning && !n.kernel().any_up(group) && !has_primary)
+            cluster_.violated("published is true",
+                              fmt::format("{} says running, and has nothing of {}", n.name(), name),
+                              excuse_if(just_died || cannot_know, Excuse::kUnnoticedDeath));
     }
     prior_[node] = std::exchange(reported_[node], report);
 }

@@ -9,7 +9,7 @@ namespace hb::sim {
 
 namespace {
 
-constexpr const char* kVerdictProperty = "A1 all well is true";
+constexpr const char* kVerdictProperty = "all well is true";
 
 enum class Lasting : std::uint8_t {
     kOff,
@@ -149,9 +149,11 @@ bool VerdictTrial::is_configured(std::size_t group) {
 void VerdictTrial::forget_hidden_faults(WorldTime since) {
     for (std::size_t r = 0; r < cluster_.size(); r++) {
         SimKernel& kernel = cluster_.node(r).kernel();
-        for (std::size_t g = 0; g < cluster_.config().groups.size(); g++)
-            if (kernel.last_bad_call(g) < since || !kernel.has_failed_since_boot(g))
-                kernel.faults(g) = {};
+        for (std::size_t g = 0; g < cluster_.config().groups.size(); g++) {
+            if (kernel.last_bad_call(g) >= since && kernel.has_failed_since_boot(g)) continue;
+            if (kernel.faulty(g)) cluster_.note_excuse(Excuse::kHiddenFault);
+            kernel.faults(g) = {};
+        }
     }
 }
 

@@ -1,5 +1,5 @@
-// I1, I2, I3 and W1: views only grow, a view has one meaning, bars never fall, a row has one
-// author's word, over all incarnations.
+// I1, I2, I3: views only grow and come to rest, a view has one meaning, bars never fall, a row has
+// one author's word, over all incarnations.
 //
 // NOT promised: that view numbers grow from node to node; two views may have the same number and
 // different coordinators.

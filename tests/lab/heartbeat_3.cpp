@@ -43,7 +43,7 @@ void Heartbeat3::must_run(unsigned n, const Argv& argv) {
 }
 
 void Heartbeat3::install(unsigned n) {
-    const std::string from = directory();
+    const std::string from = "/media/build/heartbeat-3";  // a node has its own /tmp and /run
     must_run(n, {"mount", "-t", "overlay", "-o", fmt::format("lowerdir={}/usr:/usr", from),
                  "heartbeat", "/usr"});
     must_run(n, {"cp", "-a", "--no-clobber", from + "/etc/ha.d", "/etc/"});

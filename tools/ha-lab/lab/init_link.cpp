@@ -13,8 +13,6 @@
 #include <csignal>
 #include <cstring>
 
-#include "tools/ha-lab/lab/paths.hpp"
-
 namespace hb::lab {
 namespace {
 
@@ -60,7 +58,7 @@ InitLink::InitLink(Pump& pump, Wakeup& wakeup, const Vault& vault, int cgroup,
     must(::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), "socketpair");
     socket_ = Fd(ends[0]);
     const Fd theirs(ends[1]);
-    std::string program = build_path("tests/lab/hb-lab-init");
+    std::string program = std::string(Vault::mount_point()) + "/build/tests/lab/hb-lab-init";
     std::string words = spec.dump();
     char* const args[] = {program.data(), words.data(), nullptr};
     pid_ = clone_with_namespaces(cgroup);

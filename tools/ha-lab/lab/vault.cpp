@@ -20,10 +20,13 @@ Vault::Vault(const std::string& build_directory) {
             throw std::runtime_error(
                 "the root directory is no mount point, as in a chroot: put tools/own-root before "
                 "the command");
+        // The next mount would hide a build directory below the mount point.
+        const Fd built(must(::open(build_directory.c_str(), O_PATH | O_CLOEXEC), build_directory));
         must(::mount("ha-lab", mount_point(), "tmpfs", 0, "mode=0755"), "the lab's disks");
         const std::string build = fmt::format("{}/build", mount_point());
         must(::mkdir(build.c_str(), 0755), build);
-        must(::mount(build_directory.c_str(), build.c_str(), nullptr, MS_BIND, nullptr), build);
+        const std::string source = fmt::format("/proc/self/fd/{}", built.get());
+        must(::mount(source.c_str(), build.c_str(), nullptr, MS_BIND, nullptr), build);
         mount_namespace_ =
             Fd(must(::open("/proc/thread-self/ns/mnt", O_RDONLY | O_CLOEXEC), "ns/mnt"));
         root_ = Fd(must(::open(mount_point(), O_PATH | O_DIRECTORY | O_CLOEXEC), mount_point()));

@@ -6,27 +6,11 @@
 
 #include "common/runtime/socket_address.hpp"
 #include "tests/lab/cluster_test.hpp"
+#include "tools/ha-lab/lab/naming_server.hpp"
 #include "tools/ha-lab/lab/waiting_clients.hpp"
 
 namespace hb::lab {
 namespace {
-
-constexpr std::uint16_t kNamingPort = 7002;
-
-// It answers each byte with the number of its node, and a '*' with a hundred thousand of them.
-constexpr const char* kNamingServer = R"(
-import socket, socketserver, sys
-class Names(socketserver.BaseRequestHandler):
-    def handle(self):
-        while question := self.request.recv(1):
-            self.request.sendall(sys.argv[2].encode() * (100000 if question == b'*' else 1))
-class Server(socketserver.ThreadingTCPServer):
-    address_family = socket.AF_INET6
-    def handle_error(self, *_): pass
-server = Server(('::', int(sys.argv[1])), Names)
-open('/run/naming-server', 'w').close()
-server.serve_forever()
-)";
 
 class Conversation {
   public:
@@ -61,15 +45,8 @@ class Draining : public ClusterTest {
             .deadtime = "3s", .initdead = "3s", .auto_failback = "off", .more = std::move(lines)};
         config.groups = {{.resources = "10.77.0.100/24/eth0 IPv6addr::fd77::100/64/eth0"}};
         run_cluster(config);
-        for (const unsigned n : {1U, 2U}) {
-            node(n).write_file("/run/naming-server.py", kNamingServer);
-            node(n).spawn({"python3", "/run/naming-server.py", std::to_string(kNamingPort),
-                           std::to_string(n)},
-                          "server");
-        }
-        cluster().wait("both servers listen", [&] {
-            return node(1).has_file("/run/naming-server") && node(2).has_file("/run/naming-server");
-        });
+        for (const unsigned n : {1U, 2U})
+            start_naming_server(node(n));
     }
     void open_conversations() {
         open_.clear();

@@ -5,11 +5,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <limits>
 #include <stdexcept>
 
 #include "tools/ha-lab/chaos/clock.hpp"
 #include "tools/ha-lab/chaos/coverage.hpp"
 #include "tools/ha-lab/chaos/known_faults.hpp"
+#include "tools/ha-lab/chaos/shares.hpp"
 #include "tools/ha-lab/chaos/storage.hpp"
 #include "tools/ha-lab/chaos/story.hpp"
 #include "tools/ha-lab/chaos/workers.hpp"
@@ -26,10 +28,10 @@ struct NamedTheme {
     Theme theme;
 };
 constexpr std::array kThemes = {
-    NamedTheme{"any", Theme::kAny},        NamedTheme{"plain", Theme::kPlain},
-    NamedTheme{"cut", Theme::kCut},        NamedTheme{"rollback", Theme::kRollback},
-    NamedTheme{"rescue", Theme::kRescue},  NamedTheme{"strain", Theme::kStrain},
-    NamedTheme{"fencing", Theme::kFencing}};
+    NamedTheme{"any", Theme::kAny},         NamedTheme{"plain", Theme::kPlain},
+    NamedTheme{"cut", Theme::kCut},         NamedTheme{"rollback", Theme::kRollback},
+    NamedTheme{"rescue", Theme::kRescue},   NamedTheme{"strain", Theme::kStrain},
+    NamedTheme{"fencing", Theme::kFencing}, NamedTheme{"planned", Theme::kPlanned}};
 
 // Returns why the workload cannot run here, or nothing.
 std::string cannot_run(const Workload& workload, const CampaignOptions& options,
@@ -157,6 +159,15 @@ class Agenda {
     std::size_t turn_ = 0;
 };
 
+using RoundsByWorkload = std::map<std::string_view, unsigned>;
+
+unsigned sum_of(const RoundsByWorkload& all) {
+    unsigned sum = 0;
+    for (const auto& [workload, rounds] : all)
+        sum += rounds;
+    return sum;
+}
+
 class Campaign {
   public:
     Campaign(Agenda& agenda, const CampaignOptions& options)
@@ -192,8 +203,10 @@ class Campaign {
         rounds_ = {rounds_.passed + one.passed, rounds_.failed + one.failed,
                    rounds_.not_judged + one.not_judged};
         coverage_.note(outcome.kinds);
-        for (const std::string& name : outcome.limits)
-            ++limits_[name];
+        const std::string_view workload = workload_of(outcome.job.plan.profile);
+        rounds_played_[workload] += one.all();
+        for (const auto& [name, rounds] : outcome.limits)
+            limits_[name][workload] += rounds;
         const auto say = [&](unsigned& counter, std::string_view word) {
             ++counter;
             fmt::print("{}: {}: {}\n", word, outcome.job.name, outcome.summary);
@@ -223,12 +236,32 @@ class Campaign {
             is_long() && !missing.empty())
             all.push_back(
                 fmt::format("these kinds of step were never played: {}", fmt::join(missing, " ")));
+        for (const auto& [name, by_workload] : limits_)
+            if (const unsigned rounds = sum_of(by_workload); rounds > ceiling_of(name))
+                all.push_back(
+                    fmt::format("the limit '{}' was met in {} rounds, and its ceiling is {}", name,
+                                rounds, ceiling_of(name)));
         return all;
     }
 
+    // The shares are those of a whole workload, so a choice of steps or clusters has no ceiling.
+    [[nodiscard]] std::uint64_t ceiling_of(const std::string& name) const {
+        if (options_.theme != kThemes.front().name || !options_.profiles.empty() ||
+            !options_.first.empty() || !options_.programs.empty())
+            return std::numeric_limits<std::uint64_t>::max();
+        double expected = 0;
+        for (const lab::Shares& shares : kRecordedShares)
+            if (const auto played = rounds_played_.find(shares.name);
+                played != rounds_played_.end())
+                expected += shares.expected(name, played->second);
+        return lab::ceiling_for(expected);
+    }
+
     [[nodiscard]] int conclude() const {
-        for (const auto& [name, histories] : limits_)
-            fmt::print("limit: {}: {} of the histories\n", name, histories);
+        for (const auto& [name, by_workload] : limits_)
+            for (const auto& [workload, rounds] : by_workload)
+                fmt::print("limit: {}: {} of {} rounds with {}\n", name, rounds,
+                           rounds_played_.at(workload), workload);
         fmt::print("kinds of step: {} of {} played\n", coverage_.due() - coverage_.missing().size(),
                    coverage_.due());
         for (const auto& [label, tally] :
@@ -252,7 +285,8 @@ class Campaign {
     Tally histories_;
     Tally rounds_;
     unsigned not_played_ = 0;
-    std::map<std::string, unsigned> limits_;  // the number of histories that have met each
+    RoundsByWorkload rounds_played_;
+    std::map<std::string, RoundsByWorkload> limits_;  // the rounds that have met each
 };
 
 }  // namespace
@@ -264,7 +298,8 @@ int run_campaign(const CampaignOptions& options) {
         if (!options.only_plan) return Campaign(agenda, options).run();
         while (!agenda.is_done()) {
             const Job job = agenda.take();
-            fmt::print("{}, auto_failback {}\n{}", job.name, job.plan.auto_failback ? "on" : "off",
+            fmt::print("{}, auto_failback {}, handover {} s\n{}", job.name,
+                       job.plan.auto_failback ? "on" : "off", job.plan.profile.handover / 1s,
                        tell_plan(job.plan));
         }
         return 0;

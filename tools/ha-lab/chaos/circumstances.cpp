@@ -39,6 +39,13 @@ bool Circumstances::has_for(std::string_view group, Effects any) const {
     });
 }
 
+std::size_t Circumstances::nodes_withdrawn() const {
+    std::set<unsigned> nodes;
+    for (const Act* act : acts_)
+        if (act->step.kind->has(kWithdrawsNode)) nodes.insert(act->step.node);
+    return nodes.size();
+}
+
 bool Circumstances::has_copy_of(std::string_view group) const {
     for (const Act* act : acts_) {
         if (act->step.group != group || !act->step.kind->has(kStartsCopy)) continue;

@@ -24,6 +24,8 @@ class Circumstances {
     [[nodiscard]] bool has_for(std::string_view group, Effects any) const;
     // A step that meets the service or the address already there makes no copy.
     [[nodiscard]] bool has_copy_of(std::string_view group) const;
+    // How many nodes the admin has stopped, rebooted or put on standby.
+    [[nodiscard]] std::size_t nodes_withdrawn() const;
     // The node is, or was in this round, no part of the cluster.
     [[nodiscard]] bool may_be_outside(unsigned node) const {
         return record_.profile.changes_nodes && node == kGuest;

@@ -54,6 +54,9 @@ class Hands {
 
     virtual void power_off(unsigned node) = 0;
     virtual void boot(unsigned node) = 0;
+    // The suite is stopped in order, and the host then switches itself off.
+    virtual void shut_down(unsigned node) = 0;
+    virtual void boot_after_shutdown(unsigned node) = 0;
     // Stops or continues all its processes. A loss of power ends that.
     virtual void freeze(unsigned node, bool frozen) = 0;
     virtual void pause_watchdog(unsigned node, bool paused) = 0;

@@ -64,6 +64,7 @@ bool was_taken_back(const Record& record, const Round& round, const Commit& comm
 }
 
 std::string_view limit_of_loss(const Record& record, const Round& round, const Commit& commit) {
+    if (was_taken_back(record, round, commit)) return limit::kTakenBack;
     const Circumstances so_far(record, round.audit->at);
     if (so_far.has(kRollsBack) && round.audit->rewound.contains(commit.number) &&
         may_be_unsaved(so_far, commit))
@@ -94,8 +95,7 @@ Violations judge_commits(const Record& record) {
         for (const Commit& commit : record.commits) {
             if (commit.span.until >= audit.at) continue;
             if (!audit.served.contains(commit.number)) {
-                if (!missing.insert(commit.number).second || was_taken_back(record, round, commit))
-                    continue;
+                if (!missing.insert(commit.number).second) continue;
                 if (const std::string_view allowed = limit_of_loss(record, round, commit);
                     allowed.empty())
                     lacking["the database"].push_back(&commit);

@@ -38,11 +38,15 @@ Violations judge_sick_disks(const Record& record) {
         const Time due = act.span.from + kSickTimeout + takeover_limit(record.profile);
         if (!kind.has(kHarmsDisk) || act.span.until < due) continue;
         const Circumstances so_far(record, due);
-        if (so_far.acts().size() > 1 || so_far.machine_stalled()) continue;
+        if (so_far.machine_stalled()) continue;
+        const std::string_view other_fault = so_far.acts().size() > 1 ? limit::kOtherFault : "";
         for (unsigned node = 1; node <= record.profile.nodes; ++node)
             if (!kind.problem.empty() && !has_named(record, node, act))
                 found.push_back(
-                    {due, fmt::format("node{} has not named the problem {}", node, kind.problem)});
+                    {due,
+                     fmt::format("node{} has not named the problem {}", node, kind.problem),
+                     {},
+                     other_fault});
         const auto is_recent = [&](const Commit& commit) {
             return commit.span.from > act.span.from + kSickTimeout && commit.span.until <= due;
         };
@@ -50,7 +54,8 @@ Violations judge_sick_disks(const Record& record) {
             found.push_back({due,
                              "writes still wait, because " + act.step.beginning(),
                              {},
-                             limit_of_waiting(record, act, so_far.round())});
+                             other_fault.empty() ? limit_of_waiting(record, act, so_far.round())
+                                                 : other_fault});
     }
     return found;
 }

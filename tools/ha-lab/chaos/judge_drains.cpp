@@ -47,9 +47,12 @@ void find_new_client(const Record& record, const Drain& drain, Violations& found
 void find_overrun(const Record& record, const Drain& drain, Violations& found) {
     const Time due = drain.span.from + kDrainTime + kDeadtime;
     const Circumstances so_far(record, due);
-    if (drain.span.until > due && !so_far.machine_stalled() &&
-        !so_far.has_on(drain.node, kFreezes | kAbandonsGroups))
-        found.push_back({due, fmt::format("node{} drains beyond the deadline", drain.node)});
+    if (drain.span.until > due && !so_far.machine_stalled())
+        found.push_back(
+            {due,
+             fmt::format("node{} drains beyond the deadline", drain.node),
+             {},
+             so_far.has_on(drain.node, kFreezes | kAbandonsGroups) ? limit::kDrainStands : ""});
 }
 
 }  // namespace

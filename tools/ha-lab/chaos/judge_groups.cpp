@@ -23,7 +23,7 @@ bool stopped_too_slowly(const Record& record, const Run& first, Time second_bega
     return std::ranges::any_of(record.runs, [&](const Run& run) {
         return run.group == first.group && run.node == first.node && run.span.meets(first.span) &&
                run.stop_began <= second_began && run.span.until + kDeadtime >= second_began &&
-               run.span.until - run.stop_began > kLongestSafeStop;
+               run.span.until - run.stop_began > longest_safe_stop(record.profile);
     });
 }
 
@@ -36,11 +36,12 @@ bool lasted_for_freeze(const Record& record, const Run& first, const Run& second
     for (const Act* act : so_far.acts()) {
         const Step& step = act->step;
         if (step.kind->has(kFreezes) && (step.node == first.node || step.node == second.node))
-            began_in_it |= act->span.meets({second.span.from - kLongestSafeStop, second.span.from});
+            began_in_it |= act->span.meets(
+                {second.span.from - longest_safe_stop(record.profile), second.span.from});
         if (step.kind->has(kFreezes | kSlowsService | kMaintains))
             free_to_stop = std::max(free_to_stop, act->span.until);
     }
-    return began_in_it && until <= free_to_stop + kDeadtime + kLongestSafeStop;
+    return began_in_it && until <= free_to_stop + kDeadtime + longest_safe_stop(record.profile);
 }
 
 // The tables of docs/reference/promises.md, for a group that one node has when a second one begins
@@ -80,18 +81,38 @@ bool was_read_late(const Record& record, const Run& first, const Run& second) {
            });
 }
 
-bool stop_has_cause(const Record& record, const Run& run) {
-    const Circumstances so_far(record, run.stop_began);
-    // A failback may come long after its cause. At the start of the cluster it is the only one.
-    if (record.auto_failback && run.node != group_of(run).preferred) return true;
+bool may_move(const Circumstances& so_far, const Run& run) {
     return so_far.machine_stalled() || so_far.has(kMovesAny) ||
            so_far.has_for(run.group, kMovesGroup);
+}
+
+// A failback may come long after its cause, but it takes the group to its preferred node. If
+// another node gets the group, a fault must have come between.
+bool is_for_failback(const Record& record, const Run& run) {
+    const unsigned preferred = group_of(run).preferred;
+    if (!record.auto_failback || run.node == preferred) return false;
+    const Run* next = nullptr;
+    for (const Run& other : record.runs)
+        if (&other != &run && other.group == run.group && other.is_address == run.is_address &&
+            other.span.from >= run.stop_began - kClockTick &&
+            (next == nullptr || other.span.from < next->span.from))
+            next = &other;
+    if (next != nullptr && next->node == preferred) return true;
+    const Time round_ends = Circumstances(record, run.stop_began).round().span.until;
+    const Circumstances so_far(
+        record, std::min(next == nullptr ? kNever : next->span.from, round_ends - 2 * kClockTick));
+    return may_move(so_far, run) || so_far.has_on(preferred, kBreaksService | kHangsDisk);
+}
+
+bool stop_has_cause(const Record& record, const Run& run) {
+    return may_move(Circumstances(record, run.stop_began), run) || is_for_failback(record, run);
 }
 
 // Of two nodes alone, a replica follows its primary only if that has said goodbye.
 bool data_waits_for(const Record& record, const Act& loss, const Circumstances& so_far) {
     return record.profile.has_database && record.profile.nodes == 2 &&
            !so_far.round().witness_counts && loss.step.kind->has(kLosesMemory | kCutsHeartbeats) &&
+           !loss.step.kind->has(kIsPlanned) &&
            had_service(record, kDataGroup, loss.step.node,
                        {loss.span.from - kClockTick, loss.span.from});
 }
@@ -120,8 +141,9 @@ Violations judge_two_runs(const Record& record) {
             const Time until = std::min(first.span.until, second.span.until);
             if (first.span.from > second.span.from || until - second.span.from <= kClockTick)
                 continue;
-            if (was_read_late(record, first, second)) continue;
-            const std::string_view allowed = limit_of_overlap(record, first, second);
+            const std::string_view allowed = was_read_late(record, first, second)
+                                                 ? limit::kReadLate
+                                                 : limit_of_overlap(record, first, second);
             if (allowed.empty() && !told.insert(first.group).second) continue;
             const std::string length =
                 until == kNever ? "until the end"
@@ -143,7 +165,8 @@ Violations judge_takeovers(const Record& record) {
         const Time due = act.span.from + limit;
         if (!act.step.kind->has(losses_in(record.profile)) || act.span.until < due) continue;
         const Circumstances so_far(record, due);
-        if (so_far.acts().size() > 1 || so_far.machine_stalled()) continue;
+        if (so_far.machine_stalled()) continue;
+        const std::string_view other_fault = so_far.acts().size() > 1 ? limit::kOtherFault : "";
         const bool waits = data_waits_for(record, act, so_far);
         const auto is_new = [&](const Commit& commit) {
             return commit.node != act.step.node && commit.span.from > act.span.from + kDeadtime &&
@@ -154,7 +177,7 @@ Violations judge_takeovers(const Record& record) {
                              fmt::format("{} ms after node{} was lost, writes still wait",
                                          limit.count(), act.step.node),
                              {},
-                             waits ? limit::kPairWaits : ""});
+                             waits ? limit::kPairWaits : other_fault});
         // The router still has the route of the lost node, and must not prefer it.
         for (const Look& look : record.looks)
             if (!waits && look.span.from > due - kDeadtime && look.span.until < act.span.until &&
@@ -167,8 +190,11 @@ Violations judge_takeovers(const Record& record) {
             for (unsigned node = 1; node <= record.profile.nodes; ++node)
                 runs |= node != act.step.node && had_service(record, group.name, node, {due, due});
             if (runs || (waits && group.name == kDataGroup)) continue;
-            found.push_back({due, fmt::format("{} ms after node{} was lost, no other node runs {}",
-                                              limit.count(), act.step.node, group.name)});
+            found.push_back({due,
+                             fmt::format("{} ms after node{} was lost, no other node runs {}",
+                                         limit.count(), act.step.node, group.name),
+                             {},
+                             other_fault});
         }
     }
     return found;

@@ -54,11 +54,9 @@ std::set<std::string> untruths(const Record& record, const Look& look) {
 }
 
 // A suite that starts has to save its generation first, and so waits for a disk that hangs.
-bool may_be_silent(const Record& record, const Look& look) {
-    const Circumstances so_far(record, look.span.until);
-    return so_far.machine_stalled() ||
-           (so_far.has_on(look.node, kHangsDisk) &&
-            (so_far.has_on(look.node, kEndsSuite) || so_far.has(kRestartsSuites)));
+bool starts_on_hanging_disk(const Circumstances& so_far, unsigned node) {
+    return so_far.has_on(node, kHangsDisk) &&
+           (so_far.has_on(node, kEndsSuite) || so_far.has(kRestartsSuites));
 }
 
 std::set<unsigned> nodes_with(const std::map<std::string, std::set<unsigned>>& parts,
@@ -120,19 +118,28 @@ Violations judge_status(const Record& record) {
 }
 
 Violations judge_answers(const Record& record) {
+    Violations found;
     std::map<unsigned, Time> silent_since;
     for (const Look& look : record.looks) {
-        if (look.answered || !look.is_due || may_be_silent(record, look)) {
+        if (look.answered || !look.is_due ||
+            Circumstances(record, look.span.until).machine_stalled()) {
             silent_since.erase(look.node);
             continue;
         }
         const Time silence =
             look.span.until - silent_since.emplace(look.node, look.span.from).first->second;
-        if (silence >= kLongestLag)
-            return {{look.span.until,
-                     fmt::format("node{} has not answered for {} ms", look.node, silence.count())}};
+        if (silence < kLongestLag) continue;
+        const bool waits =
+            starts_on_hanging_disk(Circumstances(record, look.span.until), look.node);
+        found.push_back(
+            {look.span.until,
+             fmt::format("node{} has not answered for {} ms", look.node, silence.count()),
+             {},
+             waits ? limit::kSilentStart : ""});
+        if (!waits) break;
+        silent_since.erase(look.node);
     }
-    return {};
+    return found;
 }
 
 Violations judge_witness(const Record& record) {
@@ -143,6 +150,7 @@ Violations judge_witness(const Record& record) {
     const auto are_close = [](const Act* first, const Act* second) {
         return second->span.from - first->span.until < kDeadtime / 3;
     };
+    Violations found;
     for (const Look& look : record.looks) {
         if (!look.problems.contains("witness-aside")) continue;
         const Circumstances so_far(record, look.span.until);
@@ -154,13 +162,18 @@ Violations judge_witness(const Record& record) {
             return act->step.choice == kCarrierLost &&
                    look.span.meets({act->span.until, act->span.until + 1s + kDeadtime});
         };
-        if (so_far.round().witness_counts && std::ranges::none_of(acts, may_have_caused_vote) &&
-            !so_far.machine_stalled() && std::ranges::all_of(acts, is_short_cut) &&
-            std::ranges::adjacent_find(acts, are_close) == acts.end())
-            return {{look.span.from,
-                     fmt::format("node{} does without a witness that never failed", look.node)}};
+        if (!so_far.round().witness_counts || so_far.machine_stalled() ||
+            !std::ranges::all_of(acts, is_short_cut) ||
+            std::ranges::adjacent_find(acts, are_close) != acts.end())
+            continue;
+        const bool is_excused = std::ranges::any_of(acts, may_have_caused_vote);
+        found.push_back({look.span.from,
+                         fmt::format("node{} does without a witness that never failed", look.node),
+                         {},
+                         is_excused ? limit::kLostNeighbours : ""});
+        if (!is_excused) break;
     }
-    return {};
+    return found;
 }
 
 std::vector<std::string> what_is_amiss(const Scene& scene) {

@@ -18,6 +18,10 @@ bool is_lone_strain(const Circumstances& so_far) {
            strain.fill(strain.kind->brings) == acts[1]->step.kind->name;
 }
 
+std::string_view unless_lone_strain(const Circumstances& so_far) {
+    return is_lone_strain(so_far) ? "" : limit::kOtherFault;
+}
+
 // Another node, which had no slow recovery of its own to finish, has taken over.
 bool made_way(const Record& record, const Work& work) {
     const auto next = std::ranges::find_if(
@@ -65,13 +69,15 @@ Violations judge_slow_work(const Record& record) {
     for (const Work& work : record.works) {
         // Little is lost with work that has just begun, as when a server gets a new role.
         const Time length = work.span.until - work.span.from;
-        if (!work.was_killed || length < kDataTimeout / 2 || was_disturbed(record, work) ||
+        if (!work.was_killed || length < kDataTimeout / 2 ||
             (work.is_recovery && made_way(record, work)))
             continue;
         found.push_back(
             {work.span.until,
              fmt::format("the {} on node{} had advanced for {} ms when it was ended",
-                         work.is_recovery ? "recovery" : "checkpoint", work.node, length.count())});
+                         work.is_recovery ? "recovery" : "checkpoint", work.node, length.count()),
+             {},
+             was_disturbed(record, work) ? limit::kOtherFault : ""});
     }
     return found;
 }
@@ -84,10 +90,12 @@ Violations judge_pauses(const Record& record) {
         const Time due = pause.from + kLongestPause;
         if (pause.until <= due) continue;
         const Circumstances so_far(record, due);
-        if (!is_lone_strain(so_far)) continue;
-        found.push_back({due, fmt::format("no commit passed for {} ms after this step: {}",
-                                          (pause.until - pause.from).count(),
-                                          so_far.acts().back()->step.beginning())});
+        found.push_back({due,
+                         fmt::format("no commit passed for {} ms after this step: {}",
+                                     (pause.until - pause.from).count(),
+                                     so_far.acts().back()->step.beginning()),
+                         {},
+                         unless_lone_strain(so_far)});
     }
     return found;
 }
@@ -97,14 +105,20 @@ Violations judge_way_out(const Record& record) {
     for (const Span& drop : record.drops) {
         const Time due = drop.from + takeover_limit(record.profile);
         const Circumstances so_far(record, due);
-        if (!is_lone_strain(so_far) || so_far.acts().front()->span.until < due) continue;
+        if (so_far.acts().empty() || so_far.acts().front()->span.until < due) continue;
         const auto follows = [&](const Commit& commit) {
             return commit.span.from > drop.until && commit.span.until <= due + kDeadtime;
         };
         if (drop.until > due)
-            found.push_back({due, "DROP TABLE does not get through while a volume is full"});
+            found.push_back({due,
+                             "DROP TABLE does not get through while a volume is full",
+                             {},
+                             unless_lone_strain(so_far)});
         else if (std::ranges::none_of(record.commits, follows))
-            found.push_back({due, "writes still wait, although DROP TABLE has made room"});
+            found.push_back({due,
+                             "writes still wait, although DROP TABLE has made room",
+                             {},
+                             unless_lone_strain(so_far)});
     }
     return found;
 }

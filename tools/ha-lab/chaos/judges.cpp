@@ -13,18 +13,30 @@ Violations all_findings(const Record& record) {
         std::string_view name;
         Violations (*look_at)(const Record&);
     };
-    static constexpr std::array kJudges = {
-        Judge{"two runs", judge_two_runs},       Judge{"no takeover", judge_takeovers},
-        Judge{"needless stop", judge_stops},     Judge{"no recovery", judge_recovery},
-        Judge{"exit code", judge_exit_codes},    Judge{"untrue status", judge_status},
-        Judge{"no answer", judge_answers},       Judge{"sick disk", judge_sick_disks},
-        Judge{"work killed", judge_slow_work},   Judge{"long pause", judge_pauses},
-        Judge{"no way out", judge_way_out},      Judge{"crash", judge_crashes},
-        Judge{"growth", judge_growth},           Judge{"lost commit", judge_commits},
-        Judge{"two primaries", judge_primaries}, Judge{"bare mount point", judge_mount_points},
-        Judge{"witness aside", judge_witness},   Judge{"two writers", judge_writers},
-        Judge{"lost write", judge_writes},       Judge{"both off", judge_races},
-        Judge{"wrong victim", judge_outages},    Judge{"bad drain", judge_drains}};
+    static constexpr std::array kJudges = {Judge{"two runs", judge_two_runs},
+                                           Judge{"no takeover", judge_takeovers},
+                                           Judge{"needless stop", judge_stops},
+                                           Judge{"no recovery", judge_recovery},
+                                           Judge{"exit code", judge_exit_codes},
+                                           Judge{"untrue status", judge_status},
+                                           Judge{"no answer", judge_answers},
+                                           Judge{"sick disk", judge_sick_disks},
+                                           Judge{"work killed", judge_slow_work},
+                                           Judge{"long pause", judge_pauses},
+                                           Judge{"no way out", judge_way_out},
+                                           Judge{"crash", judge_crashes},
+                                           Judge{"growth", judge_growth},
+                                           Judge{"lost commit", judge_commits},
+                                           Judge{"two primaries", judge_primaries},
+                                           Judge{"bare mount point", judge_mount_points},
+                                           Judge{"witness aside", judge_witness},
+                                           Judge{"two writers", judge_writers},
+                                           Judge{"lost write", judge_writes},
+                                           Judge{"both off", judge_races},
+                                           Judge{"wrong victim", judge_outages},
+                                           Judge{"bad drain", judge_drains},
+                                           Judge{"broken connection", judge_connections},
+                                           Judge{"false alarm", judge_alarms}};
     Violations all;
     for (const Judge& one : kJudges)
         for (const Violation& found : one.look_at(record))
@@ -43,11 +55,16 @@ Violations judge(const Record& record) {
     return all;
 }
 
-std::set<std::string> limits_met(const Record& record) {
-    std::set<std::string> names;
+std::map<std::string, unsigned> limits_met(const Record& record) {
+    std::set<std::pair<std::string_view, Time>> seen;
+    std::map<std::string, unsigned> rounds;
     for (const Violation& found : all_findings(record))
-        if (!found.limit.empty()) names.emplace(found.limit);
-    return names;
+        if (!found.limit.empty() &&
+            seen.emplace(found.limit,
+                         Circumstances(record, found.at - 2 * kClockTick).round().span.from)
+                .second)
+            ++rounds[std::string(found.limit)];
+    return rounds;
 }
 
 Tally tally_rounds(const Record& record, const Violations& violations) {

@@ -21,8 +21,8 @@ using Violations = std::vector<Violation>;
 
 // All judges. The earliest violation comes first.
 [[nodiscard]] Violations judge(const Record& record);
-// What the judges have found, but the manual states as a limit.
-[[nodiscard]] std::set<std::string> limits_met(const Record& record);
+// What the judges have found but excused, with the number of rounds that have met each limit.
+[[nodiscard]] std::map<std::string, unsigned> limits_met(const Record& record);
 
 // The rounds of one history or of many. A round in which the machine stalled has excused too much
 // to count as passed. The start of a cluster counts only if it fails.
@@ -44,7 +44,7 @@ struct Tally {
 [[nodiscard]] Violations judge_takeovers(const Record& record);
 // With nothing else amiss, a sick disk is reported, and writes go on beside one that hangs.
 [[nodiscard]] Violations judge_sick_disks(const Record& record);
-// No group is stopped without a cause.
+// No group is stopped without a cause, or for a failback that does not follow.
 [[nodiscard]] Violations judge_stops(const Record& record);
 // A cut that is too short for a vote leaves a healthy witness in use.
 [[nodiscard]] Violations judge_witness(const Record& record);
@@ -82,6 +82,10 @@ struct Tally {
 // A node that drains answers no ARP request and takes no new connection, and its drain ends in
 // time.
 [[nodiscard]] Violations judge_drains(const Record& record);
+// No connection breaks before the deadline of a drain, but for the early ends of the manual.
+[[nodiscard]] Violations judge_connections(const Record& record);
+// Planned moves and the reboots of one node cause no alert of an outage, and no "runs twice".
+[[nodiscard]] Violations judge_alarms(const Record& record);
 
 // Two nodes never have the shared disk mounted at once.
 [[nodiscard]] Violations judge_writers(const Record& record);

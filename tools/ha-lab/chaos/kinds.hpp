@@ -66,6 +66,9 @@ inline constexpr Effects kAlwaysLies = 1ULL << 41;     // so the regular check c
 inline constexpr Effects kPausesWatchdog = 1ULL << 42;
 inline constexpr Effects kHangsStop = 1ULL << 43;
 inline constexpr Effects kHangsPath = 1ULL << 44;  // to the shared disk
+// An admin does this in working hours, and expects neither clients nor the pager to notice.
+inline constexpr Effects kIsPlanned = 1ULL << 45;
+inline constexpr Effects kWithdrawsNode = 1ULL << 46;  // so another one has to be there
 // The judges do not know what fencing and watchdogs make of these steps.
 inline constexpr Effects kNotWithSharedDisk =
     kTouchesDisk | kIsRescue | kChangesFiles | kKillsOwnDaemons | kStartsCopy | kHarmsDisk;

@@ -19,5 +19,17 @@ inline constexpr std::string_view kPairWaits = "writes wait: pair without a witn
 inline constexpr std::string_view kFullVolume = "writes fail: full volume of the primary";
 inline constexpr std::string_view kHiddenLie = "two owners: lie that nothing could reveal";
 inline constexpr std::string_view kPausedWatchdog = "two owners: paused guest and watchdog";
+inline constexpr std::string_view kBrokenByFault = "connections: a fault or a stop";
+inline constexpr std::string_view kMovedAgain = "connections: the group moved again";
+inline constexpr std::string_view kNodeCameOrWent = "connections: another node joined or left";
+inline constexpr std::string_view kDrainStands = "long drain: frozen or killed suite";
+inline constexpr std::string_view kTakenBack = "commits: taken back by a restore";
+inline constexpr std::string_view kSilentStart = "no answer: start on a hanging disk";
+
+// These are limits of the judges, which cannot tell what would have been right.
+inline constexpr std::string_view kOtherFault = "late: another fault in the round";
+inline constexpr std::string_view kOvertaken = "exit code: overtaken by a fault or a command";
+inline constexpr std::string_view kReadLate = "two runs: the lab read the address late";
+inline constexpr std::string_view kLostNeighbours = "witness aside: lost carrier";
 
 }  // namespace hb::chaos::limit

@@ -20,6 +20,7 @@ Theme draw_theme(std::uint64_t seed) {
     const std::uint64_t lot = sim::Prng(~seed).below(100);
     if (lot >= 85) return Theme::kRescue;
     if (lot >= 70) return Theme::kStrain;
+    if (lot >= 58) return Theme::kPlanned;
     return lot < 12 ? Theme::kCut : lot < 32 ? Theme::kRollback : Theme::kPlain;
 }
 
@@ -29,10 +30,10 @@ class RoundPlanner {
         : profile_(profile), prng_(seed), theme_(theme == Theme::kAny ? draw_theme(seed) : theme) {
         const std::uint64_t lot = prng_.below(100);
         style_ = lot < 12 ? Style::kSingle : lot < 28 ? Style::kGentle : Style::kMixed;
-        if (profile.has_disk() && theme == Theme::kAny && theme_ != Theme::kCut)
+        const bool suits_all = theme_ == Theme::kCut || theme_ == Theme::kPlanned;
+        if (profile.has_disk() && theme == Theme::kAny && !suits_all)
             theme_ = prng_.chance(850) ? Theme::kFencing : Theme::kPlain;
-        if (theme_ != Theme::kCut && (theme_ == Theme::kFencing) != profile.has_disk())
-            theme_ = Theme::kPlain;
+        if (!suits_all && (theme_ == Theme::kFencing) != profile.has_disk()) theme_ = Theme::kPlain;
         if (theme_ == Theme::kRescue && profile.changes_nodes) theme_ = Theme::kPlain;
         if (theme_ == Theme::kStrain && (profile.changes_nodes || !profile.has_database))
             theme_ = Theme::kPlain;
@@ -102,6 +103,7 @@ class RoundPlanner {
         if (theme_ == Theme::kCut) add_cut_and_fault();
         if (theme_ == Theme::kRollback) add_rollback();
         if (theme_ == Theme::kFencing) add_fencing();
+        if (theme_ == Theme::kPlanned) add_planned_work();
         if (theme_ == Theme::kPlain) add_at_random(prng_.between(3, 6));
         std::ranges::stable_sort(steps_, {}, &Step::at);
         return steps_;
@@ -121,6 +123,22 @@ class RoundPlanner {
             if (prng_.chance(400)) add_again(step);
             // Most steps fall into the one before; some come just after its repair.
             at = (prng_.chance(800) ? step.at : step.at + step.lasts) + draw_gap();
+        }
+    }
+
+    // Only one node is ever withdrawn, because without both the outage would be real.
+    void add_planned_work() {
+        Time at = 0s;
+        for (auto left = prng_.between(2, 5); left > 0; --left) {
+            Step step = make_step(draw_kind(kIsPlanned), at);
+            if (step.kind->has(kWithdrawsNode)) {
+                step.node = focus_;
+                step.other = focus_ % profile_.nodes + 1;
+            }
+            // A problem has to last for 10 s before hb-message tells it.
+            if (step.kind->length != Length::kNone && prng_.chance(300)) step.lasts += 10s;
+            add(step);
+            at = (prng_.chance(400) ? at : at + step.lasts + kDrainTime) + draw_gap();
         }
     }
 
@@ -320,6 +338,9 @@ class RoundPlanner {
         if (kind.has(kHarmsDisk) && theme_ == Theme::kRollback) return false;
         // An admin does not change other things in the middle of a rescue.
         if (kind.has(kDiscardsCopy | kChangesFiles) && theme_ == Theme::kRescue) return false;
+        // The other themes draw a loss of power, which a shutdown must not stand in for.
+        if (kind.has(kIsPlanned) && kind.has(kLosesMemory) && theme_ != Theme::kPlanned)
+            return false;
         if (!kind.suits(profile_)) return false;
         return style_ != Style::kGentle ||
                (!kind.has(kMovesAny | kMovesGroup) && kind.brings.empty());
@@ -356,12 +377,12 @@ class RoundPlanner {
         const std::uint64_t lot = prng_.below(100);
         if (lot < 25) return between(1ms, 100ms);
         if (lot < 75) return between(100ms, kDeadtime);
-        return between(kDeadtime, 2 * kDeadtime + kHandover);
+        return between(kDeadtime, 2 * kDeadtime + profile_.handover);
     }
 
     Time draw_length(Length length) {
         const std::uint64_t lot = prng_.below(100);
-        const Time until_taken_over = kDeadtime + kLongestSafeStop + 1s;
+        const Time until_taken_over = kDeadtime + longest_safe_stop(profile_) + 1s;
         if (length == Length::kNone) return 0s;
         if (length == Length::kMoment) return between(5ms, 400ms);
         if (length == Length::kSickness) return between(kSickTimeout / 2, 5 * kSickTimeout / 2);
@@ -439,11 +460,10 @@ Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds, Them
     if (profile.has_database) salt += profile.changes_nodes || profile.is_routed ? 32U : 16U;
     if (profile.has_disk()) salt += profile.has_devices ? 8U : 48U;
     sim::Prng prng(profile.has_drains ? ~(seed * 64 + salt) : seed * 64 + salt);
-    Plan plan{.profile = profile,
-              .seed = seed,
-              .auto_failback = prng.chance(400) || !(profile.has_database || profile.has_drains)};
+    Plan plan{.profile = profile, .seed = seed, .auto_failback = prng.chance(400)};
+    plan.profile.handover = prng.chance(500) ? kLongHandover : 0s;
     for (unsigned n = 0; n < rounds; ++n) {
-        RoundPlanner round(profile, prng.next(), theme);
+        RoundPlanner round(plan.profile, prng.next(), theme);
         const Effects change = n % 2 == 0 ? kRemovesGuest : kAddsGuest;
         plan.rounds.push_back(profile.changes_nodes ? round.plan_with(change)
                                                     : round.after_move(round.plan()));

@@ -22,12 +22,13 @@ enum class Theme {
     kRescue,    // the admin gives a host up, replaces it, or restores the database, among faults
     kStrain,    // the database is large or full, alone or among faults
     kFencing,   // a node has to be switched off or reset, often while a fence device is faulty
+    kPlanned,   // the admin moves groups, and stops or reboots one node; nothing fails
 };
 
 struct Plan {
     Profile profile;
     std::uint64_t seed = 0;
-    bool auto_failback = true;              // false: it is as `hactl init` writes it for a database
+    bool auto_failback = true;              // `hactl init` writes `off`
     std::vector<std::vector<Step>> rounds;  // the steps of each in the order of their beginnings
 };
 

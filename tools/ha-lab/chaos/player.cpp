@@ -273,6 +273,7 @@ class Player {
         record_.erasures = stage_.erasures();
         record_.outages = stage_.outages();
         record_.lies = stage_.lies();
+        record_.alarms = stage_.alarms();
         if (const Database* const database = stage_.database()) {
             record_.commits = database->commits();
             record_.works = database->works();
@@ -281,6 +282,7 @@ class Player {
         if (const Traffic* const traffic = stage_.traffic()) {
             record_.drains = traffic->drains();
             record_.choruses = traffic->choruses();
+            record_.breakages = traffic->breakages();
         }
         history_.violations = judge(record_);
     }

@@ -18,6 +18,10 @@ inline constexpr std::string_view kVersionWithData = "0.2.0";
 inline constexpr std::string_view kVersionWithSelfTests = "0.3.0";
 inline constexpr std::string_view kVersionWithPairWatchdog = "0.4.0";
 inline constexpr std::string_view kVersionWithDrains = "0.4.0";
+inline constexpr std::string_view kVersionWithPager = "0.4.0";
+
+// The manual advises a `handover` for services that stop slowly. `hactl init` leaves it at 0.
+inline constexpr Time kLongHandover = 2s;
 
 struct Profile {
     std::string_view name;
@@ -30,6 +34,7 @@ struct Profile {
     bool has_watchdogs = false;  // and they count as evidence
     bool has_drains =
         false;  // the workload: kDataGroup is an address, whose server runs everywhere
+    Time handover = kLongHandover;  // a random plan draws it
 
     // The workload: kDataGroup mounts a shared disk, which needs one of these two proofs.
     [[nodiscard]] constexpr bool has_disk() const { return has_devices || has_watchdogs; }
@@ -89,7 +94,6 @@ inline constexpr std::string_view kFilesGroup = kGroups.back().name;
 
 // These are long for a lab, because several histories share a machine with other work.
 inline constexpr Time kDeadtime = 2s;
-inline constexpr Time kHandover = 2s;
 // These are shorter than the defaults, so that a round takes seconds and not minutes.
 inline constexpr Time kSickTimeout = 9s;
 inline constexpr Time kFailbackDelay = 3s;
@@ -102,22 +106,24 @@ inline constexpr Time kStrainTime = kDataTimeout + 12s;
 // machine.
 inline constexpr Time kLongestPause = 10s;
 // The longest stop for which docs/reference/promises.md says "never" of a node that is cut off.
-inline constexpr Time kLongestSafeStop = kDeadtime / 4 + kHandover;
+[[nodiscard]] constexpr Time longest_safe_stop(const Profile& profile) {
+    return kDeadtime / 4 + profile.handover;
+}
 inline constexpr Time kFenceDelay = 2s;
 inline constexpr Time kFenceTimeout = 6s;
 inline constexpr Time kFenceCheck = 10s;
 // With a shared disk, a stop of a service has this time.
 inline constexpr Time kStopTimeout = 6s;
 // These three follow from the others, by docs/reference/fence-devices.md. The wait for a watchdog
-// is longer than that for a rival's attempt at fencing.
+// is longer than that for a rival's attempt at fencing, and `handover` adds to it.
 inline constexpr Time kWatchdogTimeout = kDeadtime + 1s;
-inline constexpr Time kWaitForProof = kDeadtime + kHandover + 5s + 2 * kWatchdogTimeout + 1s;
+inline constexpr Time kWaitForProof = kDeadtime + 5s + 2 * kWatchdogTimeout + 1s;
 inline constexpr Time kWaitForBoot = 10 * 2 * kDeadtime;
-// The groups of a lost node run elsewhere after this time. Half of it is for a busy machine. A
+// The groups of a lost node run elsewhere after this time. 4.5 s are for a busy machine. A
 // database has to be promoted besides, and to be found by its clients.
 [[nodiscard]] constexpr Time takeover_limit(const Profile& profile) {
-    return 2 * (kDeadtime + kLongestSafeStop) + (profile.has_database ? 6s : 0s) +
-           (profile.has_disk() ? kWaitForProof : 0s);
+    return kDeadtime + longest_safe_stop(profile) + 4500ms + (profile.has_database ? 6s : 0s) +
+           (profile.has_disk() ? kWaitForProof + profile.handover : 0s);
 }
 
 }  // namespace hb::chaos

@@ -46,6 +46,26 @@ struct Drain {
     Span span;
 };
 
+// A client's connection, from its first answer until a reset, or until a question that got none.
+struct Breakage {
+    unsigned node = 0;
+    Span span;
+};
+
+// A node has sent an alert of an outage, or its status has said that a group runs twice.
+struct Alarm {
+    enum class Kind { kOutage, kRunsTwice };
+
+    Time at{};
+    unsigned node = 0;
+    Kind kind = Kind::kOutage;
+
+    [[nodiscard]] std::string told() const {
+        return "node" + std::to_string(node) +
+               (kind == Kind::kOutage ? " reports an outage" : " says that a group runs twice");
+    }
+};
+
 // These nodes all answered one ARP request for the address.
 struct Chorus {
     Time at{};
@@ -220,6 +240,8 @@ struct Record {
     std::vector<Lie> lies;
     std::vector<Drain> drains;
     std::vector<Chorus> choruses;
+    std::vector<Breakage> breakages;
+    std::vector<Alarm> alarms;
     std::optional<SecondMount> second_mount;
 };
 

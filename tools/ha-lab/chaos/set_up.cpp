@@ -6,10 +6,11 @@
 #include <sstream>
 
 #include "tools/ha-lab/chaos/controllers.hpp"
+#include "tools/ha-lab/chaos/pager.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
 #include "tools/ha-lab/chaos/storage.hpp"
+#include "tools/ha-lab/lab/naming_server.hpp"
 #include "tools/ha-lab/lab/replicated_postgresql.hpp"
-#include "tools/ha-lab/lab/waiting_clients.hpp"
 #include "tools/ha-lab/lab/watchdog_stand_in.hpp"
 
 namespace hb::chaos {
@@ -46,8 +47,8 @@ std::map<std::string, std::string> changed_settings(const Plan& plan, const Prog
                                                    {"deadtime", text(kDeadtime)},
                                                    {"warntime", text(kDeadtime / 2)},
                                                    {"initdead", text(2 * kDeadtime)},
-                                                   {"handover", text(kHandover)},
                                                    {"monitor", "1s"}};
+    if (plan.profile.handover > 0s) settings["handover"] = text(plan.profile.handover);
     if (plan.auto_failback) settings["auto_failback"] = "on";
     if (plan.profile.nodes == kGuest) settings["node"] = "node1 node2 node3";
     if (programs.are_at_least(kVersionWithSelfTests)) {
@@ -84,7 +85,8 @@ std::string edited_ha_cf(lab::Cluster& cluster, const Plan& plan, const Programs
     // `hactl init --on-both` needs systemd, so the lab writes the lines of that form.
     if (plan.profile.has_drains)
         text += fmt::format("drain {}ms\nhealth {} interval=500ms fall=2 tcp 127.0.0.1:{}\n",
-                            kDrainTime.count(), kDataGroup, lab::kSilentPort);
+                            kDrainTime.count(), kDataGroup, lab::kNamingPort);
+    if (programs.are_at_least(kVersionWithPager)) text += Pager::lines_of_ha_cf();
     if (plan.profile.has_devices) text += Controllers::line_for(1) + Controllers::line_for(2);
     if (plan.profile.has_disk())
         text += fmt::format("agent_timeout stop {}ms service\n", kStopTimeout.count());

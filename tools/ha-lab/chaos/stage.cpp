@@ -78,6 +78,7 @@ Stage::Stage(const Plan& plan, const Clock& clock, const Programs& programs)
 // A host needs this after each boot.
 void Stage::equip(unsigned n) {
     disks_.mount(node(n), kState, kStatePath);
+    pager_.connect(n);
     if (traffic_) traffic_->note_boot(n);
     if (storage_) storage_->connect(n);
     if (hosts_.at(n).path_hangs) storage_->hang(n, true);
@@ -183,6 +184,11 @@ void Stage::supervise(unsigned n, std::vector<Death>& deaths) {
         host.needs_cleaning = *code == kKilled;
         if (*code != 0 && *code != kKilled && !(host.may_fail_to_stop && *code < 128))
             deaths.push_back({clock_.now(), fmt::format("the clean-up of node{}", n), *code});
+    }
+    if (std::exchange(host.shuts_down, false)) {
+        power_off(n);
+        if (host.boots_again) boot_after_shutdown(n);
+        return;
     }
     if (!host.is_wanted || !is_configured(n)) return;
     if (!host.needs_cleaning) return start(n);
@@ -320,6 +326,7 @@ void Stage::power_off(unsigned n) {
     }
     hosts_.at(n).watchdog.reset();
     node(n).power_off();
+    pager_.disconnect(n);
     const std::string loss = line_of_loss(clock_.uptime_at_beginning() + clock_.now());
     for (const Group& group : kGroups) {
         const std::string path = diary_path(group.name);
@@ -343,6 +350,21 @@ void Stage::boot(unsigned n) {
     if (host.dropped) node(n).block_heartbeats(*host.dropped);
     if (database_) database_->boot(n, host.has_volume);
     if (!host.replicates) database_->block_replication(n, true);
+}
+
+void Stage::shut_down(unsigned n) {
+    stop_suite(n);
+    hosts_.at(n).shuts_down = true;
+    hosts_.at(n).boots_again = false;
+}
+
+void Stage::boot_after_shutdown(unsigned n) {
+    Host& host = hosts_.at(n);
+    host.boots_again = true;
+    if (host.shuts_down && node(n).is_on()) return;
+    host.shuts_down = false;
+    boot(n);
+    start_suite(n);
 }
 
 void Stage::cut_power() {

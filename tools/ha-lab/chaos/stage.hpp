@@ -13,6 +13,7 @@
 #include "tools/ha-lab/chaos/clock.hpp"
 #include "tools/ha-lab/chaos/controllers.hpp"
 #include "tools/ha-lab/chaos/database.hpp"
+#include "tools/ha-lab/chaos/pager.hpp"
 #include "tools/ha-lab/chaos/plan.hpp"
 #include "tools/ha-lab/chaos/record.hpp"
 #include "tools/ha-lab/chaos/set_up.hpp"
@@ -62,6 +63,7 @@ class Stage final : public Hands {
     // The line that was written into haresources last.
     [[nodiscard]] const std::string& last_edit() const { return last_edit_; }
     [[nodiscard]] const std::string& last_page() const { return last_page_; }
+    [[nodiscard]] std::vector<Alarm> alarms() const { return pager_.alarms(); }
     // Null if the workload has none.
     [[nodiscard]] Database* database() { return database_.get(); }
     [[nodiscard]] Traffic* traffic() { return traffic_.get(); }
@@ -83,6 +85,8 @@ class Stage final : public Hands {
     void heal() override { lab_.heal(); }
     void power_off(unsigned node) override;
     void boot(unsigned node) override;
+    void shut_down(unsigned node) override;
+    void boot_after_shutdown(unsigned node) override;
     void freeze(unsigned node, bool frozen) override;
     void pause_watchdog(unsigned node, bool paused) override;
     void set_controller(unsigned node, Controller behaviour) override {
@@ -134,6 +138,8 @@ class Stage final : public Hands {
         bool is_wanted = true;     // the suite should run
         bool is_started = false;   // and the end of that hb-master was not seen yet
         bool is_stopping = false;  // in order
+        bool shuts_down = false;   // the host goes off when the suite has ended
+        bool boots_again = false;
         bool needs_cleaning = false;
         bool is_frozen = false;
         std::shared_ptr<lab::Process> cleaning;
@@ -163,6 +169,7 @@ class Stage final : public Hands {
     lab::Lab lab_;
     Disks disks_;  // before the cluster, which boots the nodes
     lab::Cluster cluster_;
+    Pager pager_{lab_, clock_};
     std::unique_ptr<lab::WitnessHost> witness_;
     std::unique_ptr<lab::BgpNetwork> bgp_;
     std::unique_ptr<Database> database_;

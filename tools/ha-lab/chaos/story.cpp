@@ -81,8 +81,9 @@ std::string tell_plan(const Plan& plan) {
 
 std::string tell_history(const Record& record, const Violations& violations) {
     std::vector<Remark> lines;
-    lines.push_back({0s, fmt::format("--- the cluster starts, with auto_failback {}",
-                                     record.auto_failback ? "on" : "off")});
+    lines.push_back(
+        {0s, fmt::format("--- the cluster starts, with auto_failback {} and handover {} s",
+                         record.auto_failback ? "on" : "off", record.profile.handover / 1s)});
     for (std::size_t n = 1; n < record.rounds.size(); ++n) {
         const Round& round = record.rounds[n];
         const bool is_aside = record.profile.witness && !round.witness_counts;
@@ -98,6 +99,8 @@ std::string tell_history(const Record& record, const Violations& violations) {
         lines.push_back({drain.span.from, fmt::format("    node{} begins to drain", drain.node)});
         lines.push_back({drain.span.until, fmt::format("    node{} has drained", drain.node)});
     }
+    for (const Alarm& alarm : record.alarms)
+        lines.push_back({alarm.at, "    " + alarm.told()});
     tell_primaries(record, lines);
     for (const Work& work : record.works)
         tell_work(work, lines);

@@ -7,11 +7,11 @@
 #include <sstream>
 #include <utility>
 
+#include "tools/ha-lab/lab/naming_server.hpp"
+
 namespace hb::chaos {
 namespace {
 
-constexpr unsigned kNewClientsEachSecond = 4;
-constexpr std::size_t kClientsAtOnce = kNewClientsEachSecond * (kDrainTime / 1s + 1);
 constexpr Time kBetweenArpRequests = 50ms;
 
 }  // namespace
@@ -25,7 +25,7 @@ Traffic::Traffic(lab::Lab& lab, const Clock& clock, std::string address)
 void Traffic::keep_server(unsigned node) {
     Server& server = servers_[node];
     if ((!server.process || server.process->has_ended()) && server.due <= clock_.now())
-        server.process = lab::start_silent_server(lab_.node(node));
+        server.process = lab::start_naming_server(lab_.node(node));
 }
 
 bool Traffic::kill_server(unsigned node) {
@@ -37,14 +37,17 @@ bool Traffic::kill_server(unsigned node) {
 }
 
 void Traffic::bring_clients() {
-    clients_.emplace(lab_.client(), address_, kClientsAtOnce)
-        .replace_each_second(kNewClientsEachSecond);
+    clients_.emplace(lab_.client(), clock_, IpAddress::parse(address_).value_or(IpAddress()));
+}
+
+std::vector<Breakage> Traffic::breakages() const {
+    return clients_ ? clients_->breakages() : std::vector<Breakage>();
 }
 
 std::set<std::string> Traffic::clients_of(unsigned node) const {
     constexpr std::string_view kHealthCheck =
         "FFFF00000100007F:";  // 127.0.0.1 on the server's socket
-    const std::string port = fmt::format(":{:04X}", lab::kSilentPort);
+    const std::string port = fmt::format(":{:04X}", lab::kNamingPort);
     std::set<std::string> found;
     std::ifstream table(fmt::format("/proc/{}/net/tcp6", lab_.node(node).init_pid()));
     for (std::string line; std::getline(table, line);) {

@@ -9,10 +9,11 @@
 #include <string>
 #include <vector>
 
+#include "tools/ha-lab/chaos/callers.hpp"
 #include "tools/ha-lab/chaos/clock.hpp"
 #include "tools/ha-lab/chaos/record.hpp"
 #include "tools/ha-lab/lab/arp_watch.hpp"
-#include "tools/ha-lab/lab/waiting_clients.hpp"
+#include "tools/ha-lab/lab/lab.hpp"
 
 namespace hb::chaos {
 
@@ -30,7 +31,8 @@ class Traffic {
 
     [[nodiscard]] std::set<std::string> clients_of(unsigned node) const;
     [[nodiscard]] bool has_traces_of_drain(unsigned node) const;
-    // Both since the history began.
+    // These three since the history began.
+    [[nodiscard]] std::vector<Breakage> breakages() const;
     [[nodiscard]] std::vector<Drain> drains() const;
     [[nodiscard]] std::vector<Chorus> choruses() const;
 
@@ -45,7 +47,7 @@ class Traffic {
     std::string address_;
     lab::ArpWatch arp_;
     std::map<unsigned, Server> servers_;
-    std::optional<lab::WaitingClients> clients_;
+    std::optional<Callers> clients_;
 };
 
 }  // namespace hb::chaos

@@ -27,8 +27,8 @@ struct Outcome {
     std::string story;
     std::string log;
     std::map<std::string, std::string> violations;  // the first text of each judge
-    std::set<std::string> limits;
-    std::set<std::string> kinds;  // that were really played
+    std::map<std::string, unsigned> limits;         // the number of rounds that have met each
+    std::set<std::string> kinds;                    // that were really played
 
     // Prints the story, and keeps it with the log in that directory, if one is named.
     void tell(const std::string& logs) const;

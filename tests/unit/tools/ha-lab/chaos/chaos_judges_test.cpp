@@ -7,6 +7,7 @@
 #include "tools/ha-lab/chaos/coverage.hpp"
 #include "tools/ha-lab/chaos/judges.hpp"
 #include "tools/ha-lab/chaos/story.hpp"
+#include "tools/ha-lab/lab/ceiling.hpp"
 
 namespace hb::chaos {
 namespace {
@@ -159,6 +160,92 @@ TEST(ChaosJudges, a_node_that_drains_gets_no_new_client) {
     EXPECT_EQ(c.verdict(), "bad drain");
 }
 
+// node2 gets the address at 12 s, and a connection with node1 from 11 s breaks.
+Case broken_at(Time at) {
+    Case c = drained_until(at);
+    c.record.runs.push_back({"web", true, 2, {12s}});
+    c.record.breakages = {{1, {11s, at}}};
+    return c;
+}
+
+std::map<std::string, unsigned> once(std::string_view name) {
+    return {{std::string(name), 1}};
+}
+
+std::size_t broken(const Case& c) {
+    return static_cast<std::size_t>(
+        std::ranges::count(judge(c.record), "broken connection", &Violation::judge));
+}
+
+TEST(ChaosJudges, a_connection_lasts_until_the_deadline_of_a_drain) {
+    EXPECT_EQ(broken(broken_at(12s + kDrainTime)), 0U);
+    EXPECT_EQ(broken(broken_at(13s)), 1U);
+    EXPECT_EQ(broken(broken_at(11500ms)), 1U) << "before the move";
+    EXPECT_EQ(broken(broken_at(13s).did("reboot", 1, {11s, 20s})), 1U);
+    EXPECT_EQ(broken(broken_at(13s).did("heartbeat-cable", 1, {11s, 20s})), 1U);
+    EXPECT_EQ(broken(broken_at(13s).did("service-dies", 2, {12s, 12s}, "jobs")), 1U);
+    EXPECT_EQ(broken(broken_at(13s).did("kill-daemon", 1, {14s, 14s})), 1U) << "it came later";
+}
+
+TEST(ChaosJudges, the_early_ends_of_a_drain_are_counted) {
+    const auto excuses = [](const Case& c) {
+        EXPECT_EQ(broken(c), 0U);
+        return limits_met(c.record);
+    };
+    EXPECT_EQ(excuses(broken_at(13s).did("kill-daemon", 2, {13s, 13s})),
+              once(limit::kBrokenByFault));
+    EXPECT_EQ(excuses(broken_at(13s).did("stop", 3, {13s, 14s})), once(limit::kNodeCameOrWent));
+    Case again = broken_at(13s);
+    again.record.runs.back().span.until = 13s;
+    EXPECT_EQ(excuses(again), once(limit::kMovedAgain));
+}
+
+TEST(ChaosJudges, planned_work_raises_no_alarm) {
+    for (const Alarm::Kind kind : {Alarm::Kind::kOutage, Alarm::Kind::kRunsTwice}) {
+        Case c(kPair);
+        c.did("move", 1, {11s, 11s}).did("reboot", 2, {12s, 14s}).record.alarms = {{15s, 1, kind}};
+        EXPECT_EQ(c.verdict(), "false alarm");
+        EXPECT_EQ(Case(c).did("power-off", 1, {16s, 17s}).verdict(), "false alarm");
+        EXPECT_EQ(Case(c).did("power-off", 1, {14s, 17s}).verdict(), "");
+        EXPECT_EQ(Case(c).did("reboot", 1, {13s, 17s}).verdict(), "") << "both were away";
+    }
+    Case seen(kPair);
+    seen.said_all_well({15s, 15s}).record.looks[0].problems = {"group-twice"};
+    EXPECT_EQ(seen.verdict(), "false alarm");
+}
+
+TEST(ChaosJudges, a_failback_excuses_only_the_stop_that_it_needs) {
+    const auto goes_to = [](unsigned next) {
+        Case c(kThree);
+        c.record.auto_failback = true;
+        c.record.runs[0].node = 3;
+        c.stopped_web({20s, 21s}).ran("web", next, {21s});
+        return c;
+    };
+    EXPECT_EQ(goes_to(1).verdict(), "");
+    EXPECT_EQ(goes_to(2).verdict(), "needless stop");
+    EXPECT_EQ(goes_to(3).verdict(), "needless stop");
+    EXPECT_EQ(goes_to(3).did("power-off", 1, {20500ms, 22s}).verdict(), "");
+    EXPECT_EQ(goes_to(3).did("power-off", 1, {30s, 32s}).verdict(), "needless stop");
+}
+
+TEST(ChaosJudges, a_stop_is_slow_sooner_without_a_handover) {
+    Case c = web_twice(kThree, "all-cables").stopped_web({16s, 18s});
+    c.record.profile.handover = 0s;
+    EXPECT_EQ(limits_met(c.record), once(limit::kSlowStop));
+}
+
+TEST(Ceilings, leave_room_for_chance_but_not_for_a_new_fault) {
+    const lab::Shares shares{"some", 1000, {{"common", 100}}};
+    const auto ceiling = [&](const char* excuse, std::uint64_t trials) {
+        return lab::ceiling_for(shares.expected(excuse, trials));
+    };
+    EXPECT_GT(ceiling("common", 2000), 300U);
+    EXPECT_LT(ceiling("common", 2000), 600U);
+    EXPECT_GE(ceiling("unseen", 10), 1U);
+    EXPECT_LT(ceiling("unseen", 1000), 10U);
+}
+
 TEST(ChaosJudges, a_short_cut_leaves_the_witness_in_use) {
     const auto aside_after = [](const char* fault, Time until) {
         Case c(kWithWitness);
@@ -212,8 +299,10 @@ TEST(ChaosJudges, a_stall_excuses_a_stop_but_never_two_runs) {
 
 TEST(ChaosJudges, a_limit_is_counted_by_its_name) {
     using ::testing::ElementsAre;
-    EXPECT_THAT(limits_met(web_twice(kPair, "all-cables").record), ElementsAre(limit::kNoArbiter));
-    EXPECT_THAT(limits_met(web_twice(kThree, "pause").record), ElementsAre(limit::kFrozenOwner));
+    EXPECT_THAT(limits_met(web_twice(kPair, "all-cables").record),
+                ElementsAre(::testing::Pair(limit::kNoArbiter, 1)));
+    EXPECT_THAT(limits_met(web_twice(kThree, "pause").record),
+                ElementsAre(::testing::Pair(limit::kFrozenOwner, 1)));
     EXPECT_THAT(limits_met(web_twice(kThree, "all-cables").record), ElementsAre());
 }
 
@@ -251,7 +340,7 @@ TEST(ChaosJudges, only_a_full_volume_of_the_primary_excuses_missing_writes) {
     const Case c(kWithWitness.with_database());
     EXPECT_EQ(Case(c).did("volume-hangs", 1, {12s, 40s}).verdict(), "sick disk");
     EXPECT_THAT(limits_met(Case(c).did("volume-full", 1, {12s, 40s}).record),
-                ::testing::ElementsAre(limit::kFullVolume));
+                ::testing::ElementsAre(::testing::Pair(limit::kFullVolume, 1)));
     EXPECT_EQ(Case(c).did("volume-full", 2, {12s, 40s}).verdict(), "sick disk");
 }
 
@@ -658,7 +747,8 @@ TEST(ChaosJudges, nothing_but_a_paused_watchdog_excuses_two_writers_with_honest_
     EXPECT_EQ(mounted_twice(kProfiles.back(), "pause").verdict(), "two writers");
     const Case paused = mounted_twice(kWatchedPair, "pause");
     EXPECT_EQ(paused.verdict(), "");
-    EXPECT_THAT(limits_met(paused.record), ::testing::ElementsAre(limit::kPausedWatchdog));
+    EXPECT_THAT(limits_met(paused.record),
+                ::testing::ElementsAre(::testing::Pair(limit::kPausedWatchdog, 1)));
 }
 
 TEST(ChaosJudges, a_lie_is_a_limit_only_if_nothing_could_reveal_it) {

@@ -96,6 +96,30 @@ TEST(ChaosPlan, a_cut_has_any_length_and_a_fault_follows_at_once) {
         EXPECT_TRUE(tenths.contains(tenth)) << tenth;
 }
 
+TEST(ChaosPlan, draws_failback_and_handover_for_every_workload) {
+    for (const Workload& workload : kWorkloads) {
+        std::set<std::pair<bool, Time>> drawn;
+        for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+            const Plan plan = make_plan(workload.on(kProfiles[workload.has_disk ? 5 : 0]), seed, 1);
+            drawn.emplace(plan.auto_failback, plan.profile.handover);
+        }
+        EXPECT_EQ(drawn.size(), 4U) << workload.name;
+        EXPECT_TRUE(drawn.contains({false, 0s})) << "the values of hactl init";
+    }
+}
+
+TEST(ChaosPlan, planned_work_has_no_fault_and_withdraws_one_node) {
+    const Profile profile = kWorkloads.back().on(kProfiles[2]);
+    for (const auto& round : make_plan(profile, 1, kRounds, Theme::kPlanned).rounds) {
+        std::set<unsigned> withdrawn;
+        for (const Step& step : round) {
+            EXPECT_TRUE(step.kind->has(kIsPlanned));
+            if (step.kind->has(kWithdrawsNode)) withdrawn.insert(step.node);
+        }
+        EXPECT_LE(withdrawn.size(), 1U);
+    }
+}
+
 TEST(ChaosPlan, a_round_of_rollbacks_has_exactly_one) {
     const auto touches_disk = [](const Step& step) { return step.kind->has(kTouchesDisk); };
     for (const Profile& profile : kProfiles) {

@@ -28,6 +28,7 @@ struct Arguments {
     BenchOptions bench;
     chaos::CampaignOptions chaos;
     std::string scenario;
+    bool no_log = false;
 };
 
 ClusterConfig configuration(const Arguments& a) {
@@ -214,12 +215,14 @@ void add_measuring_commands(CLI::App& app, Arguments& a, Action& chosen) {
         ->type_name("TEXT");
     bench->add_option("--without", a.bench.without, "but none whose name contains one of these")
         ->type_name("TEXT");
-    auto* scenario = command(
-        app, kMeasureGroup, "scenario", "tell a story, and judge it (no name: list them)", chosen,
-        [&a] {
-            return a.scenario.empty() ? list_scenarios() : tell_scenario(a.scenario, a.config_dir);
-        });
+    auto* scenario = command(app, kMeasureGroup, "scenario",
+                             "tell a story, and judge it (no name: list them)", chosen, [&a] {
+                                 return a.scenario.empty()
+                                            ? list_scenarios()
+                                            : tell_scenario(a.scenario, a.config_dir, !a.no_log);
+                             });
     scenario->add_option("name", a.scenario, "none: list them")->type_name("");
+    scenario->add_flag("--no-log", a.no_log, "leave the logs of the nodes out");
     scenario->footer(
         "Exit code 1: two hosts had the address at once, or the log did not explain the "
         "failover.\nExit code 2: the scenario did not start, because something that it needs is "
@@ -243,7 +246,7 @@ void add_chaos_command(CLI::App& app, chaos::CampaignOptions& o, Action& chosen)
     option("--workload", o.workloads, "NAME",
            "services, postgresql, shared-disk or on-both; all if none is named");
     option("--theme", o.theme, "NAME",
-           "of every round: plain, cut, rollback, rescue, strain, fencing or any")
+           "of every round: plain, cut, rollback, rescue, strain, fencing, planned or any")
         ->capture_default_str();
     option("--rounds", o.rounds, "N", "of each history")
         ->check(CLI::Range(0, 1000))

@@ -24,12 +24,13 @@ ha_lab = executable('ha-lab',
   'scenarios/scenarios.cpp',
   'scenarios/scenarios_data.cpp',
   'scenarios/scenarios_rolling.cpp',
+  'scenarios/scenarios_web.cpp',
   link_with: chaos_lib, dependencies: [lab_dep, core_dep, cli11_dep], link_depends: [lab_init, slow_shim, watchdog_shim])
 alias_target('demo', ha_lab, lab_programs)
 
 # Every story is judged: two owners, and the lines that tell why.
 scenarios = [
-  'orderly-stop', 'standby', 'power-off', 'witness', 'postgresql', 'public-cable', 'ping-dead', 'both-blind', 'cables-in-turn', 'all-cables',
+  'web-pair', 'orderly-stop', 'standby', 'power-off', 'witness', 'postgresql', 'public-cable', 'ping-dead', 'both-blind', 'cables-in-turn', 'all-cables',
   'firewall', 'firewall-start', 'kill', 'kill-master', 'kill-all', 'kill-watchdog', 'freeze', 'rolling-restart', 'rolling-change', 'rolling-reload',
 ]
 # The others take seconds and need no server. The two with cables wait for the failback_delay.

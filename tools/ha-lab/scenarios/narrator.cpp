@@ -22,10 +22,10 @@ std::string vip_of(const ClusterConfig& config) {
 
 }  // namespace
 
-Narrator::Narrator(Lab& lab, Cluster& cluster, bool is_quiet)
+Narrator::Narrator(Lab& lab, Cluster& cluster, Voice voice)
     : lab_(lab),
       cluster_(cluster),
-      is_quiet_(is_quiet),
+      voice_(voice),
       settings_(config::parse_ha_cf(cluster.config().ha_cf()).settings),
       vip_(vip_of(cluster.config())),
       arp_(std::make_unique<ArpWatch>(lab.client(), cluster.addresses())) {}
@@ -95,6 +95,10 @@ void Narrator::measure_outage(Duration promised) {
           to_ms(report.outage), to_ms(promised));
 }
 
+void Narrator::keeps(bool is_kept, const std::string& otherwise) {
+    if (!is_kept) deeds_.back().broken.push_back(otherwise);
+}
+
 void Narrator::nothing_moved() {
     nothing_moved_since(addresses_mark_);
     const ProbeReport report = probe_->report();
@@ -150,7 +154,7 @@ bool Narrator::end() {
     print("\n>>> In short\n");
     bool is_kept = true;
     for (const Deed& deed : deeds_) {
-        if (deed.outage || deed.stayed || deed.lines > 0) print_deed(deed);
+        if (deed.outage || deed.stayed || deed.lines > 0 || !deed.broken.empty()) print_deed(deed);
         if (!deed.broken.empty()) is_kept = false;
     }
     const Duration answered = arp_->double_time(vip_);
@@ -176,7 +180,8 @@ std::vector<Narrator::Outage> Narrator::outages() const {
 }
 
 void Narrator::tell_log() {
-    std::vector<LogLine> lines = lab_.log().lines(told_);
+    std::vector<LogLine> lines;
+    if (voice_ == Voice::kStoryAndLog) lines = lab_.log().lines(told_);
     std::stable_sort(lines.begin(), lines.end(),
                      [](const LogLine& a, const LogLine& b) { return a.at < b.at; });
     for (const LogLine& line : lines)

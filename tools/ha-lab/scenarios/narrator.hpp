@@ -31,8 +31,9 @@ class Narrator {
         Duration promised{};
     };
 
-    // A quiet narrator prints nothing.
-    Narrator(Lab& lab, Cluster& cluster, bool is_quiet);
+    enum class Voice { kNone, kStory, kStoryAndLog };
+
+    Narrator(Lab& lab, Cluster& cluster, Voice voice);
 
     // --- the beginning
     // Starts the suite on these nodes (on all of them) and waits until they have what is theirs;
@@ -56,6 +57,8 @@ class Narrator {
     // `node` logs that the address is in use, and names the MAC address of `holder`.
     void says_in_use_by(unsigned node, unsigned holder);
     void measure_outage(Duration promised);
+    // The story fails, with these words, unless the promise was kept.
+    void keeps(bool is_kept, const std::string& otherwise);
     void nothing_moved();  // and the client missed nothing
     // Since that place in the record of addresses, whatever the client missed meanwhile.
     void nothing_moved_since(std::size_t mark);
@@ -90,14 +93,14 @@ class Narrator {
     };
     template <typename... Args>
     void print(fmt::format_string<Args...> format, Args&&... args) const {
-        if (!is_quiet_) fmt::print(format, std::forward<Args>(args)...);
+        if (voice_ != Voice::kNone) fmt::print(format, std::forward<Args>(args)...);
     }
     void tell_log();
     void print_deed(const Deed& deed) const;
 
     Lab& lab_;
     Cluster& cluster_;
-    const bool is_quiet_;
+    const Voice voice_;
     const config::Settings settings_;
     const std::string vip_;
     std::vector<std::string> more_addresses_;

@@ -442,19 +442,18 @@ bool has_files(const Scenario& scenario, const std::string& directory) {
     return !faults.has_errors();
 }
 
-bool can_have_database(const std::string& directory) {
-    if (!directory.empty())
-        fmt::print(stderr, "ha-lab: postgresql has files of its own, and takes no --config-dir\n");
-    else if (ReplicatedPostgresql::programs().empty())
-        fmt::print(stderr, "ha-lab: postgresql needs the server: apt install postgresql\n");
-    else
-        return true;
+bool can_have_database() {
+    if (!ReplicatedPostgresql::programs().empty()) return true;
+    fmt::print(stderr, "ha-lab: postgresql needs the server: apt install postgresql\n");
     return false;
 }
 
-ClusterConfig own_files_of(const Scenario& scenario) {
-    return scenario.tell == postgresql_fails_over ? ReplicatedPostgresql::config(Arbiter::kWitness)
-                                                  : ClusterConfig{};
+// Returns nothing if the story can be told with other files too.
+std::optional<ClusterConfig> own_files_of(const Scenario& scenario) {
+    if (scenario.tell == web_pair) return web_pair_files();
+    if (scenario.tell == postgresql_fails_over)
+        return ReplicatedPostgresql::config(Arbiter::kWitness);
+    return std::nullopt;
 }
 
 const Scenario& find_scenario(const std::string& name) {
@@ -466,13 +465,15 @@ const Scenario& find_scenario(const std::string& name) {
 
 // Returns the outages, or nothing if a promise was broken.
 std::optional<std::vector<Narrator::Outage>> play(const Scenario& scenario, ClusterConfig config,
-                                                  bool is_quiet, const std::string& programs = {}) {
+                                                  Narrator::Voice voice,
+                                                  const std::string& programs = {}) {
+    const bool is_quiet = voice == Narrator::Voice::kNone;
     config.more.insert(config.more.end(), scenario.more.begin(), scenario.more.end());
     if (!scenario.keepalive.empty()) config.keepalive = scenario.keepalive;
     const bool watchdogs = scenario.needs.contains(Need::kWatchdog);  // each node has one
     Lab lab({.nodes = config.nodes, .programs = programs});
     Cluster cluster(lab, config);
-    Narrator narrator(lab, cluster, is_quiet);
+    Narrator narrator(lab, cluster, voice);
     for (unsigned node = 1; watchdogs && node <= config.nodes; ++node)
         narrator.give_watchdog(node);
     try {
@@ -490,6 +491,7 @@ std::optional<std::vector<Narrator::Outage>> play(const Scenario& scenario, Clus
 const std::vector<Scenario>& scenarios() {
     using enum Need;
     static const std::vector<Scenario> all = {
+        {"web-pair", "a client asks and downloads during a move and a power failure", web_pair},
         {"orderly-stop",
          "the suite on the owner is stopped and started",
          orderly_stop,
@@ -574,20 +576,27 @@ const std::vector<Scenario>& scenarios() {
     return all;
 }
 
-int tell_scenario(const std::string& name, const std::string& config_dir) {
+int tell_scenario(const std::string& name, const std::string& config_dir, bool shows_log) {
     const Scenario& scenario = find_scenario(name);
-    if (scenario.tell == postgresql_fails_over && !can_have_database(config_dir)) return kLacking;
+    const std::optional<ClusterConfig> own_files = own_files_of(scenario);
+    if (own_files && !config_dir.empty()) {
+        fmt::print(stderr, "ha-lab: {} has files of its own, and takes no --config-dir\n", name);
+        return kLacking;
+    }
+    if (scenario.tell == postgresql_fails_over && !can_have_database()) return kLacking;
     if (!has_files(scenario, config_dir)) return kLacking;
-    const ClusterConfig config =
-        config_dir.empty() ? own_files_of(scenario) : ClusterConfig::from_directory(config_dir);
+    const ClusterConfig config = config_dir.empty() ? own_files.value_or(ClusterConfig())
+                                                    : ClusterConfig::from_directory(config_dir);
     if (!has_programs(scenario, config)) return kLacking;
-    return play(scenario, config, /*is_quiet=*/false) ? 0 : 1;
+    using enum Narrator::Voice;
+    return play(scenario, config, shows_log ? kStoryAndLog : kStory) ? 0 : 1;
 }
 
 std::vector<Narrator::Outage> measure_scenario(const std::string& name,
                                                const std::string& programs) {
     const Scenario& scenario = find_scenario(name);
-    auto outages = play(scenario, own_files_of(scenario), /*is_quiet=*/true, programs);
+    auto outages = play(scenario, own_files_of(scenario).value_or(ClusterConfig()),
+                        Narrator::Voice::kNone, programs);
     if (!outages) throw LabError("it failed; see `ha-lab scenario " + name + "`");
     return std::move(*outages);
 }

@@ -31,12 +31,14 @@ void rolling_restart(Narrator& n);
 void rolling_change(Narrator& n);
 void rolling_reload(Narrator& n);
 
-// It has files of its own (scenarios_data.cpp).
+// These have files of their own (scenarios_data.cpp and scenarios_web.cpp).
 void postgresql_fails_over(Narrator& n);
+void web_pair(Narrator& n);
+[[nodiscard]] ClusterConfig web_pair_files();
 
 // Tells one, with the files of a directory or (empty) the lab's own; returns an exit code: 0, 1
 // when a promise was broken, or kLacking.
-int tell_scenario(const std::string& name, const std::string& config_dir);
+int tell_scenario(const std::string& name, const std::string& config_dir, bool shows_log);
 // Plays one quietly with the lab's own files, for `ha-lab bench`. Throws LabError if it fails.
 [[nodiscard]] std::vector<Narrator::Outage> measure_scenario(const std::string& name,
                                                              const std::string& programs);

@@ -208,6 +208,7 @@ pure_tests = files(
   'proto/refusal_test.cpp',
   'tools/control/names_test.cpp',
   'tools/control/wish_test.cpp',
+  'tools/ha-lab/chaos/chaos_clients_test.cpp',
   'tools/ha-lab/chaos/chaos_judges_test.cpp',
   'tools/ha-lab/chaos/chaos_plan_test.cpp',
   'tools/hactl/change/node_edits_test.cpp',

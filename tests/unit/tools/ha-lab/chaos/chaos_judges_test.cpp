@@ -2,92 +2,15 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/unit/tools/ha-lab/chaos/chaos_case.hpp"
 #include "tools/ha-lab/chaos/advice.hpp"
 #include "tools/ha-lab/chaos/circumstances.hpp"
 #include "tools/ha-lab/chaos/coverage.hpp"
 #include "tools/ha-lab/chaos/judges.hpp"
 #include "tools/ha-lab/chaos/story.hpp"
-#include "tools/ha-lab/lab/ceiling.hpp"
 
 namespace hb::chaos {
 namespace {
-
-constexpr Profile kPair = kProfiles[0];
-constexpr Profile kWithWitness = kProfiles[1];
-constexpr Profile kThree = kProfiles[2];
-constexpr Profile kFencedPair = kProfiles[5];
-constexpr Profile kWatchedPair = kProfiles[6];
-
-Scene scene_at_rest(unsigned nodes) {
-    Scene scene;
-    scene.services = {{"web", {1}}, {"jobs", {2}}};
-    scene.addresses = {{"web", {1}}};
-    for (unsigned node = 1; node <= nodes; ++node)
-        scene.looks.push_back({.node = node,
-                               .answered = true,
-                               .members = nodes,
-                               .running = {{"web", 1}, {"jobs", 2}}});
-    return scene;
-}
-
-// A round from 10 s to 60 s. Both groups run where they are preferred.
-struct Case {
-    explicit Case(const Profile& profile) {
-        record.profile = profile;
-        record.auto_failback = false;
-        const Scene rest = scene_at_rest(profile.nodes);
-        record.rounds = {{{0s, 10s}, false, rest}, {{10s, 60s}, profile.witness, rest}};
-        record.runs = {{"web", false, 1, {1s}}, {"jobs", false, 2, {1s}}};
-    }
-
-    Case& did(const char* kind, unsigned node, Span span, const char* group = "web") {
-        const Step step{.kind = find_kind(kind),
-                        .node = node,
-                        .other = node == 1 ? 2U : 1U,
-                        .group = group,
-                        .choice = "hb-comm"};
-        record.acts.push_back({step, span});
-        return *this;
-    }
-    // On node1.
-    Case& asked(const char* kind, Span span, std::optional<int> exit_code) {
-        did(kind, 1, span);
-        record.commands.push_back({record.acts.back().step, false, 1, kind, span, exit_code});
-        return *this;
-    }
-    Case& ran(const char* group, unsigned node, Span span) {
-        record.runs.push_back({group, false, node, span});
-        return *this;
-    }
-    Case& stopped_web(Span stop) {
-        record.runs[0].stop_began = stop.from;
-        record.runs[0].span.until = stop.until;
-        return *this;
-    }
-    Case& stalled(Span span) {
-        record.stalls.push_back(span);
-        return *this;
-    }
-    // Each second, node2 gives the status of a cluster at rest.
-    Case& said_all_well(Span span) {
-        Look look = record.rounds[0].last.looks[1];
-        for (Time at = span.from; at <= span.until; at += 1s) {
-            look.span = {at, at};
-            record.looks.push_back(look);
-        }
-        return *this;
-    }
-
-    // The names of the judges that fire.
-    [[nodiscard]] std::string verdict() const {
-        std::string names;
-        for (const Violation& violation : judge(record))
-            names += (names.empty() ? "" : ", ") + std::string(violation.judge);
-        return names;
-    }
-
-    Record record;
-};
 
 // node2 starts web while node1, which a fault has hit, still has it.
 Case web_twice(const Profile& profile, const char* fault) {
@@ -123,97 +46,6 @@ TEST(ChaosJudges, a_witness_that_was_lost_promises_nothing) {
     EXPECT_EQ(aside.verdict(), "");
 }
 
-// The address moves from node1 at 12 s.
-Case drained_until(Time end) {
-    Case c(kWorkloads.back().on(kPair));
-    c.did("move", 1, {11s, 11s});
-    c.record.runs.push_back({"web", true, 1, {1s, 12s}, 12s});
-    c.record.drains = {{1, {12s - 1ms, end}}};
-    return c;
-}
-
-TEST(ChaosJudges, a_drain_ends_in_time_and_leaves_nothing) {
-    EXPECT_EQ(drained_until(12s + kDrainTime).verdict(), "");
-    EXPECT_EQ(drained_until(30s).verdict(), "bad drain");
-    EXPECT_EQ(drained_until(30s).did("freeze", 1, {13s, 30s}).verdict(), "");
-    EXPECT_EQ(drained_until(30s).did("freeze", 2, {13s, 30s}).verdict(), "bad drain");
-    Case left = drained_until(13s);
-    left.record.rounds[1].last.draining = {2};
-    EXPECT_EQ(left.verdict(), "no recovery");
-}
-
-TEST(ChaosJudges, a_node_that_drains_answers_no_arp_request) {
-    Case c = drained_until(15s);
-    c.record.choruses = {{12s, {1, 2}}, {13s, {2, 3}}};
-    EXPECT_EQ(c.verdict(), "");
-    c.record.choruses.push_back({14s, {1, 2}});
-    EXPECT_EQ(c.verdict(), "bad drain");
-}
-
-TEST(ChaosJudges, a_node_that_drains_gets_no_new_client) {
-    Case c = drained_until(15s);
-    c.record.looks = {{.node = 1, .span = {11s, 11s}, .is_due = false, .clients = {"a"}},
-                      {.node = 1, .span = {13s, 13s}, .is_due = false, .clients = {"a", "b"}},
-                      {.node = 1, .span = {14s, 14s}, .is_due = false, .clients = {"b"}}};
-    EXPECT_EQ(c.verdict(), "");
-    c.record.looks.back().clients.insert("c");
-    EXPECT_EQ(c.verdict(), "bad drain");
-}
-
-// node2 gets the address at 12 s, and a connection with node1 from 11 s breaks.
-Case broken_at(Time at) {
-    Case c = drained_until(at);
-    c.record.runs.push_back({"web", true, 2, {12s}});
-    c.record.breakages = {{1, {11s, at}}};
-    return c;
-}
-
-std::map<std::string, unsigned> once(std::string_view name) {
-    return {{std::string(name), 1}};
-}
-
-std::size_t broken(const Case& c) {
-    return static_cast<std::size_t>(
-        std::ranges::count(judge(c.record), "broken connection", &Violation::judge));
-}
-
-TEST(ChaosJudges, a_connection_lasts_until_the_deadline_of_a_drain) {
-    EXPECT_EQ(broken(broken_at(12s + kDrainTime)), 0U);
-    EXPECT_EQ(broken(broken_at(13s)), 1U);
-    EXPECT_EQ(broken(broken_at(11500ms)), 1U) << "before the move";
-    EXPECT_EQ(broken(broken_at(13s).did("reboot", 1, {11s, 20s})), 1U);
-    EXPECT_EQ(broken(broken_at(13s).did("heartbeat-cable", 1, {11s, 20s})), 1U);
-    EXPECT_EQ(broken(broken_at(13s).did("service-dies", 2, {12s, 12s}, "jobs")), 1U);
-    EXPECT_EQ(broken(broken_at(13s).did("kill-daemon", 1, {14s, 14s})), 1U) << "it came later";
-}
-
-TEST(ChaosJudges, the_early_ends_of_a_drain_are_counted) {
-    const auto excuses = [](const Case& c) {
-        EXPECT_EQ(broken(c), 0U);
-        return limits_met(c.record);
-    };
-    EXPECT_EQ(excuses(broken_at(13s).did("kill-daemon", 2, {13s, 13s})),
-              once(limit::kBrokenByFault));
-    EXPECT_EQ(excuses(broken_at(13s).did("stop", 3, {13s, 14s})), once(limit::kNodeCameOrWent));
-    Case again = broken_at(13s);
-    again.record.runs.back().span.until = 13s;
-    EXPECT_EQ(excuses(again), once(limit::kMovedAgain));
-}
-
-TEST(ChaosJudges, planned_work_raises_no_alarm) {
-    for (const Alarm::Kind kind : {Alarm::Kind::kOutage, Alarm::Kind::kRunsTwice}) {
-        Case c(kPair);
-        c.did("move", 1, {11s, 11s}).did("reboot", 2, {12s, 14s}).record.alarms = {{15s, 1, kind}};
-        EXPECT_EQ(c.verdict(), "false alarm");
-        EXPECT_EQ(Case(c).did("power-off", 1, {16s, 17s}).verdict(), "false alarm");
-        EXPECT_EQ(Case(c).did("power-off", 1, {14s, 17s}).verdict(), "");
-        EXPECT_EQ(Case(c).did("reboot", 1, {13s, 17s}).verdict(), "") << "both were away";
-    }
-    Case seen(kPair);
-    seen.said_all_well({15s, 15s}).record.looks[0].problems = {"group-twice"};
-    EXPECT_EQ(seen.verdict(), "false alarm");
-}
-
 TEST(ChaosJudges, a_failback_excuses_only_the_stop_that_it_needs) {
     const auto goes_to = [](unsigned next) {
         Case c(kThree);
@@ -233,17 +65,6 @@ TEST(ChaosJudges, a_stop_is_slow_sooner_without_a_handover) {
     Case c = web_twice(kThree, "all-cables").stopped_web({16s, 18s});
     c.record.profile.handover = 0s;
     EXPECT_EQ(limits_met(c.record), once(limit::kSlowStop));
-}
-
-TEST(Ceilings, leave_room_for_chance_but_not_for_a_new_fault) {
-    const lab::Shares shares{"some", 1000, {{"common", 100}}};
-    const auto ceiling = [&](const char* excuse, std::uint64_t trials) {
-        return lab::ceiling_for(shares.expected(excuse, trials));
-    };
-    EXPECT_GT(ceiling("common", 2000), 300U);
-    EXPECT_LT(ceiling("common", 2000), 600U);
-    EXPECT_GE(ceiling("unseen", 10), 1U);
-    EXPECT_LT(ceiling("unseen", 1000), 10U);
 }
 
 TEST(ChaosJudges, a_short_cut_leaves_the_witness_in_use) {
@@ -273,11 +94,11 @@ TEST(ChaosJudges, an_address_that_was_read_late_is_no_second_run) {
         c.ran("web", 2, {17s});
         c.record.runs.push_back({"web", true, 1, {1s, 17070ms}});
         c.record.runs.push_back({"web", true, 2, {at}});
-        return judge_two_runs(c.record).size();
+        return std::ranges::count(judge_two_runs(c.record), "", &Violation::limit);
     };
-    EXPECT_EQ(with_new_address_at(17070ms), 0U);
-    EXPECT_EQ(with_new_address_at(16990ms), 1U);
-    EXPECT_EQ(with_new_address_at(17500ms), 1U);
+    EXPECT_EQ(with_new_address_at(17070ms), 0);
+    EXPECT_EQ(with_new_address_at(16990ms), 1);
+    EXPECT_EQ(with_new_address_at(17500ms), 1);
 }
 
 TEST(ChaosJudges, only_what_came_before_in_the_same_round_excuses) {

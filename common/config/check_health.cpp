@@ -9,9 +9,9 @@
 
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
-#include "common/config/built_in.hpp"
 #include "common/config/check_target.hpp"
 #include "common/config/command_words.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/suggest.hpp"
 #include "common/config/values.hpp"
 
@@ -40,22 +40,14 @@ constexpr auto kUsualPorts = std::to_array<UsualPort>({
     {6379, "redis redis-server"},
 });
 
-// "nginx" for "nginx.service" and "ocf::heartbeat:nginx". Empty for a built-in agent.
-std::string service_name(const Resource& resource) {
-    if (find_built_in(resource.type) != nullptr) return {};
-    std::string_view name =
-        resource.type == "ocf" && !resource.args.empty() ? resource.args.front() : resource.type;
-    name.remove_prefix(name.find_last_of(":/") + 1);
-    if (name.ends_with(".service")) name = name.substr(0, name.rfind('.'));
-    return std::string(name);
+bool is_on_file_system(std::string_view path, const Resource& resource) {
+    const std::optional<Mount> mount = mount_of(resource);
+    return mount && mount->holds(path) && plain_path(path) != mount->directory;
 }
 
-bool is_on_file_system(std::string_view path, const Resource& resource) {
-    if (resource.type != "Filesystem") return false;
-    const Parameters given = built_in_arguments(*find_built_in(resource.type), resource.args).given;
-    const auto directory = given.find("directory");
-    if (directory == given.end()) return false;
-    return path.starts_with(directory->second + (directory->second.ends_with('/') ? "" : "/"));
+// A check can ask systemd about a mount unit as it does about a service.
+std::string checked_name_of(const Resource& resource) {
+    return mount_of(resource) ? unit_of(resource) : service_name_of(resource);
 }
 
 // "/run/nginx.pid", "/run/nginx/ready"
@@ -98,7 +90,7 @@ bool asks_resource(const HealthCheck& check, const Resource& resource) {
     if (is_file && is_on_file_system(unquoted(check.target), resource)) return true;
     if (check.runs_program() && is_on_file_system(first_program(check.target), resource))
         return true;
-    const std::string service = service_name(resource);
+    const std::string service = checked_name_of(resource);
     if (service.empty()) return false;
     if (is_file) return is_run_file_of(unquoted(check.target), service);
     if (check.runs_program()) return is_command_about(check.target, service);
@@ -133,9 +125,18 @@ std::string line_on_owner(HealthCheck check, const Group& group) {
     return suggested_line(check);
 }
 
+bool is_server(const Resource& resource) {
+    const ResourceRole role = role_of(resource);
+    return role == ResourceRole::kService || role == ResourceRole::kReplicated;
+}
+
+std::string name_of_server(const Resource& resource) {
+    const std::string service = service_name_of(resource);
+    return service.empty() ? agent_of(resource).type : service;
+}
+
 bool has_service(const Group& group) {
-    return std::ranges::any_of(group.resources,
-                               [](const Resource& r) { return !service_name(r).empty(); });
+    return std::ranges::any_of(group.resources, is_server);
 }
 
 bool is_checked_by(const Settings& settings, const Group& group, const HealthCheck& check) {
@@ -315,7 +316,7 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
         return;
     const auto [group, resource] =
         find_group_resource(settings, [&](const Group& g, const Resource& r) {
-            return !service_name(r).empty() && is_checked_by(settings, g, check);
+            return is_server(r) && is_checked_by(settings, g, check);
         });
     if (group != nullptr)
         diagnostics.note(
@@ -324,7 +325,7 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
                 "health: every node runs this check, but {} is listed in haresources and runs on "
                 "only one node. If the check tests that service, it will fail on the standby "
                 "nodes. In that case, use this line instead: {}",
-                printable(service_name(*resource)), line_on_owner(check, *group)));
+                printable(name_of_server(*resource)), line_on_owner(check, *group)));
 }
 
 }  // namespace
@@ -343,9 +344,7 @@ void check_health_lines(const Settings& settings, Diagnostics& diagnostics) {
 
 std::string managed_resource_of(const Settings& settings, const HealthCheck& check) {
     const Resource* const resource = asked_resource(settings, check).resource;
-    if (resource == nullptr) return {};
-    const std::string service = service_name(*resource);
-    return service.empty() ? resource->type : service;
+    return resource == nullptr ? std::string() : name_of_server(*resource);
 }
 
 }  // namespace hb::config

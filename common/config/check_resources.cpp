@@ -9,13 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "common/config/address_spec.hpp"
-#include "common/config/agents/containers.hpp"
 #include "common/config/agents/ip_srcaddr.hpp"
 #include "common/config/built_in.hpp"
-#include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
-#include "common/config/shared_disks.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/suggest.hpp"
 
 namespace hb::config {
@@ -23,64 +20,34 @@ namespace {
 
 // ---- routes of IPsrcaddr
 
-constexpr std::string_view kType = "IPsrcaddr";
-
 // Of what came through the parser without an error.
 std::optional<SourceSpec> source_of(const Resource& resource) {
-    const BuiltInAgent* const agent = find_built_in(kType);
-    if (resource.type != kType || agent == nullptr) return std::nullopt;
-    const Arguments arguments = built_in_arguments(*agent, resource.args);
-    ParameterProblems problems = check_parameters(*agent, arguments.given);
-    if (arguments.refused || !problems.empty()) return std::nullopt;
-    return source_of_parameters(arguments.given, problems);
-}
-
-bool provides(const Resource& resource, const IpAddress& address) {
-    if (const auto own = address_of(resource)) return own->address == address;
-    // An OCF agent, or a script: ip=10.0.0.5, 10.0.0.5/24.
-    return std::ranges::any_of(resource.args, [&](std::string_view arg) {
-        arg.remove_prefix(arg.find('=') + 1);
-        return IpAddress::parse(arg.substr(0, arg.find('/'))) == address;
-    });
+    if (role_of(resource) != ResourceRole::kSourceAddress) return std::nullopt;
+    const ResourceAgent agent = agent_of(resource);
+    if (agent.spelling != AgentSpelling::kBuiltIn) return std::nullopt;
+    ParameterProblems problems = check_parameters(*find_built_in(agent.type), agent.parameters);
+    if (!agent.mistake.empty() || !problems.empty()) return std::nullopt;
+    return source_of_parameters(agent.parameters, problems);
 }
 
 // ---- what several groups want
 
-constexpr std::string_view kUnit = ".service";
-
-// What two groups would have in common, and whether it is a disk.
-struct Thing {
-    std::string name;
-    bool is_disk = false;
-    auto operator<=>(const Thing&) const = default;
-};
-
-// Nothing: several groups may have it, or what they share is looked at elsewhere.
-std::optional<Thing> thing_of(const Resource& resource) {
-    if (resource.type == "Filesystem") {
-        const std::optional<std::string> disk = exclusive_disk_of(resource);
-        return disk ? std::optional(Thing{*disk, true}) : std::nullopt;
-    }
-    const bool is_container = resource.type == kContainerType || resource.type == kComposeType;
-    if (is_address_type(resource.type) || is_replicated(resource) ||
-        (find_built_in(resource.type) != nullptr && !is_container))
-        return std::nullopt;
-    // A unit and its script of /etc/init.d are one service.
-    std::string_view name = resource.word;
-    if (name.ends_with(kUnit)) name.remove_suffix(kUnit.size());
-    return Thing{std::string(name), false};
+// Several groups may have anything else, or what they share is looked at elsewhere.
+bool is_for_one_group(const Resource& resource) {
+    if (const auto mount = mount_of(resource))
+        return mount->is_exclusive() || mount->device.empty();
+    return runs_containers(resource) || !agent_of(resource).is_own();
 }
 
 // Each group that has it, with the first resource that is it.
 using Uses = std::vector<std::pair<const Group*, const Resource*>>;
 
-std::map<Thing, Uses> shared_things(const Settings& settings) {
-    std::map<Thing, Uses> all;
+std::map<std::string, Uses> shared_things(const Settings& settings) {
+    std::map<std::string, Uses> all;
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources) {
-            const std::optional<Thing> thing = thing_of(resource);
-            if (!thing) continue;
-            Uses& uses = all[*thing];
+            if (!is_for_one_group(resource)) continue;
+            Uses& uses = all[identity_of(resource)];
             if (uses.empty() || uses.back().first != &group) uses.emplace_back(&group, &resource);
         }
     std::erase_if(all, [](const auto& each) { return each.second.size() < 2; });
@@ -117,7 +84,7 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
             if (!source) continue;
             const std::string word = printable(at->word);
             if (std::none_of(group.resources.begin(), at, [&](const Resource& other) {
-                    return provides(other, source->address);
+                    return mentions_address(other, source->address);
                 }))
                 diagnostics.warning(at->position,
                                     fmt::format("the resource {} needs the address {}, but no "
@@ -144,13 +111,16 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
 
 void check_shared_resources(const Settings& settings, Diagnostics& diagnostics) {
     for (const auto& [thing, uses] : shared_things(settings)) {
+        const Resource& first = *uses[0].second;
+        const Mount mount = mount_of(first).value_or(Mount{});
         const std::string what = fmt::format(
             "'{}' is listed in {} groups (first at {}), and these groups can run on different "
             "nodes",
-            printable(thing.name), uses.size(), to_string(uses[0].second->position));
+            printable(mount.is_exclusive() ? mount.device : first.word), uses.size(),
+            to_string(first.position));
         diagnostics.warning(
             uses[1].second->position,
-            thing.is_disk
+            mount.is_exclusive()
                 ? what +
                       ". If this is a shared disk, two nodes could mount it at once and destroy "
                       "the file system. Put everything that needs the disk on one line"

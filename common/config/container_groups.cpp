@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/config/agents/containers.hpp"
 #include "common/config/groups_file.hpp"
+#include "common/config/resolved.hpp"
 
 namespace hb::config {
 namespace {
@@ -15,10 +15,9 @@ constexpr std::string_view kContainersInForce = "in force";
 constexpr std::string_view kContainersAtRest = "stopped";
 
 bool may_use_docker(const Resource& resource) {
-    const std::string& word = resource.word;
-    return (resource.type == kComposeType || resource.type == kContainerType ||
-            word.contains(":ha-suite:Compose:") || word.contains(":ha-suite:Container:")) &&
-           std::ranges::count(resource.args, "engine=podman") == 0;
+    if (!runs_containers(resource)) return false;
+    const ResourceAgent agent = agent_of(resource);
+    return agent.is_own() && value_of(agent.parameters, "engine") != "podman";
 }
 
 }  // namespace

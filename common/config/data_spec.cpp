@@ -10,6 +10,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/call_times.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/suggest.hpp"
 #include "common/config/values.hpp"
 
@@ -208,7 +209,7 @@ DataName database_of(const DataSpec& spec) {
 void check_data_neighbours(const DataSpec& spec, const Resource& resource, const Group& group,
                            Diagnostics& diagnostics) {
     for (const Resource& other : group.resources) {
-        if (&other < &resource && is_address_type(other.type) && !spec.is_mirror())
+        if (&other < &resource && is_address(other) && !spec.is_mirror())
             diagnostics.warning(
                 other.position,
                 fmt::format("the address {0} comes up before {1} is ready to accept writes. Move "

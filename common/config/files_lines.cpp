@@ -12,6 +12,7 @@
 #include "common/base/version.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/suggest.hpp"
 
 namespace hb::config {
@@ -49,15 +50,21 @@ void check_group_of(const FilesLine& line, const Settings& settings, Diagnostics
 void check_mounts(const FilesLine& line, const Settings& settings, Diagnostics& diagnostics) {
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources) {
-            if (resource.type != "Filesystem" || resource.args.size() < 2) continue;
-            const std::string& mount = resource.args[1];
-            for (const std::string& path : line.paths)
-                if (is_below(path, mount) || is_below(mount, path))
-                    diagnostics.error(
-                        line.position,
-                        fmt::format("files: {} overlaps {}, which group {} mounts only on its "
-                                    "owner. Name only paths on the disks of each host",
-                                    printable(path), printable(mount), group.shown()));
+            const std::string mount = mount_of(resource).value_or(Mount{}).directory;
+            if (mount.empty()) continue;
+            const bool is_error = released_mount_point_of(resource) == mount ||
+                                  released_mount_point_of(resource) == mount + "/";
+            for (const std::string& path : line.paths) {
+                if (!is_below(path, mount) && !is_below(mount, path)) continue;
+                const std::string text = fmt::format(
+                    "files: {} overlaps {}, which group {} mounts only on its "
+                    "owner. Name only paths on the disks of each host",
+                    printable(path), printable(mount), group.shown());
+                if (is_error)
+                    diagnostics.error(line.position, text);
+                else
+                    diagnostics.warning(line.position, text);
+            }
         }
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -36,8 +37,13 @@ Result<Group> group_of(const Json& from, const std::vector<std::string>& nodes) 
     group.name = from.at("name").get<std::string>();
     group.label = from.value("label", "");
     const auto built_in = from.value("drbd", std::vector<std::string>());
-    for (Resource& resource : group.resources)
+    // Releases up to 0.4.0 have started every resource under its usual name.
+    const auto instances = from.value("instances", std::map<std::string, std::string>());
+    for (Resource& resource : group.resources) {
         resource.is_drbd = std::ranges::find(built_in, resource.word) != built_in.end();
+        const auto instance = instances.find(resource.word);
+        resource.instance = instance == instances.end() ? "" : instance->second;
+    }
     return group;
 }
 
@@ -53,8 +59,11 @@ std::string groups_text(const std::vector<Group>& groups, const std::vector<std:
                        {"preferred", nodes.at(rank(group.preferred))},
                        {"resources", std::move(words)}});
         if (!group.label.empty()) all.back()["label"] = group.label;
-        for (const Resource& resource : group.resources)
+        for (const Resource& resource : group.resources) {
             if (resource.is_drbd) all.back()["drbd"].push_back(resource.word);
+            if (!resource.instance.empty())
+                all.back()["instances"][resource.word] = resource.instance;
+        }
     }
     return Json({{"version", kGroupsVersion}, {"groups", std::move(all)}}).dump(1) + "\n";
 }

@@ -15,6 +15,7 @@
 #include "common/config/data_spec.hpp"
 #include "common/config/encoding.hpp"
 #include "common/config/files_lines.hpp"
+#include "common/config/instance_names.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/look_alikes.hpp"
 #include "common/config/parser.hpp"
@@ -163,6 +164,23 @@ bool looks_like_ipv6(std::string_view word, std::string_view type) {
            (type.size() == 4 && type.find_first_of("0123456789") != std::string_view::npos);
 }
 
+// Returns the last word of a parameter that was meant to contain spaces, as in options="-a -b" or
+// options=-a -b. Without such a parameter, it returns `first`.
+std::size_t end_of_split_value(const std::vector<Word>& words, std::size_t first) {
+    const std::string_view text = words[first].text;
+    const std::size_t equals = text.find('=', text.find(kArgumentMark));
+    if (equals == std::string_view::npos) return first;
+    for (const char quote : {'"', '\''})
+        for (std::size_t i = first + 1;
+             std::ranges::count(text, quote) % 2 == 1 && i < words.size(); i++)
+            if (words[i].text.substr(0, words[i].text.find(kArgumentMark)).contains(quote))
+                return i;
+    std::size_t last = first;
+    while (last + 1 < words.size() && words[last + 1].text.starts_with('-'))
+        last++;
+    return last;
+}
+
 void HaresourcesParser::parse(std::string_view text, std::string_view file,
                               const ChooseDrbd& choose_drbd) {
     const std::vector<Line> lines = split_lines(text, file, Comments::kAnywhere, diagnostics_);
@@ -170,6 +188,7 @@ void HaresourcesParser::parse(std::string_view text, std::string_view file,
         if (!is_cut_off(line)) take_group(line.words);
     name_look_alikes(lines, Comments::kAnywhere, diagnostics_);
     if (choose_drbd) choose_drbd(settings_);
+    name_instances(settings_.groups);
     check_labels();
     leave_out_own_pings();
     if (settings_.groups.empty() && !diagnostics_.has_errors())
@@ -510,8 +529,19 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
                                        limits::kResourcesPerGroup));
         return;
     }
-    for (std::size_t i = 1; i < words.size(); i++)
-        if (auto resource = resource_of(words[i])) group.resources.push_back(std::move(*resource));
+    for (std::size_t i = 1; i < words.size(); i++) {
+        if (const std::size_t last = end_of_split_value(words, i); last != i) {
+            diagnostics_.error(
+                words[i].at,
+                fmt::format("'{}' is cut off at a space, because spaces separate resources, even "
+                            "within quotes. Run such a command from a systemd unit, and name the "
+                            "unit here",
+                            printable(words[i].text)));
+            i = last;
+        } else if (auto resource = resource_of(words[i])) {
+            group.resources.push_back(std::move(*resource));
+        }
+    }
     if (!node) return;
     group.preferred = *node;
 

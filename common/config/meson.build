@@ -71,6 +71,7 @@ common_sources += files(
   'host/script_environment.cpp',
   'host/script_facts.cpp',
   'resolved.cpp',
+  'instance_names.cpp',
 )
 
 # The built-in agents. daemons/meson.build has their other files.

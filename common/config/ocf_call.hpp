@@ -12,7 +12,7 @@ namespace hb::config {
 struct OcfCall {
     std::string provider;
     std::string type;
-    std::string instance;  // stable, unique on this host: ocf_instance()
+    std::string instance;  // stable, unique on this host: instance_of()
     std::vector<std::pair<std::string, std::string>> parameters;
     std::string action;
     Duration timeout{};
@@ -24,7 +24,8 @@ struct OcfCall {
 [[nodiscard]] std::vector<std::string> ocf_environment(const std::vector<std::string>& base,
                                                        const OcfCall& call);
 
-// Agents name files after it: letters, digits, '-' and '_' only.
+// The usual name (instance_names.hpp). Agents name files after it: letters, digits, '-' and '_'
+// only.
 [[nodiscard]] std::string ocf_instance(const std::string& group, const std::string& word);
 
 inline constexpr int kOcfSuccess = 0;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "common/config/address_spec.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/model/probe_window.hpp"
 
@@ -20,10 +20,6 @@ constexpr auto kSufficientProofs = std::to_array<Proofs>({
     {.address = false, .majority = true, .watchdog = false, .fencing = true},
 });
 
-bool can_be_asked_for(const Resource& resource) {
-    return is_address_type(resource.type) && resource.type != kRoutedType;
-}
-
 }  // namespace
 
 bool suffice(const Proofs& proofs, GroupKind kind) {
@@ -34,7 +30,7 @@ bool suffice(const Proofs& proofs, GroupKind kind) {
 
 GroupKind kind_of(const Group& group, bool no_arp) {
     if (!shared_disks(group).empty()) return GroupKind::kSharedDisk;
-    return !no_arp && std::ranges::any_of(group.resources, can_be_asked_for)
+    return !no_arp && std::ranges::count(group.resources, ResourceRole::kAddress, role_of) > 0
                ? GroupKind::kWithAddress
                : GroupKind::kWithoutAddress;
 }

@@ -5,11 +5,9 @@
 #include <algorithm>
 #include <array>
 
-#include "common/base/text.hpp"
-#include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
-#include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/suggest.hpp"
 
 namespace hb::config {
@@ -20,39 +18,33 @@ constexpr auto kAgentsOfProviders = std::to_array<std::string_view>(
     {"aliyun-vpc-move-ip", "aws-vpc-move-ip", "aws-vpc-route53", "awseip", "awsvip",
      "gcp-vpc-move-ip", "gcp-vpc-move-route", "gcp-vpc-move-vip"});
 
-// "awseip" of ocf::heartbeat:awseip::..., OCF::awseip::... and ocf:heartbeat:awseip::...
-std::string_view agent_name_of(const Resource& resource) {
-    const bool is_first_argument =
-        (resource.type == "ocf" || resource.type == "OCF") && !resource.args.empty();
-    return split(is_first_argument ? resource.args[0] : resource.type, ':').back();
-}
-
 const NamedResource* line_that_names(const Settings& settings, const Resource& resource) {
+    const std::string agent = agent_of(resource).type;
     const auto found =
         std::ranges::find_if(settings.provider_addresses, [&](const NamedResource& named) {
-            return named.resource == resource.word || named.resource == agent_name_of(resource);
+            return named.resource == resource.word || named.resource == agent;
         });
     return found == settings.provider_addresses.end() ? nullptr : &*found;
 }
 
 bool is_handled_by_suite(const Resource& resource) {
-    const BuiltInAgent* const built_in = find_built_in(agent_name_of(resource));
-    return is_address_type(resource.type) || is_replicated(resource) ||
-           (built_in != nullptr && built_in->type != kProviderAddressType);
+    const ResourceAgent agent = agent_of(resource);
+    return (agent.is_own() || find_built_in(agent.type) != nullptr) &&
+           role_of(resource) != ResourceRole::kProviderAddress;
 }
 
 }  // namespace
 
 bool is_provider_address(const Settings& settings, const Resource& resource) {
-    return agent_name_of(resource) == kProviderAddressType ||
+    return role_of(resource) == ResourceRole::kProviderAddress ||
            (line_that_names(settings, resource) != nullptr && !is_handled_by_suite(resource));
 }
 
 void check_provider_addresses(const Settings& settings, Diagnostics& diagnostics) {
-    std::vector<std::string_view> known;
+    std::vector<std::string> known;
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources) {
-            const std::string_view agent = known.emplace_back(agent_name_of(resource));
+            const std::string agent = known.emplace_back(agent_of(resource).type);
             known.emplace_back(resource.word);
             const NamedResource* const line = line_that_names(settings, resource);
             if (line != nullptr && is_handled_by_suite(resource))
@@ -73,7 +65,9 @@ void check_provider_addresses(const Settings& settings, Diagnostics& diagnostics
             diagnostics.error(
                 named.position,
                 fmt::format("provider_address: haresources has no resource '{}'{}",
-                            printable(named.resource), did_you_mean(named.resource, known)));
+                            printable(named.resource),
+                            did_you_mean(named.resource, std::vector<std::string_view>(
+                                                             known.begin(), known.end()))));
 }
 
 }  // namespace hb::config

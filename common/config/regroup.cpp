@@ -1,16 +1,17 @@
 #include "common/config/regroup.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <set>
 #include <string>
 
 #include "common/base/fingerprint.hpp"
-#include "common/config/address_spec.hpp"
 #include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/instance_names.hpp"
+#include "common/config/provider_addresses.hpp"
+#include "common/config/resolved.hpp"
 
 namespace hb::config {
 
@@ -28,12 +29,41 @@ std::multiset<std::string> words_of(const Group& group) {
     return words;
 }
 
-// What two words that mean the same thing have in common.
-std::string identity(const Resource& resource) {
-    if (const auto address = address_of(resource)) return address->address.to_string();
-    if (resource.type == "Filesystem" && !resource.args.empty())
-        return fmt::format("Filesystem {}", resource.args.front());
-    return resource.word;
+const Resource* find_word(const Group& group, const std::string& word) {
+    const auto it = std::ranges::find(group.resources, word, &Resource::word);
+    return it == group.resources.end() ? nullptr : &*it;
+}
+
+// A peer's report has only the second one.
+std::array<std::uint64_t, 2> fingerprints_of(const Resource& resource) {
+    return {fingerprint64(identity_of(resource)), fingerprint64(released_identity_of(resource))};
+}
+
+// Whether the agent of a resource that was started in `from` still finds it in `to`.
+bool is_found_in(const Group& to, const Group& from, const Resource& resource) {
+    if (!depends_on_instance(resource)) return true;
+    const Resource* const same = find_word(to, resource.word);
+    return same != nullptr && instance_of(to.name, *same) == instance_of(from.name, resource);
+}
+
+// Adds what `line` shares with `other`, and has to the right of a resource that starts or stops.
+void add_dependants(const Group& line, const Group& other, const Settings& settings,
+                    std::set<std::string>& restarted) {
+    bool is_disturbed = false;
+    for (const Resource& resource : line.resources) {
+        if (!is_in_start_order(resource, settings)) continue;
+        const bool stays = find_word(other, resource.word) != nullptr;
+        if (stays && is_disturbed) restarted.insert(resource.word);
+        if (stays ? restarted.contains(resource.word) : mount_of(resource).has_value())
+            is_disturbed = true;
+    }
+}
+
+Group with_kept_instances(Group group) {
+    if (is_removed_part(group.name)) return group;
+    for (Resource& resource : group.resources)
+        keep_instance(group.name, resource);
+    return group;
 }
 
 // What was removed of a group earlier, and what is removed now, of it or all of it, is one: the
@@ -52,20 +82,13 @@ std::vector<Group> join_parts(std::vector<Group> groups) {
     return joined;
 }
 
-std::set<GroupName> groups_with(const std::string& what, const Settings& settings) {
-    std::set<GroupName> names;
-    for (const Group& group : settings.groups)
-        for (const Resource& resource : group.resources)
-            if (identity(resource) == what) names.insert(group.name);
-    return names;
-}
-
 // Gives each group of `last` that has only changed its first resource the name that it has `now`.
 std::set<GroupName> follow_labels(Settings& last, const Settings& now) {
     std::set<GroupName> renamed;
     for (Group& group : last.groups) {
         const Group* const same = under_other_name(group, last, now);
         if (same == nullptr) continue;
+        group = with_kept_instances(std::move(group));
         group.name = same->name;
         renamed.insert(group.name);
     }
@@ -78,6 +101,27 @@ const Group* under_other_name(const Group& group, const Settings& own, const Set
     if (group.label.empty() || find(other, group.name) != nullptr) return nullptr;
     const auto same = std::ranges::find(other.groups, group.label, &Group::label);
     return same == other.groups.end() || find(own, same->name) != nullptr ? nullptr : &*same;
+}
+
+const Group* same_group_in(const Settings& other, const Group& group, const Settings& own) {
+    const Group* const same = find(other, group.name);
+    return same != nullptr ? same : under_other_name(group, own, other);
+}
+
+bool is_in_start_order(const Resource& resource, const Settings& settings) {
+    const ResourceRole role = role_of(resource);
+    return role == ResourceRole::kFileSystem || role == ResourceRole::kVolumes ||
+           (runs_processes(resource) && !is_provider_address(settings, resource));
+}
+
+std::set<std::string> restarted_words(const Group& old, const Group& fresh, const Settings& after) {
+    std::set<std::string> restarted;
+    for (const Resource& resource : old.resources)
+        if (find_word(fresh, resource.word) != nullptr && !is_found_in(fresh, old, resource))
+            restarted.insert(resource.word);
+    add_dependants(fresh, old, after, restarted);
+    add_dependants(old, fresh, after, restarted);
+    return restarted;
 }
 
 bool Regrouping::adds() const {
@@ -93,17 +137,20 @@ Regrouping regroup(const Settings& before, const Settings& after) {
             result.retired.push_back(group);
             continue;
         }
-        if (std::ranges::equal(group.resources, now->resources, {}, &Resource::word,
-                               &Resource::word))
+        const std::set<std::string> restarted = restarted_words(group, *now, after);
+        if (restarted.empty() && std::ranges::equal(group.resources, now->resources, {},
+                                                    &Resource::word, &Resource::word))
             continue;
         GroupChange change;
         std::multiset<std::string> more = words_of(*now);
         Group part{.name = removed_part(group.name), .preferred = group.preferred};
         part.position = group.position;
-        for (const Resource& resource : group.resources) {
-            if (const auto same = more.find(resource.word); same != more.end())
+        const Group named = with_kept_instances(group);
+        for (const Resource& resource : named.resources) {
+            const auto same = more.find(resource.word);
+            if (same != more.end() && !restarted.contains(resource.word))
                 more.erase(same);
-            else if (!belongs_on_all_nodes(resource, after))
+            else if (same != more.end() || !belongs_on_all_nodes(resource, after))
                 part.resources.push_back(resource);
         }
         change.gains = !more.empty();
@@ -120,11 +167,14 @@ std::vector<Group> left_behind(Settings last, const Settings& now) {
     const std::set<GroupName> renamed = follow_labels(last, now);
     // In its own group it may be there in another way: a device, elsewhere mounted. But an address
     // is one wherever it is, unless its mask or interface is the very thing that has changed.
+    const Layout layout = layout_of(now);
     const auto is_there = [&](const Group& of, const Resource& resource) {
-        const std::set<GroupName> where = groups_with(identity(resource), now);
-        return std::ranges::any_of(where, [&](const GroupName& name) {
-            const bool same = name == of.name || removed_part(name) == of.name;
-            return !same || (address_of(resource) && !renamed.contains(name));
+        const auto where = layout.find(fingerprint64(identity_of(resource)));
+        if (where == layout.end()) return false;
+        return std::ranges::any_of(where->second, [&](const GroupName& name) {
+            if (name == of.name || removed_part(name) == of.name)
+                return is_address(resource) && !renamed.contains(name);
+            return is_found_in(*find(now, name), of, resource);
         });
     };
     std::vector<Group> left = join_parts(regroup(last, now).retired);
@@ -138,26 +188,30 @@ std::vector<std::uint64_t> resource_fingerprints(const Group& group) {
     std::vector<std::uint64_t> all;
     all.reserve(group.resources.size());
     for (const Resource& resource : group.resources)
-        all.push_back(fingerprint64(identity(resource)));
+        all.push_back(fingerprint64(released_identity_of(resource)));
     return all;
 }
 
 Layout layout_of(const Settings& settings) {
     Layout layout;
     for (const Group& group : settings.groups)
-        for (const std::uint64_t resource : resource_fingerprints(group))
-            layout[resource].insert(group.name);
+        for (const Resource& resource : group.resources)
+            for (const std::uint64_t fingerprint : fingerprints_of(resource))
+                layout[fingerprint].insert(group.name);
     return layout;
 }
 
 std::optional<MovedResource> moved_into(const Group& group, const Layout& before,
                                         const Layout& after) {
-    for (const Resource& resource : group.resources) {
-        const auto had = before.find(fingerprint64(identity(resource)));
-        if (had == before.end() || had->second.contains(group.name)) continue;
-        for (const GroupName& name : had->second)
-            if (!after.at(had->first).contains(name)) return MovedResource{resource.word, name};
-    }
+    for (const Resource& resource : group.resources)
+        for (const std::uint64_t fingerprint : fingerprints_of(resource)) {
+            const auto had = before.find(fingerprint);
+            if (had == before.end()) continue;
+            const std::set<GroupName>& has = after.at(fingerprint64(identity_of(resource)));
+            if (had->second.contains(group.name)) break;
+            for (const GroupName& name : had->second)
+                if (!has.contains(name)) return MovedResource{resource.word, name};
+        }
     return std::nullopt;
 }
 
@@ -165,10 +219,9 @@ std::vector<Group> groups_that_stay(const Settings& before, const Settings& afte
     const Layout layout = layout_of(after);
     std::vector<Group> staying;
     for (Group group : before.groups) {
-        const Group* fresh = find(after, group.name);
-        if (fresh == nullptr) fresh = under_other_name(group, before, after);
+        const Group* const fresh = same_group_in(after, group, before);
         const auto goes_elsewhere = [&](const Resource& resource) {
-            const auto owners = layout.find(fingerprint64(identity(resource)));
+            const auto owners = layout.find(fingerprint64(identity_of(resource)));
             return owners != layout.end() && !owners->second.contains(fresh->name);
         };
         // The nodes know a group by its first resource.

@@ -1,6 +1,7 @@
 // What becomes of the groups of a running node when haresources was read again. Pure.
 //
-// Resources are the same when their words are.
+// A resource stays in its group when its word does. One that has to restart is treated as if it
+// were removed and added.
 #pragma once
 
 #include <cstdint>
@@ -30,14 +31,29 @@ struct Regrouping {
 [[nodiscard]] const Group* under_other_name(const Group& group, const Settings& own,
                                             const Settings& other);
 
+// Returns the group of `other` that has the same first resource or, failing that, the same label.
+[[nodiscard]] const Group* same_group_in(const Settings& other, const Group& group,
+                                         const Settings& own);
+
+// Whether it may need the resources to its left, and be needed by those to its right. An address or
+// a route does not, and replicated data runs on all of its nodes anyway.
+[[nodiscard]] bool is_in_start_order(const Resource& resource, const Settings& settings);
+
+// L9: the resources that are in both lines of a group, but cannot run on. These are the OCF
+// resources that get another name, and what stands to the right of those, or of a file system that
+// comes or goes.
+[[nodiscard]] std::set<std::string> restarted_words(const Group& old, const Group& fresh,
+                                                    const Settings& after);
+
 // Of what ran last, as far as it is known, that which is in no group of `now`: to be stopped at a
 // start. A resource that is in one is looked for there. A group keeps its identity by its label.
 [[nodiscard]] std::vector<Group> left_behind(Settings last, const Settings& now);
 
-// Fingerprints of the resources of a group. Two words that mean the same thing have the same one.
+// The fingerprints by which the nodes tell each other the resources of a group.
 [[nodiscard]] std::vector<std::uint64_t> resource_fingerprints(const Group& group);
 
-// The groups that have each resource, by its fingerprint.
+// The groups that have each resource, by its fingerprints: that for the nodes, and that of its
+// identity.
 using Layout = std::map<std::uint64_t, std::set<GroupName>>;
 [[nodiscard]] Layout layout_of(const Settings& settings);
 

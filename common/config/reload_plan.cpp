@@ -1,15 +1,19 @@
 #include "common/config/reload_plan.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "common/base/fingerprint.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/canonical_text.hpp"
 #include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/lexer.hpp"
 #include "common/config/regroup.hpp"
+#include "common/config/resolved.hpp"
 
 namespace hb::config {
 namespace {
@@ -204,128 +208,162 @@ class Planner {
 
     // ---- haresources
 
+    static bool has_word(const Group& group, const Resource& resource) {
+        return std::ranges::count(group.resources, resource.word, &Resource::word) > 0;
+    }
+
     // The first resource names a group between the nodes. A group that is only an address can be
     // removed and added, but one that keeps a resource would start it twice.
-    static bool is_readdressed(const Group& old, const Settings& before, const Settings& after) {
-        const Group* const fresh = under_other_name(old, before, after);
-        if (fresh == nullptr) return false;
-        const std::vector<std::uint64_t> had = resource_fingerprints(old);
-        return std::ranges::find_first_of(had, resource_fingerprints(*fresh)) != had.end() &&
-               std::ranges::count(groups_that_stay(before, after), old.name, &Group::name) > 0;
+    [[nodiscard]] bool goes_on_as(const Group& old, const Group& fresh) const {
+        if (old.name == fresh.name) return true;
+        const auto shared = std::ranges::find_first_of(old.resources, fresh.resources, {},
+                                                       identity_of, identity_of);
+        return shared != old.resources.end() &&
+               std::ranges::count(groups_that_stay(running_.settings, fresh_.settings), old.name,
+                                  &Group::name) > 0;
     }
 
-    // Such a change stops more than an address, so the admin has to ask for the restart.
-    static bool loses_first_service(const Group& old, const Group& fresh) {
-        const Resource& first = old.resources.front();
-        return !is_address_type(first.type) &&
-               std::ranges::find(fresh.resources, first.word, &Resource::word) ==
-                   fresh.resources.end();
-    }
-
-    // `skipped`: so many of its first resources do not count.
-    void note_stops(const Group& old, const Group& fresh, std::size_t skipped) {
-        for (std::size_t i = skipped; i < old.resources.size(); ++i)
-            if (std::ranges::count(fresh.resources, old.resources[i].word, &Resource::word) == 0 &&
-                !belongs_on_all_nodes(old.resources[i], fresh_.settings))
-                found_.back().stops = old.name;
-    }
-
-    static std::vector<IpAddress> new_addresses(const Group& group, const Layout& before) {
-        const std::vector<std::uint64_t> fingerprints = resource_fingerprints(group);
+    [[nodiscard]] std::vector<IpAddress> new_addresses(const Group& group) const {
         std::vector<IpAddress> all;
-        for (std::size_t i = 0; i < fingerprints.size(); ++i)
-            if (const auto spec = address_of(group.resources[i]);
-                spec && !before.contains(fingerprints[i]))
+        for (const Resource& resource : group.resources)
+            if (const auto spec = address_of(resource);
+                spec && !layout_before_.contains(fingerprint64(identity_of(resource))))
                 all.push_back(spec->address);
         return all;
+    }
+
+    // Either group may be null.
+    ReloadChange& add_group(const Group* old, const Group* fresh) {
+        ReloadChange& change = found_.emplace_back();
+        const Group& group = fresh != nullptr ? *fresh : *old;
+        const bool is_renamed = old != nullptr && old->name != group.name;
+        change.what = fmt::format("group {}", is_renamed ? group.label : group.name);
+        if (old != nullptr) change.before = words_of(running_.settings, *old);
+        if (fresh == nullptr) {
+            change.wording = fmt::format("group {} was removed; its line was '{}'", group.shown(),
+                                         change.before);
+            return change;
+        }
+        change.at = place_of(group.position);
+        change.after = words_of(fresh_.settings, group);
+        change.gained = new_addresses(group);
+        change.wording =
+            old == nullptr
+                ? fmt::format("group {} is new; its line is '{}'", group.shown(), change.after)
+                : fmt::format("the line of group {} changes from '{}' to '{}'", group.shown(),
+                              change.before, change.after);
+        return change;
+    }
+
+    // A service that was started by hand, or by its package, is a stray copy on all other nodes,
+    // and a new group that runs only in part is stopped before it starts.
+    static void note_running_services(const Group* old, const Group& fresh, ReloadChange& change) {
+        const auto is_new_service = [&](const Resource& resource) {
+            return runs_processes(resource) && (old == nullptr || !has_word(*old, resource));
+        };
+        if (std::ranges::none_of(fresh.resources, is_new_service)) return;
+        change.note += old == nullptr
+                           ? ". A service of the group that is running already is stopped first"
+                           : ". A new service that is running already is stopped wherever the "
+                             "group does not run";
+    }
+
+    void note_stops(const Group& old, const Group& fresh, ReloadChange& change) const {
+        const std::set<std::string> restarted = restarted_words(old, fresh, fresh_.settings);
+        for (const Resource& resource : old.resources) {
+            const bool restarts = restarted.contains(resource.word);
+            if (restarts) change.restarts.push_back(printable(shown_name_of(resource)));
+            const bool is_replaced_address =
+                old.name != fresh.name && resource.word == old.name && is_address(resource);
+            if (restarts || (!has_word(fresh, resource) && !is_replaced_address &&
+                             !belongs_on_all_nodes(resource, fresh_.settings)))
+                change.stops = old.name;
+        }
+        if (!change.restarts.empty())
+            change.wording += fmt::format(", which restarts {}", fmt::join(change.restarts, ", "));
+    }
+
+    void note_other_first_resource(const Group& old, const Group& fresh,
+                                   ReloadChange& change) const {
+        const Resource& first = old.resources.front();
+        if (!has_word(fresh, first) && !is_address(first)) {
+            // Such a change stops more than an address, so the admin has to ask for the restart.
+            const bool runs_on = belongs_on_all_nodes(first, fresh_.settings);
+            change.note = runs_on ? "the group's first resource leaves it, and keeps running"
+                                  : "the group's first resource will be stopped";
+            change.refused = fmt::format(
+                "{} would {}, and the nodes know the group by this resource",
+                printable(shown_name_of(first)), runs_on ? "leave the group" : "be stopped");
+            return;
+        }
+        const bool is_replaced = !has_word(fresh, first);
+        if (is_replaced)
+            change.note = "the address is replaced; the group's other resources keep running";
+        change.refused = fmt::format(
+            "all nodes must switch to the group's new {} at the same time. Run 'hactl "
+            "apply', which performs the restart for you",
+            is_replaced ? "address" : "first resource");
+        change.is_new_address = true;
+    }
+
+    void changed_group(const Group& old, const Group& fresh) {
+        if (words_of(running_.settings, old) == words_of(fresh_.settings, fresh) &&
+            restarted_words(old, fresh, fresh_.settings).empty())
+            return;
+        ReloadChange& change = add_group(&old, &fresh);
+        note_stops(old, fresh, change);
+        if (!std::ranges::equal(old.resources, fresh.resources, {}, &Resource::word,
+                                &Resource::word) ||
+            !change.restarts.empty())
+            change.note =
+                "removed resources will be stopped, and new resources will be started; "
+                "the group's other resources keep running";
+        else if (old.preferred != fresh.preferred)
+            change.note =
+                "the group gets a new preferred node, and moves to that node if "
+                "auto_failback is on";
+        else
+            change.note = old.label == fresh.label ? "only the replication options are changed"
+                                                   : "only the displayed name changes";
+        if (old.name != fresh.name)
+            note_other_first_resource(old, fresh, change);
+        else
+            note_moved_resource(fresh, change);
+        note_running_services(&old, fresh, change);
+    }
+
+    void note_moved_resource(const Group& fresh, ReloadChange& change) const {
+        const auto moved = moved_into(fresh, layout_before_, layout_after_);
+        if (!moved) return;
+        change.refused = fmt::format(
+            "{} was in group {}, and may still run on another node. Run 'hactl apply', "
+            "which stops it there first",
+            moved->word, moved->from);
+        change.is_new_address = true;
     }
 
     void groups() {
         const Settings& before = running_.settings;
         const Settings& after = fresh_.settings;
-        const auto add_group = [&](const Group& group, const GroupName& name, std::string was,
-                                   std::string is, const char* note) {
-            const std::string& shown = group.shown();
-            std::string wording =
-                fmt::format("the line of group {} changes from '{}' to '{}'", shown, was, is);
-            if (was.empty()) wording = fmt::format("group {} is new; its line is '{}'", shown, is);
-            if (is.empty())
-                wording = fmt::format("group {} was removed; its line was '{}'", shown, was);
-            found_.push_back({.at = place_of(is.empty() ? Position{} : group.position),
-                              .what = fmt::format("group {}", name),
-                              .before = std::move(was),
-                              .after = std::move(is),
-                              .note = note,
-                              .wording = std::move(wording)});
-        };
-        const Layout layout_before = layout_of(before);
-        const Layout layout_after = layout_of(after);
-        const auto same_resources = [](const Group& a, const Group& b) {
-            return std::ranges::equal(a.resources, b.resources, {}, &Resource::word,
-                                      &Resource::word);
-        };
-        for (const Group& group : before.groups)
-            if (std::ranges::find(after.groups, group.name, &Group::name) == after.groups.end() &&
-                !is_readdressed(group, before, after)) {
-                add_group(group, group.name, words_of(before, group), "",
-                          "the group will be stopped, and will not be started on any other node");
-                found_.back().stops = group.name;
-            }
-        for (const Group& group : after.groups) {
-            if (const Group* const former = under_other_name(group, after, before);
-                former != nullptr && is_readdressed(*former, before, after)) {
-                if (loses_first_service(*former, group)) {
-                    const bool runs_on = belongs_on_all_nodes(former->resources.front(), after);
-                    add_group(group, group.label, words_of(before, *former), words_of(after, group),
-                              runs_on ? "the group's first resource leaves it, and keeps running"
-                                      : "the group's first resource will be stopped");
-                    found_.back().refused = fmt::format(
-                        "{} would {}, and the nodes know the group by this resource",
-                        former->resources.front().type, runs_on ? "leave the group" : "be stopped");
-                    note_stops(*former, group, 0);
-                    found_.back().gained = new_addresses(group, layout_before);
-                    continue;
-                }
-                add_group(group, group.label, words_of(before, *former), words_of(after, group),
-                          "the address is replaced; the group's other resources keep running");
-                found_.back().refused =
-                    "all nodes must switch to the group's new address at the same time. Run 'hactl "
-                    "apply', which performs the restart for you";
-                note_stops(*former, group, 1);
-                found_.back().is_new_address = true;
-                found_.back().gained = new_addresses(group, layout_before);
+        for (const Group& old : before.groups) {
+            const Group* const fresh = same_group_in(after, old, before);
+            if (fresh != nullptr && goes_on_as(old, *fresh)) continue;
+            ReloadChange& change = add_group(&old, nullptr);
+            change.note = "the group will be stopped, and will not be started on any other node";
+            change.stops = old.name;
+        }
+        for (const Group& fresh : after.groups) {
+            const Group* const old = same_group_in(before, fresh, after);
+            if (old != nullptr && goes_on_as(*old, fresh)) {
+                changed_group(*old, fresh);
                 continue;
             }
-            const auto old = std::ranges::find(before.groups, group.name, &Group::name);
-            const std::string is = words_of(after, group);
-            const std::string was =
-                old == before.groups.end() ? std::string() : words_of(before, *old);
-            if (was == is) continue;
-            if (old == before.groups.end())
-                add_group(group, group.name, was, is,
-                          "the group will start as soon as it is listed in haresources on all "
-                          "nodes, unless an admin has stopped it");
-            else if (same_resources(*old, group) && old->preferred == group.preferred)
-                add_group(group, group.name, was, is,
-                          old->label == group.label ? "only the replication options are changed"
-                                                    : "only the displayed name changes");
-            else if (same_resources(*old, group))
-                add_group(group, group.name, was, is,
-                          "the group gets a new preferred node, and moves to that node if "
-                          "auto_failback is on");
-            else
-                add_group(group, group.name, was, is,
-                          "removed resources will be stopped, and new resources will be started; "
-                          "the group's other resources keep running");
-            found_.back().gained = new_addresses(group, layout_before);
-            if (old != before.groups.end()) note_stops(*old, group, 0);
-            if (const auto moved = moved_into(group, layout_before, layout_after)) {
-                found_.back().refused = fmt::format(
-                    "{} was in group {}, and may still run on another node. Run 'hactl apply', "
-                    "which stops it there first",
-                    moved->word, moved->from);
-                found_.back().is_new_address = true;
-            }
+            ReloadChange& change = add_group(nullptr, &fresh);
+            change.note =
+                "the group will start as soon as it is listed in haresources on all "
+                "nodes, unless an admin has stopped it";
+            note_moved_resource(fresh, change);
+            note_running_services(nullptr, fresh, change);
         }
     }
 
@@ -412,6 +450,8 @@ class Planner {
 
     const Loaded& running_;
     const Loaded& fresh_;
+    const Layout layout_before_ = layout_of(running_.settings);
+    const Layout layout_after_ = layout_of(fresh_.settings);
     std::vector<ReloadChange> found_;
 };
 

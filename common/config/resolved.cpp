@@ -14,6 +14,7 @@
 namespace hb::config {
 namespace {
 
+constexpr std::string_view kFilesystemType = "Filesystem";
 constexpr std::string_view kServiceEnding = ".service";
 constexpr std::string_view kMountEnding = ".mount";
 constexpr auto kEndingsOfUnits = std::to_array<std::string_view>(
@@ -24,7 +25,7 @@ constexpr auto kRolesOfTypes = std::to_array<std::pair<std::string_view, Resourc
     {"Compose", ResourceRole::kStack},
     {"Container", ResourceRole::kContainer},
     {"Delay", ResourceRole::kHelper},
-    {"Filesystem", ResourceRole::kFileSystem},
+    {kFilesystemType, ResourceRole::kFileSystem},
     {"LVM", ResourceRole::kVolumes},
     {"LVM-activate", ResourceRole::kVolumes},
     {"Raid1", ResourceRole::kVolumes},
@@ -34,9 +35,34 @@ constexpr auto kRolesOfTypes = std::to_array<std::pair<std::string_view, Resourc
     {"SendArp", ResourceRole::kSendArp},
     {"VirtualRoute", ResourceRole::kRoute},
     {"VirtualRule", ResourceRole::kRule},
-    {"datadisk", ResourceRole::kDrbdScript},
-    {"drbddisk", ResourceRole::kDrbdScript},
 });
+
+// Heartbeat's wrappers: the parameters that their arguments were, by position.
+struct Wrapper {
+    std::string_view type;
+    std::array<std::string_view, 3> parameters;
+    bool is_list = false;  // further arguments belong to the last parameter, with blanks
+};
+constexpr auto kWrappers = std::to_array<Wrapper>({
+    {"AudibleAlarm", {"nodelist"}, true},
+    {"ICP", {"driveid", "device"}},
+    {"LVM", {"volgrpname"}},
+    {"LinuxSCSI", {"scsi"}},
+    {"Raid1", {"raidconf", "raiddev"}},
+    {"ServeRAID", {"serveraid", "mergegroup"}},
+    {"WAS", {"config"}},  // or its port
+    {"WinPopup", {"hostfile"}},
+    {"Xinetd", {"service"}},
+    {"apache", {"configfile"}},
+    {"db2", {"instance"}},
+    {"ids", {"informixdir", "informixserver", "onconfig"}},
+    {"portblock", {"protocol", "portno", "action"}},
+});
+
+const Wrapper* find_wrapper(std::string_view type) {
+    const auto found = std::ranges::find(kWrappers, type, &Wrapper::type);
+    return found == kWrappers.end() ? nullptr : &*found;
+}
 
 // The part of a resource's words that names its agent.
 struct AgentWords {
@@ -59,6 +85,7 @@ AgentWords agent_words(const Resource& resource) {
         return {AgentSpelling::kOcfFile, args[0], 2};
     if ((type == "ocf" || type == "OCF") && !args.empty()) return {AgentSpelling::kOcf, args[0], 1};
     if (type.starts_with("ocf:")) return {AgentSpelling::kOcf, type.substr(4), 0};
+    if (find_wrapper(type) != nullptr) return {AgentSpelling::kWrapper, type, 0};
     const bool is_built_in =
         find_built_in(type) != nullptr || is_address_type(type) || is_replicated(resource);
     return {is_built_in ? AgentSpelling::kBuiltIn : AgentSpelling::kName, type, 0};
@@ -85,6 +112,26 @@ void read_named_parameters(const Resource& resource, std::size_t first, Resource
                 "'{}' is not in the name=value form that OCF agents need: write "
                 "ocf::{}:{}::name=value::...",
                 printable(arg), agent.provider, agent.type);
+            return;
+        }
+    }
+}
+
+void read_wrapper_arguments(const Resource& resource, ResourceAgent& agent) {
+    const Wrapper& wrapper = *find_wrapper(resource.type);
+    std::string_view name;
+    for (std::size_t i = 0; i < resource.args.size(); i++) {
+        const std::string& arg = resource.args[i];
+        if (i < wrapper.parameters.size() && !wrapper.parameters[i].empty()) {
+            const bool is_port =
+                wrapper.type == "WAS" && arg.find_first_not_of("0123456789") == std::string::npos;
+            name = is_port ? "port" : wrapper.parameters[i];
+            agent.parameters[std::string(name)] = arg;
+        } else if (wrapper.is_list) {
+            agent.parameters[std::string(name)] += " " + arg;
+        } else {
+            agent.mistake = fmt::format("{} does not accept the extra argument '{}'", agent.type,
+                                        printable(arg));
             return;
         }
     }
@@ -117,6 +164,8 @@ ResourceRole role_of(const Resource& resource) {
     const AgentWords words = agent_words(resource);
     if (is_address_type(words.type())) return ResourceRole::kHelper;
     if (!words.is_ocf() && words.name.ends_with(kMountEnding)) return ResourceRole::kFileSystem;
+    if (!words.is_ocf() && (words.name == "drbddisk" || words.name == "datadisk"))
+        return ResourceRole::kDrbdScript;
     for (const auto& [type, role] : kRolesOfTypes)
         if (type == words.type()) return role;
     return ResourceRole::kService;
@@ -150,9 +199,13 @@ ResourceAgent agent_of(const Resource& resource) {
     }
     const std::size_t colon = words.name.find(':');
     agent.provider = colon == std::string_view::npos ? kUsualProvider : words.name.substr(0, colon);
-    if (words.spelling == AgentSpelling::kOcfFile)
+    if (words.spelling == AgentSpelling::kOcfFile) {
         agent.file = resource.args[0] + "/" + resource.args[1];
-    if (is_part_of_ocf_name(agent.provider) && is_part_of_ocf_name(agent.type))
+        agent.parameters.insert(resource.from_file.begin(), resource.from_file.end());
+    }
+    if (words.spelling == AgentSpelling::kWrapper)
+        read_wrapper_arguments(resource, agent);
+    else if (is_part_of_ocf_name(agent.provider) && is_part_of_ocf_name(agent.type))
         read_named_parameters(resource, words.first_parameter, agent);
     else
         agent.mistake = fmt::format(
@@ -222,7 +275,8 @@ std::string full_unit_name(std::string_view name) {
 
 std::string unit_of(const Resource& resource) {
     const AgentWords words = agent_words(resource);
-    return words.spelling == AgentSpelling::kName ? full_unit_name(words.name) : "";
+    const bool is_plain = !words.is_ocf() && words.spelling != AgentSpelling::kBuiltIn;
+    return is_plain ? full_unit_name(words.name) : "";
 }
 
 std::string service_name_of(const Resource& resource) {
@@ -241,10 +295,35 @@ std::string identity_of(const Resource& resource) {
     const ResourceAgent agent = agent_of(resource);
     if (agent.spelling == AgentSpelling::kName && resource.args.empty()) return unit_of(resource);
     if (agent.parameters.empty() && agent.spelling != AgentSpelling::kOcf) return resource.word;
+    if (!agent.mistake.empty()) return resource.word;
     std::string identity = fmt::format("{}:{}", agent.provider, agent.type);
     for (const auto& [name, value] : agent.parameters)
         identity += fmt::format(" {}={}", name, value);
     return identity;
+}
+
+std::string shown_name_of(const Resource& resource) {
+    const std::string type(agent_words(resource).type());
+    const auto mount = mount_of(resource);
+    return mount && !mount->device.empty() ? type + " " + mount->directory : type;
+}
+
+bool mentions_address(const Resource& resource, const IpAddress& address) {
+    if (const auto own = address_of(resource)) return own->address == address;
+    return std::ranges::any_of(resource.args, [&](std::string_view arg) {
+        arg.remove_prefix(arg.find('=') + 1);
+        return IpAddress::parse(arg.substr(0, arg.find('/'))) == address;
+    });
+}
+
+std::string released_identity_of(const Resource& resource) {
+    if (const auto address = address_of(resource)) return address->address.to_string();
+    const bool is_mount = resource.type == kFilesystemType && !resource.args.empty();
+    return is_mount ? "Filesystem " + resource.args[0] : resource.word;
+}
+
+std::string released_mount_point_of(const Resource& resource) {
+    return resource.type == kFilesystemType && resource.args.size() > 1 ? resource.args[1] : "";
 }
 
 }  // namespace hb::config

@@ -45,7 +45,8 @@ enum class AgentSpelling : std::uint8_t {
     kName = 1,  // nginx, myscript::argument
     kBuiltIn,   // Filesystem::/dev/sdb1::/srv
     kOcf,       // ocf::PROVIDER:TYPE::name=value, OCF::TYPE::name=value, ocf:PROVIDER:TYPE::...
-    kOcfFile    // OCF::TYPE::INSTANCE, whose parameters are in a file of the host
+    kOcfFile,   // OCF::TYPE::INSTANCE, whose parameters are in a file of the host
+    kWrapper    // LVM::vg0: Heartbeat's name for an OCF agent, unless the host has such a script
 };
 
 inline constexpr std::string_view kOwnProvider = "ha-suite";
@@ -95,5 +96,15 @@ struct Mount {
 
 // What two resources have in common if they are the same address, disk, unit or call of an agent.
 [[nodiscard]] std::string identity_of(const Resource& resource);
+// "nginx.service", "anything", "Filesystem /srv". It has no parameter that may be a secret.
+[[nodiscard]] std::string shown_name_of(const Resource& resource);
+// Whether it is this address, or has it as an argument: ip=10.0.0.5, 10.0.0.5/24.
+[[nodiscard]] bool mentions_address(const Resource& resource, const IpAddress& address);
+
+// The releases up to 0.4.0 knew fewer spellings. Nodes still exchange fingerprints of this
+// identity.
+[[nodiscard]] std::string released_identity_of(const Resource& resource);
+// Only a mount point that they saw may be the reason for an error at a start. Empty: they saw none.
+[[nodiscard]] std::string released_mount_point_of(const Resource& resource);
 
 }  // namespace hb::config

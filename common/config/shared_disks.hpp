@@ -1,7 +1,6 @@
 // The disks that a line of haresources names. Pure.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,12 +8,9 @@
 
 namespace hb::config {
 
-// Returns the device of a Filesystem resource, if only one host may have it mounted.
-[[nodiscard]] std::optional<std::string> exclusive_disk_of(const Resource& resource);
-
 // A disk that all nodes may see, and that two writers would destroy.
 struct SharedDisk {
-    std::string name;  // as written
+    std::string name;  // as written, but "LABEL=data" for -Ldata
     std::string path;  // of its block device; empty: that is not known
     // An earlier resource of the group may provide it, as a volume group does.
     bool needs_group = false;

@@ -4,6 +4,7 @@
 
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/values.hpp"
 
 namespace hb::config {
@@ -49,7 +50,7 @@ std::vector<std::string> addresses_after_web_server(const Group& group) {
     std::vector<std::string> later;
     bool has_server = false;
     for (const Resource& resource : group.resources) {
-        has_server = has_server || web_server_named(resource.type) != nullptr;
+        has_server = has_server || web_server_named(unit_of(resource)) != nullptr;
         if (const auto spec = address_of(resource); spec && has_server)
             later.push_back(spec->address.to_string());
     }

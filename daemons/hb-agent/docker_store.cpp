@@ -13,12 +13,12 @@
 
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
-#include "common/config/address_spec.hpp"
 #include "common/config/container_groups.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/host/script_facts.hpp"
-#include "common/config/ocf_call.hpp"
+#include "common/config/instance_names.hpp"
+#include "common/config/resolved.hpp"
 #include "common/model/docker_guard.hpp"
 #include "common/model/state_table.hpp"
 #include "common/runtime/process_stat.hpp"
@@ -139,7 +139,7 @@ std::vector<Call> container_resources(const std::vector<config::Group>& groups) 
                     config::find_agent(resource, config::agent_directories(kConfigDir));
                 agent && config::is_container_agent(*agent))
                 all.push_back({.parameters = {agent->parameters.begin(), agent->parameters.end()},
-                               .instance = config::ocf_instance(group.name, resource.word)});
+                               .instance = config::instance_of(group.name, resource)});
     return all;
 }
 
@@ -157,7 +157,7 @@ bool may_have_lost_a_resource(const config::Loaded& loaded) {
         return one.severity == Severity::kError && one.at.file == "haresources";
     };
     const auto lacks_agent = [](const config::Resource& resource) {
-        return !config::is_address_type(resource.type) && !config::is_replicated(resource) &&
+        return !config::is_address(resource) && !config::is_replicated(resource) &&
                !config::find_agent(resource, config::agent_directories(kConfigDir));
     };
     return loaded.settings.nodes.empty() || std::ranges::any_of(loaded.diagnostics, is_error) ||

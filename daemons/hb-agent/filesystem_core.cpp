@@ -6,6 +6,8 @@
 #include <array>
 #include <ranges>
 
+#include "common/config/resolved.hpp"
+
 namespace hb::agent::filesystem {
 namespace {
 
@@ -33,14 +35,6 @@ std::string without_slash(std::string_view path) {
     while (path.size() > 1 && path.ends_with('/') && !path.ends_with(":/"))
         path.remove_suffix(1);
     return std::string(path);
-}
-
-// "//srv//data/" as mount tables show it.
-std::string plain_path(std::string_view path) {
-    std::string result;
-    for (const char c : path)
-        if (c != '/' || !result.ends_with('/')) result += c;
-    return without_slash(result);
 }
 
 bool is_local_disk(const Device& device) {
@@ -116,8 +110,8 @@ bool has_option(std::string_view options, std::string_view wanted) {
 
 Request request_of(const Call& call) {
     const auto choice = [&](std::string_view name) { return call[name]; };
-    Request request{.device = plain_tag(call["device"]),
-                    .directory = plain_path(call["directory"]),
+    Request request{.device = config::plain_tag(call["device"]),
+                    .directory = config::plain_path(call["directory"]),
                     .fstype = call["fstype"],
                     .options = call["options"],
                     .fast_stop = call.yes("fast_stop"),
@@ -151,21 +145,6 @@ bool is_virtual(const Request& request) {
     const bool is_path_or_tag =
         request.device.starts_with('/') || request.device.find('=') != std::string::npos;
     return !is_path_or_tag && !is_network(request);
-}
-
-std::string plain_tag(std::string_view device) {
-    constexpr std::pair<std::string_view, std::string_view> kForms[] = {
-        {"--uuid=", "UUID="},   {"--uuid ", "UUID="}, {"--label=", "LABEL="},
-        {"--label ", "LABEL="}, {"-U", "UUID="},      {"-L", "LABEL="},
-    };
-    for (const auto& [form, tag] : kForms) {
-        if (!device.starts_with(form)) continue;
-        device.remove_prefix(form.size());
-        while (device.starts_with(' '))
-            device.remove_prefix(1);
-        return std::string(tag) + std::string(device);
-    }
-    return std::string(device);
 }
 
 bool may_hang(std::string_view fstype) {

@@ -59,8 +59,6 @@ struct Request {
 [[nodiscard]] bool is_network(const Request& request);
 [[nodiscard]] bool is_virtual(const Request& request);
 [[nodiscard]] bool is_bind(const Request& request);
-// -U x, -Ux, --uuid=x and so on, in the form UUID=x.
-[[nodiscard]] std::string plain_tag(std::string_view device);
 
 // Its server may be gone, and what touches it waits for ever.
 [[nodiscard]] bool may_hang(std::string_view fstype);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/base/text.hpp"
+#include "common/config/resolved.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/state_file.hpp"
 
@@ -35,7 +36,11 @@ bool has_low_page_port(const config::Settings& settings) {
 
 bool mounts_file_systems(const config::Settings& settings) {
     return std::ranges::any_of(settings.groups, [](const config::Group& group) {
-        return std::ranges::count(group.resources, "Filesystem", &config::Resource::type) > 0;
+        return std::ranges::any_of(group.resources, [](const config::Resource& resource) {
+            // Another agent may have systemd or a helper do the mounting.
+            return config::mount_of(resource) &&
+                   config::agent_of(resource).spelling == config::AgentSpelling::kBuiltIn;
+        });
     });
 }
 

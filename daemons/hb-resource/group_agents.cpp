@@ -358,7 +358,7 @@ void GroupAgents::regroup(const config::Settings& settings, const config::Regrou
     for (const auto& [name, how] : change.changed) {
         const config::Group* const part = find_group(change.retired, removed_part(name));
         if (part != nullptr) has_resources(*part, name);
-        this->change(settings, *find_group(settings.groups, name));
+        this->change(settings, *find_group(settings.groups, name), part);
         if (part != nullptr) add(settings, *part);
     }
     for (const GroupName& name : change.added) {
@@ -368,10 +368,16 @@ void GroupAgents::regroup(const config::Settings& settings, const config::Regrou
     }
 }
 
-void GroupAgents::change(const config::Settings& settings, const config::Group& to) {
+void GroupAgents::change(const config::Settings& settings, const config::Group& to,
+                         const config::Group* part) {
     has_resources(to, {});
     Group& group = groups_.at(to.name);
     std::vector<std::string> left = std::exchange(group.words, words_of(to));
+    // What is stopped with the part, and is still in the group, has to start again.
+    if (part != nullptr)
+        for (const config::Resource& stopped : part->resources)
+            if (const auto same = std::ranges::find(left, stopped.word); same != left.end())
+                left.erase(same);
     std::vector<bool> fresh;
     for (const std::string& word : group.words) {
         const auto same = std::ranges::find(left, word);

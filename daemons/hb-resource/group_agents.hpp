@@ -147,7 +147,9 @@ class GroupAgents {
         bool is_kill = false;
     };
     void add(const config::Settings& settings, const config::Group& group);
-    void change(const config::Settings& settings, const config::Group& to);
+    // `part`: what the group loses; null: nothing.
+    void change(const config::Settings& settings, const config::Group& to,
+                const config::Group* part);
     void tell_watches(const GroupName& group);  // of its resources
     void suspend_copies(const GroupName& group);
     void carry_out(std::vector<RunnerAction>& actions, bool of_copies = false);

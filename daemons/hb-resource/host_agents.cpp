@@ -7,6 +7,8 @@
 #include "common/base/text.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/host/script_environment.hpp"
+#include "common/config/instance_names.hpp"
+#include "common/config/resolved.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-resource/host/processes.hpp"
@@ -107,8 +109,11 @@ void HostAgents::has_resources(const config::Group& group, const GroupName& whol
     auto known = groups_.at(made.line).resources;
     made.resources.clear();
     for (const config::Resource& written : group.resources) {
-        const auto same = std::ranges::find_if(
-            known, [&](const auto& resource) { return resource->written().word == written.word; });
+        const auto same = std::ranges::find_if(known, [&](const auto& resource) {
+            return resource->written().word == written.word &&
+                   config::instance_of(made.line, resource->written()) ==
+                       config::instance_of(made.line, written);
+        });
         made.resources.push_back(same == known.end() ? make_resource(host_, written) : *same);
         if (same != known.end()) known.erase(same);
     }
@@ -362,7 +367,7 @@ std::uint32_t HostAgents::recall_routes() const {
     if ((stored & kOnlyOfHost) == 0)
         for (const auto& [name, group] : groups_)
             for (const auto& resource : group.resources)
-                if (resource->written().type == "VirtualRoute") return 0;
+                if (config::role_of(resource->written()) == config::ResourceRole::kRoute) return 0;
     return stored & (kIpv4Bit | kIpv6Bit);
 }
 

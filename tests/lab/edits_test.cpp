@@ -200,6 +200,33 @@ TEST_F(Edits, a_resource_stops_before_it_starts_in_another_group) {
     nothing_moved();
 }
 
+TEST_F(Edits, a_new_file_system_is_not_mounted_under_a_running_service) {
+    run_members(2);
+    cluster().write_script("/etc/ha.d/resource.d/counted", R"sh(#!/bin/sh
+case $1 in
+  start|stop) [ "$1" = "$([ -e /run/counted ] && echo stop || echo start)" ] || exit 0
+              echo $1 $(grep -o '/run/disk.' /proc/mounts) >>/run/calls
+              if [ $1 = start ]; then touch /run/counted; else rm /run/counted; fi ;;
+  status) [ -e /run/counted ] && echo running || echo stopped ;;
+esac
+)sh");
+    const auto change = [&](const std::string& from, const std::string& to,
+                            const std::string& calls) {
+        node(1).write_file("/run/calls", "");
+        edit(1, kChangedGroups, from, to);
+        hactl(1, {"apply"});
+        cluster().wait(calls, [&] { return said_by(1, "/run/calls") == calls; });
+        wait_well(1);
+        EXPECT_EQ(said_by(1, "/run/calls"), calls);
+    };
+    const std::string disk = "Filesystem::tmpfs::/run/disk1::tmpfs ";
+    change("counted", disk + "counted", "stop\nstart /run/disk1\n");
+    change(disk, "", "stop /run/disk1\nstart\n");
+    change("= ", "= " + disk, "stop\nstart /run/disk1\n");
+    EXPECT_EQ(said_by(2, "/run/calls"), "");
+    nothing_moved();
+}
+
 TEST_F(Edits, a_node_that_starts_with_a_moved_resource_does_not_run_it_twice) {
     run_members(2);
     edit(1, kChangedGroups, " counted", "\nnode2 10.77.0.101/24/eth0 counted");

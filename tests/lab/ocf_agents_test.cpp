@@ -158,6 +158,34 @@ class OcfAgents : public ClusterTest {
     }
 };
 
+TEST_F(OcfAgents, a_new_address_leaves_one_copy_of_each_on_the_owner) {
+    ClusterConfig config;
+    const std::string resources = "/24/eth0 ocf::Dummy::fake=a.b ocf::Dummy::fake=a/b\n";
+    config.haresources_text = "node1 web = 10.77.0.100" + resources;
+    config.auto_failback = "off";
+    prepare_cluster(config);
+    cluster().start_all();
+    const auto wait_copies = [&](unsigned owner, const std::string& address) {
+        const auto copies = [&](unsigned n, const std::string& name) {
+            return node(n).run({"sh", "-c", "ls /run/resource-agents | grep -c Dummy-" + name}).out;
+        };
+        cluster().wait_owner(owner, address);
+        cluster().wait("each runs once, under its present name", [&] {
+            return copies(owner, "") == "2\n" && copies(owner, address) == "2\n" &&
+                   copies(3 - owner, "") == "0\n";
+        });
+        hactl(owner, {"status", "--check", "--wait"});
+    };
+    wait_copies(1, "10.77.0.100");
+    hactl(1, {"move", "web", "node2"});
+    wait_copies(2, "10.77.0.100");
+    node(1).write_file("/etc/ha.d/haresources", "node1 web = 10.77.0.101" + resources);
+    hactl(1, {"apply"});
+    wait_copies(2, "10.77.0.101");
+    hactl(1, {"move", "web", "node1"});
+    wait_copies(1, "10.77.0.101");
+}
+
 TEST_F(OcfAgents, of_debian_start_are_watched_and_stop) {
     prepare();
     const CommandResult check = cluster().hactl(1, {"check", "--agents"});

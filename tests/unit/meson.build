@@ -22,6 +22,7 @@ pure_tests = files(
   'common/config/parser_test.cpp',
   'common/config/regroup_test.cpp',
   'common/config/reload_plan_test.cpp',
+  'common/config/resolved_test.cpp',
   'common/config/values_test.cpp',
   'common/config/checks/check_traps_test.cpp',
   'common/config/host/compose_files_test.cpp',

@@ -8,7 +8,6 @@
 #include <set>
 
 #include "common/config/agents/routing.hpp"
-#include "common/config/built_in.hpp"
 #include "common/config/checks/boot_links.hpp"
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/checks/check_system.hpp"
@@ -17,6 +16,7 @@
 #include "common/config/groups_file.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/reload_plan.hpp"
+#include "common/config/resolved.hpp"
 #include "common/model/state_table.hpp"
 #include "common/runtime/state_file.hpp"
 
@@ -145,11 +145,10 @@ void assess_routes(const Subject& subject, Diagnostics& to) {
     const AgentDirectories directories = agent_directories(subject.inquiry.config_dir);
     for (const Group& group : subject.fresh.settings.groups)
         for (const Resource& resource : group.resources) {
-            if (resource.type != "VirtualRoute" && resource.type != "VirtualRule") continue;
-            const Parameters given =
-                built_in_arguments(*find_built_in(resource.type), resource.args).given;
-            const std::string mistake = misspelt_keyword(
-                value_of(given, resource.type == "VirtualRoute" ? "route" : "rule"));
+            const ResourceRole role = role_of(resource);
+            if (role != ResourceRole::kRoute && role != ResourceRole::kRule) continue;
+            const std::string mistake = misspelt_keyword(value_of(
+                agent_of(resource).parameters, role == ResourceRole::kRoute ? "route" : "rule"));
             if (mistake.empty() || find_script(resource.type, directories)) continue;
             const auto has_it = [&](const Group& old) {
                 return std::ranges::count(old.resources, resource.word, &Resource::word) > 0;

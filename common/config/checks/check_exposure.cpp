@@ -10,12 +10,12 @@
 #include <filesystem>
 
 #include "common/base/secret_values.hpp"
-#include "common/config/built_in.hpp"
 #include "common/config/checks/roots_paths.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/host/find_agent.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/public_keys.hpp"
+#include "common/config/resolved.hpp"
 #include "common/runtime/trusted_path.hpp"
 
 namespace hb::config {
@@ -37,10 +37,10 @@ bool is_mounted(const std::filesystem::path& directory) {
 void warn_of_refused_links(const Settings& settings, Diagnostics& diagnostics) {
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources) {
-            if (resource.type != "Filesystem") continue;
-            const Parameters given =
-                built_in_arguments(*find_built_in(resource.type), resource.args).given;
-            const std::string& directory = value_of(given, "directory");
+            // Only the suite's own agent refuses such links.
+            const std::optional<Mount> mount = mount_of(resource);
+            if (!mount || !agent_of(resource).is_own()) continue;
+            const std::string& directory = mount->directory;
             // The kernel's table has paths without links, and the file system there may hang.
             if (is_mounted(directory)) continue;
             const auto opened = runtime::open_trusted(directory, O_PATH | O_DIRECTORY);

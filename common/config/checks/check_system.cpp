@@ -34,6 +34,7 @@
 #include "common/config/host/rc_scripts.hpp"
 #include "common/config/host/script_facts.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/resolved.hpp"
 #include "common/runtime/package_manager.hpp"
 
 namespace hb::config {
@@ -93,11 +94,13 @@ void check_clients(const Settings& settings, Diagnostics& diagnostics) {
 
 // What an agent of ours finds odd about this host: at the resource's word.
 void check_host(const Resource& resource, Diagnostics& diagnostics) {
-    const BuiltInAgent* agent = find_built_in(resource.type);
-    if (agent == nullptr) return;
-    const Parameters given = built_in_arguments(*agent, resource.args).given;
-    for (const ParameterProblem& problem : problems_on_host(*agent, given))
-        if (problem.is_error)
+    const ResourceAgent agent = agent_of(resource);
+    const BuiltInAgent* const own = find_built_in(agent.type);
+    if (own == nullptr || !agent.is_own()) return;
+    // Releases up to 0.4.0 did not look at the other spellings, so those must still start.
+    const bool may_refuse = agent.spelling == AgentSpelling::kBuiltIn;
+    for (const ParameterProblem& problem : problems_on_host(*own, agent.parameters))
+        if (problem.is_error && may_refuse)
             diagnostics.error(resource.position, problem.text);
         else
             diagnostics.warning(resource.position, problem.text);

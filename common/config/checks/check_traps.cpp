@@ -8,13 +8,12 @@
 
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
-#include "common/config/built_in.hpp"
 #include "common/config/checks/check_addresses.hpp"
-#include "common/config/data_spec.hpp"
 #include "common/config/fence_types.hpp"
-#include "common/config/host/compose_files.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/proofs.hpp"
+#include "common/config/regroup.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/model/routing.hpp"
 #include "common/runtime/state_file.hpp"
@@ -22,8 +21,8 @@
 namespace hb::config {
 namespace {
 
-void check_fstab(const Resource& resource, const std::string& fstab, Diagnostics& to) {
-    const Parameters given = built_in_arguments(*find_built_in(resource.type), resource.args).given;
+void check_fstab(const Mount& mount, const Position& at, const std::string& fstab,
+                 Diagnostics& to) {
     const auto normal = [](const std::string& path) {
         return std::filesystem::path(path + "/").lexically_normal();
     };
@@ -35,9 +34,12 @@ void check_fstab(const Resource& resource, const std::string& fstab, Diagnostics
         if (device.starts_with('#') || !directory.starts_with('/') ||
             std::ranges::count(split(options, ','), "noauto") > 0)
             continue;
-        if (normal(directory) == normal(value_of(given, "directory")) ||
-            device == exclusive_disk_of(resource))
-            to.warning(resource.position,
+        const bool is_same_disk = mount.is_exclusive() &&
+                                  Mount{.device = device}.device_path() == mount.device_path() &&
+                                  !mount.device_path().empty();
+        if (is_same_disk ||
+            (!mount.directory.empty() && normal(directory) == normal(mount.directory)))
+            to.warning(at,
                        fmt::format("/etc/fstab:{} mounts {} at boot, even while another node runs "
                                    "this group. Remove that line, or give it the option noauto",
                                    number, printable(directory)));
@@ -96,7 +98,8 @@ void check_other_software(const Settings& settings, const HostTexts& texts, Diag
     for (const Group& group : settings.groups) {
         if (!routed_addresses(group).empty()) check_prefix_list(group, texts.frr, to);
         for (const Resource& resource : group.resources)
-            if (resource.type == "Filesystem") check_fstab(resource, texts.fstab, to);
+            if (const auto mount = mount_of(resource))
+                check_fstab(*mount, resource.position, texts.fstab, to);
     }
 }
 
@@ -187,23 +190,21 @@ void check_fence_traps(const Settings& settings, const Settings& before, Diagnos
 
 void check_start_order(const Settings& settings, const Settings& before, Diagnostics& to) {
     for (const Group& group : settings.groups) {
-        const auto old = std::ranges::find(before.groups, group.name, &Group::name);
-        if (old == before.groups.end()) continue;
+        const Group* const old = same_group_in(before, group, settings);
+        if (old == nullptr) continue;
+        const std::set<std::string> restarted = restarted_words(*old, group, settings);
         const Resource* added = nullptr;
         for (const Resource& resource : group.resources) {
-            // A service needs no restart for a further address or route.
-            if (is_replicated(resource) || is_address_type(resource.type) ||
-                (find_built_in(resource.type) != nullptr && resource.type != "Filesystem" &&
-                 resource.type != kContainerType && resource.type != kComposeType))
+            if (!is_in_start_order(resource, settings) || restarted.contains(resource.word))
                 continue;
             if (std::ranges::count(old->resources, resource.word, &Resource::word) == 0) {
                 added = &resource;
             } else if (added != nullptr) {
-                to.warning(
-                    added->position,
-                    fmt::format("{0} is new, and will start while {1} is already running. "
-                                "If {1} needs it, run 'hactl restart {2}' afterwards",
-                                printable(added->type), printable(resource.type), group.shown()));
+                to.warning(added->position,
+                           fmt::format("{0} is new, and will start while {1} is already running. "
+                                       "If {1} needs it, run 'hactl restart {2}' afterwards",
+                                       printable(shown_name_of(*added)),
+                                       printable(shown_name_of(resource)), group.shown()));
                 break;
             }
         }

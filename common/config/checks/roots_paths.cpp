@@ -16,6 +16,7 @@
 #include "common/config/host/compose_files.hpp"
 #include "common/config/host/rc_scripts.hpp"
 #include "common/config/host/script_facts.hpp"
+#include "common/config/resolved.hpp"
 #include "common/runtime/trusted_path.hpp"
 
 namespace hb::config {
@@ -55,7 +56,7 @@ Settings without_harmless_paths(const Settings& given) {
 }
 
 bool is_harmless_parameter(const FoundAgent& agent, std::string_view name) {
-    return agent.type == "Filesystem" &&
+    return agent.role == ResourceRole::kFileSystem &&
            (name == "device" || name == "directory" || name == "statusfile_prefix");
 }
 
@@ -202,9 +203,8 @@ class RootsPaths {
         check_program(agent->path, at);
         if (agent->kind == AgentKind::kUnit || is_init_script(*agent, in_))
             check_unit(resource.type, at);
-        if (resource.type == "OCF" && resource.args.size() == 2)
-            check(fmt::format("{}/{}/{}", in_.ocf_instances, resource.args[0], resource.args[1]),
-                  at);
+        if (const std::string file = agent_of(resource).file; !file.empty())
+            check(in_.ocf_instances + "/" + file, at);
         for (const std::string& argument : agent->args)
             check_arguments(argument, at);
         check_parameters_of(*agent, at);
@@ -212,7 +212,7 @@ class RootsPaths {
 
     void check_parameters_of(const FoundAgent& agent, const Position& at) {
         for (const auto& [name, value] : agent.parameters)
-            if (agent.provider != "ha-suite") {
+            if (agent.provider != kOwnProvider) {
                 if (!names_another_user(agent)) check_arguments(value, at);
             } else if (!is_harmless_parameter(agent, name)) {
                 for (const std::string& piece : pieces_of(value))

@@ -7,9 +7,9 @@
 #include <filesystem>
 
 #include "common/base/text.hpp"
-#include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/host/script_facts.hpp"
+#include "common/config/resolved.hpp"
 
 namespace hb::config {
 namespace {
@@ -18,12 +18,6 @@ namespace {
 constexpr std::array kUsualComposeFiles = {
     "compose.yaml",        "compose.yml",        "docker-compose.yaml",   "docker-compose.yml",
     "podman-compose.yaml", "podman-compose.yml", "container-compose.yml", ".env"};
-
-std::string given_to(const Resource& resource, std::string_view parameter) {
-    const BuiltInAgent* const agent = find_built_in(resource.type);
-    return agent == nullptr ? ""
-                            : value_of(built_in_arguments(*agent, resource.args).given, parameter);
-}
 
 using UnitWords = std::vector<std::string_view>;
 
@@ -125,30 +119,24 @@ bool has_drop_ins(const UnitFile& unit, const AgentDirectories& directories) {
 }  // namespace
 
 bool is_container_agent(const FoundAgent& agent) {
-    return agent.provider == "ha-suite" &&
-           (agent.type == kComposeType || agent.type == kContainerType);
+    return agent.provider == kOwnProvider &&
+           (agent.role == ResourceRole::kStack || agent.role == ResourceRole::kContainer);
 }
 
 bool needs_its_group(const Group& group, const Resource& resource) {
-    const std::string stack = given_to(resource, "path") + "/";
+    const std::string stack = value_of(agent_of(resource).parameters, "path");
     return std::ranges::any_of(group.resources, [&](const Resource& other) {
-        std::string mounted = other.type == "Filesystem" ? given_to(other, "directory") : "";
-        if (!mounted.empty() && !mounted.ends_with('/')) mounted += '/';
-        return other.type == "docker" || other.type == "docker.service" ||
-               (!mounted.empty() && stack.starts_with(mounted));
+        const std::optional<Mount> mount = mount_of(other);
+        return mount ? mount->holds(stack) : unit_of(other) == "docker.service";
     });
 }
 
 bool may_come_with_group(const Group& group, const Resource& resource, const std::string& path) {
     const auto own = std::ranges::find(group.resources, resource.word, &Resource::word);
     return std::any_of(group.resources.begin(), own, [&](const Resource& other) {
-        if (other.type == "Filesystem") {
-            const std::string mounted = std::filesystem::path(given_to(other, "directory")) / "";
-            return !path.empty() && (path + "/").starts_with(mounted);
-        }
-        if (other.type == kComposeType || other.type == kContainerType) return true;
-        return !is_address_type(other.type) && find_built_in(other.type) == nullptr &&
-               other.type != "drbddisk";
+        if (const auto mount = mount_of(other)) return mount->holds(path);
+        return runs_processes(other) || role_of(other) == ResourceRole::kVolumes ||
+               (role_of(other) == ResourceRole::kReplicated && !other.is_drbd);
     });
 }
 
@@ -182,7 +170,7 @@ StackPlace place_of_stack(const Parameters& given) {
 }
 
 std::vector<std::string> files_of_stack(const FoundAgent& agent) {
-    if (!is_container_agent(agent) || agent.type != kComposeType) return {};
+    if (!is_container_agent(agent) || agent.role != ResourceRole::kStack) return {};
     const StackPlace place = place_of_stack({agent.parameters.begin(), agent.parameters.end()});
     std::vector<std::string> all = place.files;
     all.insert(all.end(), place.env_files.begin(), place.env_files.end());

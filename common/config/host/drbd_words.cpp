@@ -7,12 +7,13 @@
 #include "common/config/command_words.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/host/script_facts.hpp"
+#include "common/config/resolved.hpp"
 
 namespace hb::config {
 namespace {
 
 bool is_drbd_word(const Resource& resource) {
-    return resource.type == "drbddisk" || resource.type == "datadisk";
+    return resource.is_drbd || role_of(resource) == ResourceRole::kDrbdScript;
 }
 
 // Every release of drbd-utils has had these two phrases in the head of its script.

@@ -35,28 +35,6 @@ constexpr auto kPacemakerOnly = std::to_array<std::string_view>(
      "openstack-cinder-volume", "openstack-floating-ip", "openstack-virtual-ip", "ovsmonitor",
      "pingd", "rabbitmq-cluster"});
 
-// Heartbeat's wrappers: the parameters that their arguments were, by position.
-struct Wrapper {
-    std::string_view type;
-    std::array<std::string_view, 3> parameters;
-    bool is_list = false;  // further arguments belong to the last parameter, with blanks
-};
-constexpr auto kWrappers = std::to_array<Wrapper>({
-    {"AudibleAlarm", {"nodelist"}, true},
-    {"ICP", {"driveid", "device"}},
-    {"LVM", {"volgrpname"}},
-    {"LinuxSCSI", {"scsi"}},
-    {"Raid1", {"raidconf", "raiddev"}},
-    {"ServeRAID", {"serveraid", "mergegroup"}},
-    {"WAS", {"config"}},  // or its port
-    {"WinPopup", {"hostfile"}},
-    {"Xinetd", {"service"}},
-    {"apache", {"configfile"}},
-    {"db2", {"instance"}},
-    {"ids", {"informixdir", "informixserver", "onconfig"}},
-    {"portblock", {"protocol", "portno", "action"}},
-});
-
 bool exists(const std::string& path) {
     struct stat status{};
     return ::lstat(path.c_str(), &status) == 0;
@@ -166,25 +144,11 @@ std::optional<Result<FoundAgent>> named_ocf(const Resource& resource, const Agen
 
 std::optional<Result<FoundAgent>> wrapped_ocf(const Resource& resource,
                                               const AgentDirectories& in) {
-    const auto wrapper = std::ranges::find(kWrappers, resource.type, &Wrapper::type);
-    if (wrapper == kWrappers.end()) return std::nullopt;
-    auto found = ocf_agent({.provider = std::string(kUsualProvider), .type = resource.type}, in);
+    const ResourceAgent agent = agent_of(resource);
+    if (agent.spelling != AgentSpelling::kWrapper) return std::nullopt;
+    auto found = ocf_agent(agent, in);
     if (!found) return std::nullopt;  // a unit of that name may be there
-    for (std::size_t i = 0; i < resource.args.size(); i++) {
-        const std::string& arg = resource.args[i];
-        const bool is_one_more = i >= wrapper->parameters.size() || wrapper->parameters[i].empty();
-        if (is_one_more && !wrapper->is_list)
-            return failure(fmt::format("{} does not accept the extra argument '{}'", resource.type,
-                                       printable(arg)));
-        if (is_one_more)
-            found->parameters.back().second += " " + arg;
-        else
-            found->parameters.emplace_back(wrapper->parameters[i], arg);
-    }
-    if (resource.type == "WAS" && !found->parameters.empty())
-        if (std::string& value = found->parameters[0].second;
-            value.find_first_not_of("0123456789") == std::string::npos)
-            found->parameters[0].first = "port";
+    if (!agent.mistake.empty()) return failure(agent.mistake);
     return found;
 }
 
@@ -248,9 +212,9 @@ std::optional<Result<FoundAgent>> unit(const Resource& resource, const AgentDire
 
 // "; did you mean 'IPaddr'?", of all that a word of haresources may name, but units; or the
 // package that has it.
-std::string suggest_type(const std::string& type, const AgentDirectories& in) {
-    if (std::ranges::find(kWrappers, type, &Wrapper::type) != kWrappers.end() &&
-        !has_resource_agents(in))
+std::string suggest_type(const Resource& resource, const AgentDirectories& in) {
+    const std::string& type = resource.type;
+    if (agent_of(resource).spelling == AgentSpelling::kWrapper && !has_resource_agents(in))
         return fmt::format(". To use the OCF agent with this name, {}", kInstallResourceAgents);
     if (type == "LVSSyncDaemonSwap")
         return ". Remove it, and run both of ipvsadm's sync daemons on every node instead";
@@ -265,6 +229,24 @@ std::string suggest_type(const std::string& type, const AgentDirectories& in) {
     for (const BuiltInAgent* agent : built_in_agents())
         known.push_back(agent->type);
     return did_you_mean(type, known);
+}
+
+Result<FoundAgent> search_agent(const Resource& resource, const AgentDirectories& directories) {
+    if (is_address(resource)) return FoundAgent{.kind = AgentKind::kBuiltIn};
+    const BuiltInAgent* const own = find_built_in(resource.type);
+    if (own != nullptr && !own->gives_way) return built_in(*own, resource, directories);
+    if (auto path = find_script(resource.type, directories))
+        return FoundAgent{
+            .kind = AgentKind::kScript, .path = std::move(*path), .args = resource.args};
+    if (auto found = named_ocf(resource, directories)) return *found;
+    if (auto found = wrapped_ocf(resource, directories)) return *found;
+    if (auto found = unit(resource, directories)) return *found;
+    if (own != nullptr) return built_in(*own, resource, directories);
+    return failure(
+        fmt::format("Cannot locate resource script {}. It is not in {} or {}, and no systemd unit "
+                    "has that name{}",
+                    resource.type, directories.resource_d, directories.init_d,
+                    suggest_type(resource, directories)));
 }
 
 }  // namespace
@@ -322,21 +304,23 @@ bool has_resource_agents(const AgentDirectories& directories) {
 }
 
 Result<FoundAgent> find_agent(const Resource& resource, const AgentDirectories& directories) {
-    if (is_address(resource)) return FoundAgent{.kind = AgentKind::kBuiltIn};
-    const BuiltInAgent* const own = find_built_in(resource.type);
-    if (own != nullptr && !own->gives_way) return built_in(*own, resource, directories);
-    if (auto path = find_script(resource.type, directories))
-        return FoundAgent{
-            .kind = AgentKind::kScript, .path = std::move(*path), .args = resource.args};
-    if (auto found = named_ocf(resource, directories)) return *found;
-    if (auto found = wrapped_ocf(resource, directories)) return *found;
-    if (auto found = unit(resource, directories)) return *found;
-    if (own != nullptr) return built_in(*own, resource, directories);
-    return failure(
-        fmt::format("Cannot locate resource script {}. It is not in {} or {}, and no systemd unit "
-                    "has that name{}",
-                    resource.type, directories.resource_d, directories.init_d,
-                    suggest_type(resource.type, directories)));
+    Result<FoundAgent> found = search_agent(resource, directories);
+    if (found && found->kind == AgentKind::kOcf) found->role = role_of(resource);
+    return found;
+}
+
+void read_mount_files(Settings& settings, const AgentDirectories& directories) {
+    for (Group& group : settings.groups)
+        for (Resource& resource : group.resources) {
+            if (!mount_of(resource) || agent_of(resource).file.empty()) continue;
+            const auto found = find_agent(resource, directories);
+            if (!found) continue;
+            // The others may be secrets, and the settings travel to every daemon.
+            for (const auto& [name, value] : found->parameters)
+                if ((name == "device" || name == "directory" || name == "fstype") &&
+                    value.size() <= kWordBytes)
+                    resource.from_file[name] = value;
+        }
 }
 
 std::string find_fence_agent(const std::string& agent) {

@@ -20,6 +20,7 @@
 
 #include "common/base/result.hpp"
 #include "common/base/version.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/settings.hpp"
 
 namespace hb::config {
@@ -58,12 +59,16 @@ struct FoundAgent {
     std::vector<std::string> args;                                // before the action
     std::vector<std::pair<std::string, std::string>> parameters;  // of an OCF agent
     std::string warning;  // it will work, and not as its user expects
+    ResourceRole role = ResourceRole::kService;  // of an OCF agent; a script may do anything
     bool operator==(const FoundAgent&) const = default;
 };
 
 // The error says what was looked for, where, or why what was found cannot be used.
 [[nodiscard]] Result<FoundAgent> find_agent(const Resource& resource,
                                             const AgentDirectories& directories);
+
+// Notes in each OCF::Filesystem::INSTANCE what its parameter file says about the mount.
+void read_mount_files(Settings& settings, const AgentDirectories& directories);
 
 // The path of the script of that name in RESOURCE_D or INIT_D.
 [[nodiscard]] std::optional<std::string> find_script(const std::string& type,

@@ -301,9 +301,12 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const G
     if (const Result<std::string> text =
             given.lacks_haresources ? failure("it is not installed") : source.read("haresources")) {
         result.texts.put({.name = "haresources", .text = *text});
-        parse_haresources(
-            *text, result.settings, diagnostics, "haresources",
-            [&](Settings& parsed) { choose_built_in_drbd(parsed, agent_directories(dir)); });
+        parse_haresources(*text, result.settings, diagnostics, "haresources",
+                          [&](Settings& parsed) {
+                              const AgentDirectories directories = agent_directories(dir);
+                              choose_built_in_drbd(parsed, directories);
+                              read_mount_files(parsed, directories);
+                          });
     } else {
         diagnostics.error({"haresources", 0, 0}, text.error().text);
     }

@@ -8,6 +8,7 @@
 
 #include "common/base/fingerprint.hpp"
 #include "common/config/host/compose_files.hpp"
+#include "common/config/instance_names.hpp"
 #include "common/config/ocf_call.hpp"
 #include "common/model/docker_guard.hpp"
 #include "common/runtime/state_file.hpp"
@@ -20,8 +21,8 @@ namespace hb::resource {
 namespace {
 
 std::string filter_of_events(const config::FoundAgent& agent) {
-    if (const auto name = parameter_of(agent, agent.type, "name")) return "container=" + *name;
-    const auto project = parameter_of(agent, agent.type, "project");
+    if (const auto name = parameter_of(agent, agent.role, "name")) return "container=" + *name;
+    const auto project = parameter_of(agent, agent.role, "project");
     return "label=com.docker.compose.project" + (project ? "=" + *project : "");
 }
 
@@ -30,7 +31,7 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     ContainerKind(HostServices& host, const config::Resource& written,
                   const config::FoundAgent& agent)
         : Service(host, written) {
-        if (parameter_of(agent, agent.type, "engine") != "podman")
+        if (parameter_of(agent, agent.role, "engine") != "podman")
             events_.emplace(host.loop(), filter_of_events(agent), [this]() noexcept {
                 host_.tell({HostChange::Kind::kUnit, written_.word});
             });
@@ -151,7 +152,7 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     }
 
     [[nodiscard]] ContainerFindings findings_of(const GroupName& line) const {
-        return read_container_findings(config::ocf_instance(line, written_.word));
+        return read_container_findings(config::instance_of(line, written_));
     }
 
     [[nodiscard]] std::map<std::uint64_t, ServiceImage> images_in(

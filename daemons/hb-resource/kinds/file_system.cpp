@@ -40,8 +40,8 @@ class FileSystemKind final : public Service {
 
 std::shared_ptr<ResourceKind> make_file_system(HostServices& host,
                                                const config::Resource& written) {
-    const auto directory =
-        parameter_of(config::find_agent(written, host.directories()), "Filesystem", "directory");
+    const auto directory = parameter_of(config::find_agent(written, host.directories()),
+                                        config::ResourceRole::kFileSystem, "directory");
     if (!directory || directory->empty()) return nullptr;
     return std::make_shared<FileSystemKind>(host, written, *directory);
 }

@@ -12,12 +12,13 @@ namespace {
 // Returns "route WORDS" or "rule WORDS", or nothing for any other resource.
 std::optional<std::string> routing_entry(const config::Resource& resource,
                                          const config::AgentDirectories& directories) {
-    const bool is_route = resource.type == "VirtualRoute";
-    if (!is_route && resource.type != "VirtualRule") return std::nullopt;
+    const config::ResourceRole role = config::role_of(resource);
+    const bool is_route = role == config::ResourceRole::kRoute;
+    if (!is_route && role != config::ResourceRole::kRule) return std::nullopt;
     const auto agent = config::find_agent(resource, directories);
     if (!agent || agent->path != directories.hb_agent) return std::nullopt;
     const std::string name = is_route ? "route" : "rule";
-    const auto words = parameter_of(agent, resource.type, name);
+    const auto words = parameter_of(agent, role, name);
     return words ? std::optional(name + " " + *words) : std::nullopt;
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/config/address_spec.hpp"
+#include "common/config/resolved.hpp"
 #include "daemons/hb-resource/kinds/resource_kind.hpp"
 
 namespace hb::resource {
@@ -108,7 +109,7 @@ class RoutedKind final : public ResourceKind, public std::enable_shared_from_thi
 
 std::shared_ptr<ResourceKind> make_routed(HostServices& host, const config::Resource& written) {
     const auto spec = config::address_of(written);
-    if (!spec || written.type != config::kRoutedType) return nullptr;
+    if (!spec || config::role_of(written) != config::ResourceRole::kRoutedAddress) return nullptr;
     return std::make_shared<RoutedKind>(host, written, spec->address);
 }
 

@@ -18,10 +18,11 @@ class SendArpKind final : public Service {
 }  // namespace
 
 std::shared_ptr<ResourceKind> make_send_arp(HostServices& host, const config::Resource& written) {
-    if (written.type != "SendArp") return nullptr;
+    constexpr auto kRole = config::ResourceRole::kSendArp;
+    if (config::role_of(written) != kRole) return nullptr;
     const auto agent = config::find_agent(written, host.directories());
-    const auto address = IpAddress::parse(parameter_of(agent, written.type, "ip").value_or(""));
-    const std::string nic = parameter_of(agent, written.type, "nic").value_or("");
+    const auto address = IpAddress::parse(parameter_of(agent, kRole, "ip").value_or(""));
+    const std::string nic = parameter_of(agent, kRole, "nic").value_or("");
     if (!address) return nullptr;
     return std::make_shared<SendArpKind>(host, written,
                                          PlacedAddress{*address, nic.substr(0, nic.find(':'))});

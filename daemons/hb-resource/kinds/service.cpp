@@ -2,10 +2,11 @@
 
 #include <utility>
 
-#include "common/config/agents/containers.hpp"
 #include "common/config/host/script_facts.hpp"
+#include "common/config/instance_names.hpp"
 #include "common/config/ocf_times.hpp"
 #include "common/config/provider_addresses.hpp"
+#include "common/config/resolved.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
 #include "daemons/hb-resource/groups/script_rules.hpp"
 #include "daemons/hb-resource/groups/unit_rules.hpp"
@@ -42,9 +43,7 @@ RunnerResource Service::describe(const config::Settings& settings, const GroupNa
     const bool is_of_systemd =
         is(AgentKind::kUnit) || (agent && config::is_init_script(*agent, host_.directories()) &&
                                  config::find_unit(written_.type, host_.directories()));
-    if (is_of_systemd || written_.type == config::kContainerType ||
-        written_.type == config::kComposeType)
-        times.stop = kSupervisedStop;
+    if (is_of_systemd || config::runs_containers(written_)) times.stop = kSupervisedStop;
     RunnerResource result = configured_calls(settings, written_, times);
     result.monitor.lacks_status =
         is(AgentKind::kScript) && !config::knows_status(config::script_text(agent->path));
@@ -77,8 +76,9 @@ Result<config::FoundAgent> Service::present_agent() const {
     if (!host_.distrusts_disk()) return config::find_agent(written_, host_.directories());
     // Such a script would only call systemctl, and both would have to be read from the disk.
     if (agent_ && config::is_init_script(*agent_, host_.directories()) &&
-        !cgroup_of_unit(written_.type + ".service").empty())
-        return config::FoundAgent{.kind = AgentKind::kUnit, .unit = written_.type + ".service"};
+        !cgroup_of_unit(config::full_unit_name(written_.type)).empty())
+        return config::FoundAgent{.kind = AgentKind::kUnit,
+                                  .unit = config::full_unit_name(written_.type)};
     return agent_;
 }
 
@@ -88,7 +88,7 @@ std::string Service::cgroup(const GroupName& group) const {
         return {};
     if (agent_->kind == AgentKind::kUnit) return cgroup_of_unit(agent_->unit);
     if (config::is_init_script(*agent_, host_.directories()))
-        if (std::string path = cgroup_of_unit(written_.type + ".service"); !path.empty())
+        if (std::string path = cgroup_of_unit(config::full_unit_name(written_.type)); !path.empty())
             return path;
     return host_.scripts().cgroups().path_of(group);
 }
@@ -155,7 +155,7 @@ void Service::run_script(std::uint64_t id, const RunOperation& operation, const 
     if (agent.kind == AgentKind::kOcf)
         script.ocf = {.provider = agent.provider,
                       .type = agent.type,
-                      .instance = config::ocf_instance(line, word),
+                      .instance = config::instance_of(line, written_),
                       .parameters = agent.parameters};
     if (script.ocf && operation.is_trial)
         script.ocf->parameters.emplace_back("CRM_meta_trial", "1");
@@ -173,7 +173,7 @@ std::string Service::agent_fault() const {
     const auto agent = present_agent();
     // This is no matter of fitness, because the service can run without the provider's address.
     for (const char* name : {"route", "where"})
-        if (const auto program = parameter_of(agent, config::kProviderAddressType, name);
+        if (const auto program = parameter_of(agent, config::ResourceRole::kProviderAddress, name);
             program && !host_.distrusts_disk() && !config::is_executable_file(*program))
             return *program + " is missing or not executable";
     return fault_of(agent);
@@ -195,8 +195,8 @@ ResourceKind::Concern Service::notice(const HostChange& change) {
 }
 
 std::optional<std::string> parameter_of(const Result<config::FoundAgent>& agent,
-                                        std::string_view type, std::string_view name) {
-    if (!agent || agent->type != type) return std::nullopt;
+                                        config::ResourceRole role, std::string_view name) {
+    if (!agent || agent->role != role) return std::nullopt;
     for (const auto& [given, value] : agent->parameters)
         if (given == name) return value;
     return std::nullopt;

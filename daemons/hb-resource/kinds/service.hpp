@@ -37,8 +37,9 @@ class Service : public ResourceKind {
     bool has_word_for_running_ = false;
 };
 
-// Returns the value of a parameter if the resource's agent has this type, from any provider.
+// Returns the value of a parameter if the resource's agent has this role, from any provider.
 [[nodiscard]] std::optional<std::string> parameter_of(const Result<config::FoundAgent>& agent,
-                                                      std::string_view type, std::string_view name);
+                                                      config::ResourceRole role,
+                                                      std::string_view name);
 
 }  // namespace hb::resource

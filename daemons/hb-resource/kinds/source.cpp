@@ -37,8 +37,8 @@ class SourceKind final : public Service {
 }  // namespace
 
 std::shared_ptr<ResourceKind> make_source(HostServices& host, const config::Resource& written) {
-    const auto given =
-        parameter_of(config::find_agent(written, host.directories()), "IPsrcaddr", "ipaddress");
+    const auto given = parameter_of(config::find_agent(written, host.directories()),
+                                    config::ResourceRole::kSourceAddress, "ipaddress");
     const auto source = IpAddress::parse(given.value_or(""));
     return source ? std::make_shared<SourceKind>(host, written, *source) : nullptr;
 }

@@ -1,6 +1,7 @@
 #include "tools/hactl/change/proposal.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sodium.h>
 #include <unistd.h>
 
@@ -12,7 +13,9 @@
 #include "common/compat/releases.hpp"
 #include "common/config/checks/assess.hpp"
 #include "common/config/data_guards.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/secrets.hpp"
+#include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/verdict.hpp"
@@ -76,6 +79,50 @@ std::string why_no_files_lines(const config::Settings& settings, const ClusterSt
     return {};
 }
 
+std::string why_no_restarts(const std::vector<ReloadChange>& changes, const ClusterStatus& status) {
+    for (const ReloadChange& change : changes) {
+        const auto group = std::ranges::find(status.groups, change.stops, &GroupSummary::name);
+        if (change.restarts.empty() || group == status.groups.end() || !group->owner ||
+            group->state == GroupState::kStopped)
+            continue;
+        const NodeSummary& owner = status.nodes.at(rank(*group->owner));
+        if (!restarts_for_changes(owner.release))
+            return fmt::format(
+                "this change has to restart {}, which ha-suite {} on {} would not do. Upgrade that "
+                "node first, or run 'hactl stop {}'",
+                fmt::join(change.restarts, ", "), owner.release.version, owner.name,
+                group->shown());
+    }
+    return {};
+}
+
+// The other nodes' services cannot be seen from here. The note of the change covers those.
+std::string stops_of_running_units(const std::vector<ReloadChange>& changes,
+                                   const config::Settings& fresh, const ClusterStatus& status) {
+    const std::string& self = own_node(status).name;
+    std::string text, ignored;
+    for (const config::Group& group : fresh.groups) {
+        if (std::ranges::count(changes, to_string(group.position), &ReloadChange::at) == 0)
+            continue;
+        const auto known = std::ranges::find_if(status.groups, [&](const GroupSummary& one) {
+            return one.name == group.name || one.shown() == group.shown();
+        });
+        const bool is_new = known == status.groups.end();
+        // A new group of which everything runs already is taken as it is.
+        if (is_new ? group.resources.size() == 1
+                   : known->owner && status.nodes.at(rank(*known->owner)).name == self)
+            continue;
+        for (const config::Resource& resource : group.resources)
+            if (const std::string unit = config::unit_of(resource);
+                !unit.empty() &&
+                runtime::run_program({"systemctl", "is-active", "--", unit}, &ignored) == 0)
+                text += fmt::format(
+                    "{} is running on {} already. This will stop it there{}.\n", unit, self,
+                    is_new ? ", until the group " + group.shown() + " starts it" : "");
+    }
+    return text;
+}
+
 // No names stand for all files.
 bool differs_in(const NodeSummary& node, const std::vector<std::string>& names) {
     const auto is_named = [&](const char* name) {
@@ -132,6 +179,7 @@ Plan Proposal::try_out() {
     if (has_files()) probe(fresh);
     if (is_restart_chosen) try_on_nodes();
     expect_accepted(outcome_, proposed_.if_wrong);
+    refuse_if(why_no_restarts(outcome_.changes, before_));
     if (offer_.change)
         outcome_.text =
             "all nodes would accept these files, but ha-suite would have to be restarted";
@@ -284,11 +332,13 @@ std::string Proposal::consequences(const config::Settings& fresh) const {
     }
     for (const ReloadChange& each : outcome_.changes) {
         const auto group = std::ranges::find(before_.groups, each.stops, &GroupSummary::name);
-        if (group != before_.groups.end() && group->state != GroupState::kStopped)
-            text += fmt::format("This will stop {}the running group {}.\n",
-                                each.after.empty() ? "" : "resources of ", group->shown());
+        if (group == before_.groups.end() || group->state == GroupState::kStopped) continue;
+        text += fmt::format("This will stop {}the running group {}{}{}.\n",
+                            each.after.empty() ? "" : "resources of ", group->shown(),
+                            each.restarts.empty() ? "" : ", and then restart ",
+                            fmt::join(each.restarts, ", "));
     }
-    return text;
+    return text + stops_of_running_units(outcome_.changes, fresh, before_);
 }
 
 void expect_upgraded_daemons(const ClusterStatus& status) {

@@ -7,6 +7,7 @@
 
 #include "common/config/host/compose_files.hpp"
 #include "common/config/host/script_environment.hpp"
+#include "common/config/instance_names.hpp"
 #include "common/config/ocf_call.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/event_loop.hpp"
@@ -83,7 +84,7 @@ void check_agents(const config::Settings& settings, NodeId self, const std::stri
                 run(*agent, config::ocf_environment(
                                 base, {.provider = agent->provider,
                                        .type = agent->type,
-                                       .instance = config::ocf_instance(group.name, resource.word),
+                                       .instance = config::instance_of(group.name, resource),
                                        .parameters = agent->parameters,
                                        .action = kAction,
                                        .timeout = kTimeout,

@@ -84,6 +84,43 @@ TEST(Regroup, OfAGroupThatStaysTheRestIsTold) {
     EXPECT_THAT(changed("a 10.0.0.5 one two three four\n").retired, IsEmpty());
 }
 
+TEST(Regroup, AFileSystemThatComesOrGoesRestartsWhatStandsToItsRight) {
+    const auto stopped = [](const std::string& before, const std::string& after) {
+        const Regrouping change =
+            regroup(groups("a 10.0.0.5 " + before + "\n"), groups("a 10.0.0.5 " + after + "\n"));
+        EXPECT_TRUE(change.adds());
+        return change.retired.empty() ? "" : retired(change).at(0).substr(20);
+    };
+    const std::string disk = "Filesystem::/dev/sdb::/srv";
+    EXPECT_EQ(stopped("one two 10.0.0.6 three", "one " + disk + " two 10.0.0.6 three"),
+              "two three");
+    EXPECT_EQ(stopped("one", "srv.mount one"), "one");
+    EXPECT_EQ(stopped(disk + " one", disk + "::xfs one"), disk + " one");
+    EXPECT_EQ(stopped(disk + " one", "one"), disk + " one");
+    EXPECT_EQ(stopped("one", "one " + disk), "");
+    EXPECT_EQ(stopped(disk + " one", disk + " two one"), "");
+}
+
+TEST(Regroup, AFileSystemAtTheFrontRestartsTheServiceButNotTheAddress) {
+    const std::string disk = "Filesystem::/dev/sdb::/srv";
+    EXPECT_THAT(retired({.retired = left_behind(groups("a web = 10.0.0.5 app\n"),
+                                                groups("a web = " + disk + " 10.0.0.5 app\n"))}),
+                ElementsAre(removed_part(disk) + ": app"));
+}
+
+TEST(Regroup, AnOcfResourceIsStoppedUnderTheNameWithWhichItWasStarted) {
+    const std::string rest = " Filesystem::/dev/sdb::/srv first ocf::Dummy last\n";
+    const std::vector<Group> left =
+        left_behind(groups("a web = 10.0.0.5" + rest), groups("a web = 10.0.0.6" + rest));
+    EXPECT_THAT(retired({.retired = left}),
+                ElementsAre("10.0.0.6 (removed): 10.0.0.5 ocf::Dummy last"));
+    EXPECT_EQ(left.at(0).resources.at(1).instance, "10_0_0_5-ocf__Dummy");
+    // Without a label, the new group looks only for what it can find.
+    EXPECT_THAT(
+        retired({.retired = left_behind(groups("a 10.0.0.5" + rest), groups("a 10.0.0.6" + rest))}),
+        ElementsAre("10.0.0.5: 10.0.0.5 ocf::Dummy"));
+}
+
 TEST(Regroup, AResourceThatWasInAnotherGroupIsFound) {
     const Settings before = groups("a 10.0.0.5 web\nb 10.0.0.6 10.0.0.8/24/eth0\n");
     const auto moved = [&](const char* lines) {
@@ -96,7 +133,9 @@ TEST(Regroup, AResourceThatWasInAnotherGroupIsFound) {
     EXPECT_EQ(moved("a 10.0.0.5\nb 10.0.0.6 10.0.0.8/24/eth0 web\n"), "web from 10.0.0.5");
     // The first resource is the group's name: this is another group.
     EXPECT_EQ(moved("a 10.0.0.7 web\nb 10.0.0.6 10.0.0.8/24/eth0\n"), "web from 10.0.0.5");
-    // However the address is written.
+    // However the unit or the address is written.
+    EXPECT_EQ(moved("a 10.0.0.5\nb 10.0.0.6 10.0.0.8/24/eth0 web.service\n"),
+              "web.service from 10.0.0.5");
     EXPECT_EQ(moved("a 10.0.0.5 web IPaddr::10.0.0.8\nb 10.0.0.6\n"),
               "IPaddr::10.0.0.8 from 10.0.0.6");
     EXPECT_EQ(moved("a 10.0.0.5\nb 10.0.0.6\n"), "");

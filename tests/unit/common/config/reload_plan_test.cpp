@@ -177,6 +177,23 @@ TEST(ReloadPlan, ADaemonOfTheSuiteComesOnlyWithIt) {
         load({}), load({.ha_cf = std::string(kHaCf) + "stonith_host * meatware a b\n"}))));
 }
 
+TEST(ReloadPlan, NamesWhatAChangeRestarts) {
+    const auto restarts = [](const std::string& before, const std::string& after) {
+        const ReloadChange change = plan_reload(load({.haresources = "a g = " + before + "\n"}),
+                                                load({.haresources = "a g = " + after + "\n"}))
+                                        .at(0);
+        EXPECT_EQ(change.stops.empty(), change.restarts.empty());
+        return change.restarts;
+    };
+    const std::string disk = "Filesystem::/dev/sdb::/srv";
+    EXPECT_THAT(restarts("10.0.0.5 web", disk + " 10.0.0.5 web"), ElementsAre("web"));
+    EXPECT_THAT(restarts("10.0.0.5 web", "10.0.0.5 " + disk + " web"), ElementsAre("web"));
+    EXPECT_THAT(restarts("web 10.0.0.5", disk + " web 10.0.0.5"), ElementsAre("web"));
+    EXPECT_THAT(restarts("10.0.0.5 ocf::app::password=x", "10.0.0.6 ocf::app::password=x"),
+                ElementsAre("app"));
+    EXPECT_THAT(restarts("10.0.0.5 " + disk + " web", "10.0.0.6 " + disk + " web"), IsEmpty());
+}
+
 TEST(ReloadPlan, GroupsComeAndGoAndChangeTheirPreferredNode) {
     const Files before;
     const auto refused = [&](const std::string& haresources) {

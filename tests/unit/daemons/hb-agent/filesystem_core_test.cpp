@@ -97,9 +97,6 @@ TEST(FilesystemRequest, ReadsWhatWasGiven) {
     EXPECT_EQ(got.fsck, Fsck::kForce);
     EXPECT_EQ(got.force, ForceUnmount::kSafe);
     EXPECT_TRUE(got.fast_stop);
-    EXPECT_EQ(plain_tag("-U 12"), "UUID=12");
-    EXPECT_EQ(plain_tag("--label=x"), "LABEL=x");
-    EXPECT_EQ(plain_tag("/dev/sdb1"), "/dev/sdb1");
 }
 
 TEST(FilesystemRequest, TellsNetworkVirtualAndBoundOnes) {

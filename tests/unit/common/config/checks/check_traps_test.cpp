@@ -122,7 +122,8 @@ TEST_F(Traps, ANewResourceBeforeARunningService) {
         return found_by(check_start_order, files("", resources).settings,
                         files("", "web").settings);
     };
-    EXPECT_EQ(with(disk_ + " web"), "W");
+    EXPECT_EQ(with("db web"), "W");
+    EXPECT_EQ(with(disk_ + " db web"), "") << "it is restarted";
     EXPECT_EQ(with("web " + disk_), "");
     EXPECT_EQ(with("10.0.0.6 web"), "");
 }

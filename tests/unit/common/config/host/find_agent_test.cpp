@@ -183,7 +183,7 @@ TEST_F(FindAgent, GivesArgumentsThePlacesOfHeartbeatsWrappers) {
         const std::string found = find(word);
         return found.substr(std::min(found.find(' ', found.find(':')) + 1, found.size()));
     };
-    EXPECT_EQ(parameters("portblock::tcp::80::block"), "protocol=tcp portno=80 action=block");
+    EXPECT_EQ(parameters("portblock::tcp::80::block"), "action=block portno=80 protocol=tcp");
     EXPECT_EQ(parameters("ids::/opt/ids::one::onconfig.one"),
               "informixdir=/opt/ids informixserver=one onconfig=onconfig.one");
     EXPECT_EQ(parameters("WAS::/etc/was.xml"), "config=/etc/was.xml");

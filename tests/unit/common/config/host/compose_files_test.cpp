@@ -31,7 +31,8 @@ TEST(ComposeFiles, FilesAreRelativeToTheDirectoryOfTheStack) {
                               .type = "Compose",
                               .parameters = {{"path", "/nowhere/a.yml"},
                                              {"files", "b.yml"},
-                                             {"env_file", "/else/env"}}}),
+                                             {"env_file", "/else/env"}},
+                              .role = ResourceRole::kStack}),
               expected);
 }
 

@@ -160,7 +160,9 @@ class OcfAgents : public ClusterTest {
 
 TEST_F(OcfAgents, a_new_address_leaves_one_copy_of_each_on_the_owner) {
     ClusterConfig config;
-    const std::string resources = "/24/eth0 ocf::Dummy::fake=a.b ocf::Dummy::fake=a/b\n";
+    const std::string resources =
+        "/24/eth0 ocf::Dummy::fake=a.b ocf::Dummy::fake=a/b "
+        "ocf::Delay::startdelay=0::stopdelay=2::mondelay=0\n";
     config.haresources_text = "node1 web = 10.77.0.100" + resources;
     config.auto_failback = "off";
     prepare_cluster(config);
@@ -170,9 +172,9 @@ TEST_F(OcfAgents, a_new_address_leaves_one_copy_of_each_on_the_owner) {
             return node(n).run({"sh", "-c", "ls /run/resource-agents | grep -c Dummy-" + name}).out;
         };
         cluster().wait_owner(owner, address);
+        EXPECT_EQ(copies(3 - owner, ""), "0\n") << "the owner has not waited for the slow stop";
         cluster().wait("each runs once, under its present name", [&] {
-            return copies(owner, "") == "2\n" && copies(owner, address) == "2\n" &&
-                   copies(3 - owner, "") == "0\n";
+            return copies(owner, "") == "2\n" && copies(owner, address) == "2\n";
         });
         hactl(owner, {"status", "--check", "--wait"});
     };
@@ -180,10 +182,10 @@ TEST_F(OcfAgents, a_new_address_leaves_one_copy_of_each_on_the_owner) {
     hactl(1, {"move", "web", "node2"});
     wait_copies(2, "10.77.0.100");
     node(1).write_file("/etc/ha.d/haresources", "node1 web = 10.77.0.101" + resources);
-    hactl(1, {"apply"});
+    node(1).spawn({"/media/bin/hactl", "apply"}, "hactl");
+    wait_copies(1, "10.77.0.101");  // nothing runs on, so the group starts on its preferred node
+    hactl(1, {"move", "web", "node2"});
     wait_copies(2, "10.77.0.101");
-    hactl(1, {"move", "web", "node1"});
-    wait_copies(1, "10.77.0.101");
 }
 
 TEST_F(OcfAgents, of_debian_start_are_watched_and_stop) {

@@ -12,6 +12,7 @@
 #include "common/config/check_target.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/resolved.hpp"
+#include "common/config/services.hpp"
 #include "common/config/suggest.hpp"
 #include "common/config/values.hpp"
 
@@ -112,8 +113,16 @@ GroupResource find_group_resource(const Settings& settings, const Test& is_wante
     return {};
 }
 
+// With on=owner, such a check would no longer move the address, nor try the standby.
+bool asks_service_on_all_hosts(const Settings& settings, const HealthCheck& check) {
+    const auto server = server_of(check);
+    return server && std::ranges::any_of(services_on_all_hosts(settings), [&](const Service& one) {
+               return one.ports.contains(server->port);
+           });
+}
+
 GroupResource asked_resource(const Settings& settings, const HealthCheck& check) {
-    if (check.on_owner) return {};
+    if (check.on_owner || asks_service_on_all_hosts(settings, check)) return {};
     return find_group_resource(settings, [&](const Group&, const Resource& resource) {
         return asks_resource(check, resource);
     });
@@ -125,23 +134,18 @@ std::string line_on_owner(HealthCheck check, const Group& group) {
     return suggested_line(check);
 }
 
-bool is_server(const Resource& resource) {
-    const ResourceRole role = role_of(resource);
-    return role == ResourceRole::kService || role == ResourceRole::kReplicated;
-}
-
 std::string name_of_server(const Resource& resource) {
     const std::string service = service_name_of(resource);
     return service.empty() ? agent_of(resource).type : service;
 }
 
-bool has_service(const Group& group) {
-    return std::ranges::any_of(group.resources, is_server);
-}
-
-bool is_checked_by(const Settings& settings, const Group& group, const HealthCheck& check) {
-    const std::vector<GroupName> names = settings.groups_of(check);
-    return std::ranges::find(names, group.name) != names.end();
+// Returns the first service that moves with this group, if the check is of that group.
+const Resource* moving_server(const Settings& settings, const Group& group,
+                              const HealthCheck& check) {
+    if (!is_check_of(check, group)) return nullptr;
+    for (const Service& service : services_of(settings, group))
+        if (service.resource) return &group.resources.at(*service.resource);
+    return nullptr;
 }
 
 // Empty: the check asks no virtual address, or asks it where it is.
@@ -157,7 +161,8 @@ std::string virtual_address_warning(const Settings& settings, const HealthCheck&
     HealthCheck local = check;
     server->address = *IpAddress::parse(server->address.is_v4() ? "127.0.0.1" : "::1");
     local.target = target_at(check, *server);
-    const bool is_managed = has_service(*group) && is_checked_by(settings, *group, check);
+    const bool is_managed = moving_server(settings, *group, check) != nullptr &&
+                            !asks_service_on_all_hosts(settings, check);
     return fmt::format(
         "health: {} is a floating address, so all nodes would check the same server. They would "
         "all get the same result, and a failed check would never move the group. Use this line "
@@ -312,20 +317,17 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
     // The files do not say on which port a service listens, so this is no more than a note.
     const auto server = server_of(check);
     if (check.on_owner || check.kind == CheckKind::kService || !server ||
-        !is_loopback_server(*server))
+        !is_loopback_server(*server) || asks_service_on_all_hosts(settings, check))
         return;
-    const auto [group, resource] =
-        find_group_resource(settings, [&](const Group& g, const Resource& r) {
-            return is_server(r) && is_checked_by(settings, g, check);
-        });
-    if (group != nullptr)
-        diagnostics.note(
-            check.position,
-            fmt::format(
-                "health: every node runs this check, but {} is listed in haresources and runs on "
-                "only one node. If the check tests that service, it will fail on the standby "
-                "nodes. In that case, use this line instead: {}",
-                printable(name_of_server(*resource)), line_on_owner(check, *group)));
+    for (const Group& group : settings.groups)
+        if (const Resource* const resource = moving_server(settings, group, check))
+            return diagnostics.note(
+                check.position,
+                fmt::format(
+                    "health: every node runs this check, but {} is listed in haresources and runs "
+                    "on only one node. If the check tests that service, it will fail on the "
+                    "standby nodes. In that case, use this line instead: {}",
+                    printable(name_of_server(*resource)), line_on_owner(check, group)));
 }
 
 }  // namespace

@@ -84,12 +84,10 @@ std::string checked_unit(const HealthCheck& check) {
     return check.kind == CheckKind::kUnit ? check.target : "";
 }
 
-bool belongs_on_all_nodes(const Resource& resource, const Settings& settings) {
-    return std::ranges::any_of(settings.health, [&](const HealthCheck& check) {
-        const std::string unit = checked_unit(check);
-        return check.kind == CheckKind::kService && !check.on_owner &&
-               (unit == resource.word || unit == resource.word + ".service");
-    });
+bool is_check_of(const HealthCheck& check, const Group& group) {
+    return check.groups.empty() || std::ranges::any_of(check.groups, [&](const std::string& name) {
+               return name == group.name || name == group.label;
+           });
 }
 
 std::string target_at(const HealthCheck& check, const CheckedServer& server) {

@@ -28,9 +28,8 @@ struct CheckedServer {
 [[nodiscard]] std::optional<CheckedServer> server_of(const HealthCheck& check);
 // Of a `unit` or `service` check; otherwise empty.
 [[nodiscard]] std::string checked_unit(const HealthCheck& check);
-// A `service` check without `on=owner` says so. The suite does not stop such a unit when it is
-// taken out of its group.
-[[nodiscard]] bool belongs_on_all_nodes(const Resource& resource, const Settings& settings);
+// Whether the check names that group, or all groups.
+[[nodiscard]] bool is_check_of(const HealthCheck& check, const Group& group);
 // The target of the same check at another server.
 [[nodiscard]] std::string target_at(const HealthCheck& check, const CheckedServer& server);
 

@@ -41,6 +41,7 @@ common_sources += files(
   'rehearsal_note.cpp',
   'reload_plan.cpp',
   'role_words.cpp',
+  'services.cpp',
   'settings.cpp',
   'shown_names.cpp',
   'suggest.cpp',

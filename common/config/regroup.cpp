@@ -7,11 +7,11 @@
 #include <string>
 
 #include "common/base/fingerprint.hpp"
-#include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/instance_names.hpp"
 #include "common/config/provider_addresses.hpp"
 #include "common/config/resolved.hpp"
+#include "common/config/services.hpp"
 
 namespace hb::config {
 

@@ -9,11 +9,11 @@
 #include "common/base/fingerprint.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/canonical_text.hpp"
-#include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/resolved.hpp"
+#include "common/config/services.hpp"
 
 namespace hb::config {
 namespace {

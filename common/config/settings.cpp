@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "common/base/fingerprint.hpp"
+#include "common/config/check_target.hpp"
 
 namespace hb::config {
 
@@ -25,11 +26,7 @@ std::uint64_t Fencing::mark_of(std::size_t device, NodeId node,
 std::vector<GroupName> Settings::groups_of(const HealthCheck& check) const {
     std::vector<GroupName> names;
     for (const Group& group : groups)
-        if (check.groups.empty() ||
-            std::ranges::find_if(check.groups, [&](const std::string& name) {
-                return name == group.name || name == group.label;
-            }) != check.groups.end())
-            names.push_back(group.name);
+        if (is_check_of(check, group)) names.push_back(group.name);
     return names;
 }
 

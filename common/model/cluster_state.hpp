@@ -229,6 +229,10 @@ struct GroupReport {
     std::set<std::uint32_t> wide_ports;
     std::vector<std::uint64_t> images;
     std::optional<DrainReport> drain;
+    // H7: a spare node names the ports that it tries in vain. The owner names those of them on
+    // which it accepts connections from other hosts all the same.
+    std::set<std::uint32_t> missed_ports;
+    std::set<std::uint32_t> visited_ports;
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(conditions, Translated{}), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -238,7 +242,9 @@ struct GroupReport {
               HB_F(resources, Most{limits::kResourcesPerGroup}), HB_F(no_arp), HB_F(longest_stop),
               HB_F(is_unsteady), HB_F(ports, OrNone{}), HB_F(order, OrNone{}), HB_F(is_restarting),
               HB_F(has_recovered), HB_F(reads_disks), HB_F(wide_ports, Most{kMostNeeds}),
-              HB_F(images, Most{kMostNeeds}), HB_F(drain))
+              HB_F(images, Most{kMostNeeds}), HB_F(drain),
+              HB_F(missed_ports, Most{LearnedPorts::kMost}),
+              HB_F(visited_ports, Most{LearnedPorts::kMost}))
 };
 
 // G13: what a node of a pair says about the watchdogs.

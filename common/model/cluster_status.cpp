@@ -95,6 +95,8 @@ class Story {
         summary.shares = group_.shares;
         summary.routed = group_.routed;
         summary.addresses = group_.addresses;
+        summary.services = group_.services;
+        summary.has_only_addresses = group_.has_only_addresses;
         summary.preferred = group_.preferred;
         for (const Word& word : heard_) {
             summary.by_node[word.node->node] = word.report->state;
@@ -117,7 +119,10 @@ class Story {
         order(summary);
         maintenance(summary);
         summary.course = course();
-        if (const Word* holder = find_holder()) summary.transition = holder->report->transition;
+        if (const Word* holder = find_holder()) {
+            summary.transition = holder->report->transition;
+            summary.visited_ports = holder->report->visited_ports;
+        }
         if (!summary.transition && row_ != nullptr) summary.transition = row_->transition;
         return summary;
     }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -101,7 +102,17 @@ struct FailingCheck {
     NodeId node{};
     std::string check;  // its shortest name: "/healthz"
     std::string said;   // "HTTP status 404"
-    HB_FIELDS(FailingCheck, HB_F(node), HB_F(check), HB_F(said))
+    std::string unit = {};  // that it asks for; empty: it is of another kind
+    // It runs on all nodes, but evidently asks a resource that runs only on the owner.
+    bool lacks_on_owner = false;
+    HB_FIELDS(FailingCheck, HB_F(node), HB_F(check), HB_F(said), HB_F(unit), HB_F(lacks_on_owner))
+};
+
+// As in common/config/services.hpp.
+struct ServiceSummary {
+    std::string name;
+    bool runs_on_all_hosts = false;  // then the name is that of its unit
+    HB_FIELDS(ServiceSummary, HB_F(name), HB_F(runs_on_all_hosts))
 };
 
 // A stop that took longer than the peers of a node that is cut off would wait (L12).
@@ -157,6 +168,9 @@ struct GroupSummary {
     std::string shared_disk = {};   // its first one
     bool is_risk_accepted = false;  // `may_run_twice` is no problem, by the admin's word
     std::string no_proof = {};      // why a takeover would have to wait for an admin (G13)
+    std::vector<ServiceSummary> services = {};   // daemons before 0.5.0 leave it empty
+    bool has_only_addresses = false;             // on its line of haresources
+    std::set<std::uint32_t> visited_ports = {};  // as the owner reports them (H7)
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     [[nodiscard]] const Conditions& on(NodeId node) const;
     // Returns the detail for each node that has this condition.
@@ -173,7 +187,9 @@ struct GroupSummary {
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(addresses), HB_F(down_for),
               HB_F(slow_stop), HB_F(maintenance_by_admin), HB_F(conditions, Translated{}),
               HB_F(is_stopped), HB_F(order_known), HB_F(is_outage), HB_F(shared_disk),
-              HB_F(is_risk_accepted), HB_F(no_proof))
+              HB_F(is_risk_accepted), HB_F(no_proof),
+              HB_F(services, Most{limits::kResourcesPerGroup + limits::kHealthChecks}),
+              HB_F(visited_ports, Most{LearnedPorts::kMost}), HB_F(has_only_addresses))
 };
 
 // Appends to `reason` and `remarks`.
@@ -289,6 +305,8 @@ struct ConfiguredGroup {
     std::string shares = {};     // as in GroupSummary
     std::string addresses = {};  // likewise
     std::vector<IpAddress> routed = {};
+    std::vector<ServiceSummary> services = {};
+    bool has_only_addresses = false;
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 

@@ -32,7 +32,7 @@ struct TableQuestion {
 // libnl's own loop would allocate a copy of each message, and there may be 100,000.
 template <typename Request>
 Result<void> dump_table(const char* table, int protocol, std::uint16_t type, const Request& request,
-                        const std::function<void(nlmsghdr&)>& take) {
+                        const std::function<void(nlmsghdr&)>& take, std::size_t most = SIZE_MAX) {
     const runtime::UniqueFd kernel(::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, protocol));
     const TableQuestion<Request> question{{.nlmsg_len = sizeof question,
                                            .nlmsg_type = type,
@@ -49,6 +49,7 @@ Result<void> dump_table(const char* table, int protocol, std::uint16_t type, con
              nlmsg_ok(message, left) != 0; message = nlmsg_next(message, &left)) {
             if (message->nlmsg_type != NLMSG_DONE && message->nlmsg_type != NLMSG_ERROR) {
                 take(*message);
+                if (--most == 0) return {};
                 continue;
             }
             errno = -*static_cast<const int*>(nlmsg_data(message));
@@ -114,15 +115,15 @@ void take_tracked(nlmsghdr& message, const TakeRedirected& take) {
 
 }  // namespace
 
-Result<void> for_each_tcp_socket(std::uint32_t states, const TakeSocket& take) {
+Result<void> for_each_tcp_socket(std::uint32_t states, const TakeSocket& take, std::size_t most) {
     // Unlike its successor, this request lists both families in one pass.
     const inet_diag_req request{.idiag_family = AF_INET, .idiag_states = states};
+    const auto take_socket = [&](nlmsghdr& message) {
+        if (nlmsg_valid_hdr(&message, sizeof(inet_diag_msg)) != 0)
+            take(*static_cast<const inet_diag_msg*>(nlmsg_data(&message)), message);
+    };
     return dump_table("the kernel's table of sockets", NETLINK_SOCK_DIAG, TCPDIAG_GETSOCK, request,
-                      [&](nlmsghdr& message) {
-                          if (nlmsg_valid_hdr(&message, sizeof(inet_diag_msg)) != 0)
-                              take(*static_cast<const inet_diag_msg*>(nlmsg_data(&message)),
-                                   message);
-                      });
+                      take_socket, most);
 }
 
 TcpConnection connection_of(const inet_diag_msg& socket) {

@@ -8,6 +8,7 @@
 #include <linux/inet_diag.h>
 #include <linux/netlink.h>
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 
@@ -17,8 +18,10 @@
 namespace hb {
 
 // `states` has the bit 1 << TCP_ESTABLISHED and so on. The message holds the socket's attributes.
+// The walk ends after `most` sockets.
 using TakeSocket = std::function<void(const inet_diag_msg& socket, nlmsghdr& message)>;
-[[nodiscard]] Result<void> for_each_tcp_socket(std::uint32_t states, const TakeSocket& take);
+[[nodiscard]] Result<void> for_each_tcp_socket(std::uint32_t states, const TakeSocket& take,
+                                               std::size_t most = SIZE_MAX);
 
 // An IPv6 socket may have an IPv4 connection. Its addresses are returned as IPv4 addresses.
 [[nodiscard]] TcpConnection connection_of(const inet_diag_msg& socket);

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/text.hpp"
+#include "common/config/check_health.hpp"
 #include "common/config/check_target.hpp"
 
 namespace hb {
@@ -52,7 +53,8 @@ void blame_check(ClusterStatus& status, const config::Settings& settings,
     for (GroupSummary& group : status.groups)
         if (is_to_blame(line, check, group, node) && std::ranges::count(groups, group.name) > 0 &&
             std::ranges::count(group.failing_checks, node, &FailingCheck::node) == 0)
-            group.failing_checks.push_back({node, name, check.said});
+            group.failing_checks.push_back({node, name, check.said, config::checked_unit(line),
+                                            !config::managed_resource_of(settings, line).empty()});
 }
 
 }  // namespace

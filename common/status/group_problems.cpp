@@ -250,6 +250,29 @@ class GroupSearch {
                            group_.on(nodes.front()).detail(ConditionKind::kIll));
     }
 
+    // With on=owner, a check of a service on all hosts would never again move the address, and
+    // would not be made on the standby. So that is offered only for a resource that moves.
+    [[nodiscard]] std::string repair_on(NodeId node) const {
+        const auto found = std::ranges::find(group_.failing_checks, node, &FailingCheck::node);
+        const FailingCheck check = found == group_.failing_checks.end() ? FailingCheck{} : *found;
+        if (check.lacks_on_owner && node != group_.owner)
+            return "the check asks a resource that runs only on the owner, so add on=owner to it "
+                   "with 'hactl edit ha.cf'";
+        std::vector<std::string_view> units;
+        for (const ServiceSummary& service : group_.services)
+            if (service.runs_on_all_hosts) units.emplace_back(service.name);
+        if (!check.unit.empty()) units = {check.unit};
+        if (units.empty())
+            return node == group_.owner ? kRepairOrEditCheck
+                                        : fmt::format(
+                                              "on {}, repair what the check tests. "
+                                              "'hactl health test' tries it there",
+                                              name(node));
+        return fmt::format(
+            "on {}, find the cause with 'systemctl status {}', and repair the service", name(node),
+            fmt::join(units, " "));
+    }
+
     // One sentence then speaks of both nodes.
     [[nodiscard]] bool is_ill_like_owner(NodeId node) const {
         if (group_.state != GroupState::kRunning || !group_.owner) return false;
@@ -267,7 +290,7 @@ class GroupSearch {
                 nodes.push_back(entry.first);
         const std::optional<NodeId> spare = able_spare();
         out_.add("health-fails", fmt::format("{} is down, because {}", shown_, illness_on(nodes)),
-                 spare ? "run " + move_to(*spare) : kRepairOrEditCheck)
+                 spare ? "run " + move_to(*spare) : repair_on(owner))
             .explain(fmt::format("{}. {}", group_.reason, why_it_stays(spare)));
     }
 
@@ -339,10 +362,7 @@ class GroupSearch {
         out_.add("health-fails",
                  fmt::format("{} cannot fail over to {}, because {}", shown_, name(node),
                              illness_on({node})),
-                 fmt::format(
-                     "repair the service on {}. If it is meant to run only on the active node, "
-                     "add on=owner to the check with 'hactl edit ha.cf'",
-                     name(node)))
+                 repair_on(node))
             .on(node, true)
             .explain(fmt::format("{} reports {}", name(node),
                                  group_.on(node).detail(ConditionKind::kIll)));

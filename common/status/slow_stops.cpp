@@ -9,6 +9,7 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/proofs.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
@@ -28,7 +29,7 @@ Duration handover_for(Duration took, Duration deadtime) {
 // The addresses are removed in time, however long the rest takes (L11).
 bool is_harmed_by_late_stop(const config::Group& group) {
     return config::mounts_file_system(group) ||
-           std::ranges::none_of(group.resources, config::is_address_type, &config::Resource::type);
+           std::ranges::none_of(group.resources, config::is_address);
 }
 
 std::optional<SlowStop> slowest_stop(const config::Group& group, const StatusView& view,

@@ -12,6 +12,8 @@
 #include "common/config/check_resources.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/resolved.hpp"
+#include "common/config/services.hpp"
 #include "common/status/data_summary.hpp"
 #include "common/status/failing_checks.hpp"
 #include "common/status/protection.hpp"
@@ -71,12 +73,22 @@ std::string shown_addresses(const config::Group& group) {
     return count > kMostShown ? fmt::format("{} and {} more", text, count - kMostShown) : text;
 }
 
+std::vector<ServiceSummary> service_summaries(const config::Settings& settings,
+                                              const config::Group& group) {
+    std::vector<ServiceSummary> summaries;
+    for (const config::Service& service : config::services_of(settings, group))
+        summaries.push_back({service.name, service.runs_on_all_hosts()});
+    return summaries;
+}
+
 std::vector<ConfiguredGroup> configured_groups(const config::Settings& settings) {
     std::vector<ConfiguredGroup> groups;
     auto shared = config::shared_resources(settings);
     for (const config::Group& g : settings.groups)
         groups.push_back({g.name, g.preferred, g.label, std::move(shared[g.name]),
-                          shown_addresses(g), config::routed_addresses(g)});
+                          shown_addresses(g), config::routed_addresses(g),
+                          service_summaries(settings, g),
+                          std::ranges::all_of(g.resources, config::is_address)});
     return groups;
 }
 

@@ -80,8 +80,9 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
         sink_(std::move(news));
     };
     if (!spec.state_dir.empty())
-        tests_.emplace(loop, spec.state_dir, found,
-                       [this](const GroupName& name) { return cgroups_of(name); });
+        tests_.emplace(
+            loop, spec.state_dir, found, [this](const GroupName& name) { return cgroups_of(name); },
+            [this](const IpAddress& one) { return !host_.addresses().kernel().find(one).empty(); });
 }
 
 Result<std::unique_ptr<HostAgents>> HostAgents::open(runtime::EventLoop& loop,
@@ -180,6 +181,11 @@ void HostAgents::act(const HostAction& action) {
         [&](const TestPlan& plan) {
             pace_ = plan.pace;
             if (tests_) tests_->plan(plan);
+            std::multimap<std::string, GroupName> units;
+            for (const auto& [group, service] : plan.services)
+                for (const std::string& unit : service.units)
+                    if (service.runs_here) units.emplace(unit, group);
+            host_.units().follow_jobs(std::move(units));
         },
         [&](const StartDrain& m) { drains_.start(m); },
         [&](const EndDrain& m) { drains_.end(m); },

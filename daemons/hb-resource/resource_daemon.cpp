@@ -43,7 +43,8 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings 
         result.groups.push_back({group.name, group.preferred, group.label,
                                  config::resource_fingerprints(group),
                                  config::routed_addresses(group), config::holds_storage(group),
-                                 config::shared_disks(group), has_only_addresses(group)});
+                                 config::shared_disks(group), has_only_addresses(group),
+                                 config::services_of(settings, group)});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);

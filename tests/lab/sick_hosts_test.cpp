@@ -7,6 +7,7 @@
 #include <random>
 
 #include "tests/lab/cluster_test.hpp"
+#include "tests/lab/service_forms.hpp"
 #include "tools/ha-lab/lab/replicated_postgresql.hpp"
 #include "tools/ha-lab/lab/shared_disk.hpp"
 
@@ -70,6 +71,17 @@ class SickHosts : public ClusterTest {
         for (const unsigned n : {1U, 2U})
             shell(n, "mkdir /run/shared");
         cluster().write_script("/etc/greeter.py", kGreeter);
+        start_cluster();
+        wait_greeted_by(1);
+        wait_all_well();
+    }
+    void run_greeter(ServiceForm form) {
+        if (form == ServiceForm::kMoves) return run_greeter();
+        prepare({.more = {kCheckOfWebUnit}, .groups = {{1, "web = 10.77.0.100/24/eth0"}}});
+        cluster().write_script("/etc/greeter", kGreeterScript);
+        cluster().write_script("/etc/greeter.py", kGreeter);
+        for (const unsigned n : {1U, 2U})
+            shell(n, std::string(kEnterWebUnit) + "/etc/greeter start");
         start_cluster();
         wait_greeted_by(1);
         wait_all_well();
@@ -143,6 +155,51 @@ class SickHosts : public ClusterTest {
                         .run({"nft", "list", "table", "inet", "knocks"})
                         .out.contains("packets 0 ");
         });
+    }
+
+    void block_the_port_after_a_move(ServiceForm form) {
+        run_greeter(form);
+        wait_port_learned();
+        block_port(2);
+        hactl(1, {"move", "web", "node2"});
+        begin();
+        wait_problem(2, "port-blocked");
+        node(2).open_firewall();
+        wait_all_well();
+    }
+    void shut_out_the_standby_alone(ServiceForm form) {
+        run_greeter(form);
+        wait_port_learned();
+        node(1).network().run({"nft", "-f", "-"},
+                              "table inet cdn { chain in { type filter hook input priority 0; ip "
+                              "saddr 10.77.0.2 tcp dport 80 drop; }; }\n");
+        wait_problem(1, "port-blocked");
+        cluster().wait("the visitors count", [&] { return is_greeted_by(1) && is_all_well(); });
+        EXPECT_TRUE(stays([&] { return is_greeted_by(1) && is_all_well(); }, 6s));
+        block_port(1);
+        cluster().wait(
+            "the visitors are missed", [&] { return has_problem(1, "port-blocked"); }, 180s);
+        nothing_moved();
+    }
+    void take_the_port_on_the_standby(ServiceForm form) {
+        const bool stays_up = form == ServiceForm::kOnAllHosts;
+        run_greeter(form);
+        wait_port_learned();
+        if (stays_up) shell(2, "/etc/greeter stop");
+        node(2).spawn(
+            {"/usr/bin/python3", "-Sc",
+             "import os, select, socket\n"
+             "server = socket.create_server(('127.0.0.1', 80))\n"
+             "while not os.path.exists('/run/free'):\n"
+             "    if select.select([server], [], [], 0.1)[0]: server.accept()[0].close()\n"
+             "server.close()\n"
+             "os.remove('/run/free')"},
+            "squatter");
+        wait_problem(1, "port-taken");
+        shell(2, "touch /run/free; while [ -e /run/free ]; do sleep 0.1; done");
+        if (stays_up) shell(2, std::string(kEnterWebUnit) + "/etc/greeter start");
+        wait_all_well();
+        nothing_moved();
     }
 
     void SetUp() override {
@@ -252,14 +309,7 @@ esac
 }
 
 TEST_F(SickHosts, learned_ports_are_reported_and_move_nothing) {
-    run_greeter();
-    wait_port_learned();
-    block_port(2);
-    hactl(1, {"move", "web", "node2"});
-    begin();
-    wait_problem(2, "port-blocked");
-    node(2).open_firewall();
-    wait_all_well();
+    block_the_port_after_a_move(ServiceForm::kMoves);
 
     shell(2, "kill -STOP $(cat /run/greeter.pid)");
     EXPECT_FALSE(is_greeted_by(2));
@@ -274,18 +324,25 @@ TEST_F(SickHosts, learned_ports_are_reported_and_move_nothing) {
     nothing_moved();
 }
 
-TEST_F(SickHosts, a_port_that_is_taken_on_the_standby_is_reported_until_it_is_free) {
-    run_greeter();
-    wait_port_learned();
-    node(2).spawn({"/usr/bin/python3", "-Sc",
-                   "import os, socket, time\n"
-                   "server = socket.create_server(('127.0.0.1', 80))\n"
-                   "while not os.path.exists('/run/free'): time.sleep(0.1)"},
-                  "squatter");
-    wait_problem(1, "port-taken");
-    shell(2, "touch /run/free");
-    wait_all_well();
+TEST_F(SickHosts, learned_ports_of_a_service_on_all_hosts_are_reported_and_move_nothing) {
+    block_the_port_after_a_move(ServiceForm::kOnAllHosts);
     nothing_moved();
+}
+
+TEST_F(SickHosts, learned_ports_may_be_open_to_clients_alone) {
+    shut_out_the_standby_alone(ServiceForm::kMoves);
+}
+
+TEST_F(SickHosts, learned_ports_of_a_service_on_all_hosts_may_be_open_to_clients_alone) {
+    shut_out_the_standby_alone(ServiceForm::kOnAllHosts);
+}
+
+TEST_F(SickHosts, a_port_that_is_taken_on_the_standby_is_reported_until_it_is_free) {
+    take_the_port_on_the_standby(ServiceForm::kMoves);
+}
+
+TEST_F(SickHosts, a_port_that_is_taken_from_a_service_on_all_hosts_is_reported_until_it_is_free) {
+    take_the_port_on_the_standby(ServiceForm::kOnAllHosts);
 }
 
 TEST_F(SickHosts, a_pause_costs_one_move_and_a_restart_ends_the_delay) {

@@ -23,6 +23,7 @@ pure_tests = files(
   'common/config/regroup_test.cpp',
   'common/config/reload_plan_test.cpp',
   'common/config/resolved_test.cpp',
+  'common/config/services_test.cpp',
   'common/config/values_test.cpp',
   'common/config/checks/check_traps_test.cpp',
   'common/config/host/compose_files_test.cpp',

@@ -57,6 +57,10 @@ struct ServicePlan {
     Ports reached;          // only these are tried again after they have failed
     std::uint64_t run = 0;  // changes when earlier findings no longer count
     Ports wide_ports = {};  // as the owner tells them, if the group runs elsewhere
+    Ports missed = {};      // by a peer, if the group runs here
+    // The group's services that run on all hosts, and the ports that their checks name.
+    std::set<std::string> units = {};
+    Ports checked_ports = {};
     bool operator==(const ServicePlan&) const = default;
 };
 
@@ -97,6 +101,8 @@ struct PortsSeen {
     MonoTime reloaded_at = kNever;  // or restarted, through systemd and not by the suite
     Ports wide_ports = {};          // on the owner, as in GroupReport
     Ports taken = {};               // on a spare node, by other programs
+    Ports missed = {};              // on a spare node: the last try has failed
+    Ports visited = {};             // on the owner, as in GroupReport
     bool operator==(const PortsSeen&) const = default;
 };
 

@@ -8,6 +8,9 @@ namespace hb::resource {
 namespace {
 
 constexpr unsigned kPortBits = 16;
+// Release 0.4.0 would take a unit on all hosts for another program. It finds no family in these.
+constexpr unsigned kShiftOfUnit = 2;
+constexpr std::uint32_t kHeldByHelper = 16;
 
 constexpr std::uint64_t kServiceOfMark = 0xffff'ffff'0000'0000;
 constexpr std::uint64_t kContentOfMark = 0xffff'fffe;
@@ -20,17 +23,24 @@ std::uint64_t image_mark(std::uint64_t service, const ServiceImage& image) {
 
 }  // namespace
 
-std::uint32_t wide_port(const TcpListener& listener) {
-    return listener.families << kPortBits | listener.port;
+std::uint32_t wide_port(const TcpListener& listener, PortHolder holder) {
+    const std::uint32_t marks = holder == PortHolder::kHelper ? kHeldByHelper
+                                : holder == PortHolder::kUnitOnAllHosts
+                                    ? listener.families << kShiftOfUnit
+                                    : listener.families;
+    return marks << kPortBits | listener.port;
 }
 
 bool is_in_the_way(const TcpListener& other, const ServicePlan& service) {
     if (!service.ports.contains(other.port)) return false;
-    if (other.address && std::ranges::count(service.addresses, *other.address) > 0) return true;
     std::uint32_t wide = 0;
     for (const std::uint32_t one : service.wide_ports)
         if (static_cast<std::uint16_t>(one) == other.port) wide |= one >> kPortBits;
-    if (wide != 0) return (wide & other.families) != 0;
+    // Nothing tells this host's helper from another program.
+    if ((wide & kHeldByHelper) != 0) return false;
+    if (other.address && std::ranges::count(service.addresses, *other.address) > 0) return true;
+    if (wide != 0) return ((wide | wide >> kShiftOfUnit) & other.families) != 0;
+    if (service.checked_ports.contains(other.port)) return false;  // the owner has not told
     // The service binds the group's addresses, or its owner runs an earlier release.
     const auto is_covered = [&](const IpAddress& one) {
         return (family_bit(one) & other.families) != 0;

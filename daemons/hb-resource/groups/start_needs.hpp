@@ -23,8 +23,15 @@ struct TcpListener {
     bool has_queue = false;    // clients are waiting to be accepted
 };
 
-// How a listener at all addresses travels in GroupReport::wide_ports.
-[[nodiscard]] std::uint32_t wide_port(const TcpListener& listener);
+enum class PortHolder : std::uint8_t {
+    kMovingService,
+    kUnitOnAllHosts,
+    kHelper,  // of such a unit, such as Docker's proxy; only the unit's check names the port
+};
+
+// How a listener at all addresses, or any listener of a helper, travels in GroupReport::wide_ports.
+[[nodiscard]] std::uint32_t wide_port(const TcpListener& listener,
+                                      PortHolder holder = PortHolder::kMovingService);
 // Whether the group's service could not bind its port beside this listener of another program.
 [[nodiscard]] bool is_in_the_way(const TcpListener& other, const ServicePlan& service);
 

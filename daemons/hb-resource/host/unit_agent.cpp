@@ -34,6 +34,7 @@ constexpr const char* kProperties = "org.freedesktop.DBus.Properties";
 // systemctl of root uses it, too: it needs no dbus-daemon.
 constexpr const char* kPrivateSocket = "/run/systemd/private";
 constexpr Duration kConnectPause = 200ms;
+constexpr Duration kIdlePause = 10s;  // the same, while no operation waits
 constexpr Duration kLookAtStops = 250ms;
 
 struct UnrefSlot {
@@ -207,6 +208,11 @@ void UnitAgent::cancel(std::uint64_t id) {
     finish(id, Outcome::kUnknown, "the operation was cancelled");
 }
 
+void UnitAgent::follow_jobs(std::multimap<std::string, GroupName> units) {
+    followed_ = std::move(units);
+    if (!followed_.empty() && !bus_) connect_again_.arm(runtime::now());
+}
+
 std::string UnitAgent::fault_of(const std::string& unit) const {
     const auto found = faults_.find(unit);
     return found == faults_.end() ? std::string() : found->second;
@@ -266,8 +272,10 @@ void UnitAgent::begin_all() noexcept {
     const auto begins = [](const auto& each) {
         return each.second->waits && !each.second->is_answered();
     };
-    if (std::ranges::none_of(calls_, begins)) return;
-    if (!bus_ && !connect()) return connect_again_.arm(runtime::now() + kConnectPause);
+    const bool is_urgent = std::ranges::any_of(calls_, begins);
+    if (!is_urgent && followed_.empty()) return;
+    if (!bus_ && !connect())
+        return connect_again_.arm(runtime::now() + (is_urgent ? kConnectPause : kIdlePause));
     for (auto& each : calls_)
         if (begins(each)) begin(*each.second);
     watch();
@@ -321,7 +329,7 @@ void UnitAgent::refused(Call& call, sd_bus_message* message) {
     if (!is_away(message)) return finish(call.operation.id, Outcome::kFailed, error_text(message));
     problem_ = error_text(message);
     call.waits = true;
-    if (connect_again_.armed() == kForever) connect_again_.arm(runtime::now() + kConnectPause);
+    connect_again_.arm(std::min(connect_again_.armed(), runtime::now() + kConnectPause));
 }
 
 void UnitAgent::begin(Call& call) {
@@ -421,6 +429,9 @@ void UnitAgent::job_removed(const std::string& job, const std::string& unit,
     if (ids.empty() && result == "done" && watched_.contains(unit) && callbacks_.on_foreign_job)
         for (const auto& [group, word] : watched_.at(unit)->resources)
             callbacks_.on_foreign_job(group);
+    if (result == "done" && callbacks_.on_foreign_job)
+        for (auto [at, end] = followed_.equal_range(unit); at != end; ++at)
+            callbacks_.on_foreign_job(at->second);
     for (const std::uint64_t id : ids) {
         Call& call = *calls_.at(id);
         const bool is_stop = call.operation.operation == Operation::kStop;

@@ -64,6 +64,8 @@ class UnitAgent {
     void run(UnitOperation operation);
     // A start is answered without waiting for its job, which the job of a stop then replaces.
     void cancel(std::uint64_t id);
+    // Also passes on the jobs of these units, which no resource names, if systemd can be reached.
+    void follow_jobs(std::multimap<std::string, GroupName> units);
     // Why systemd could not load the unit when it was asked last. Empty if it could.
     [[nodiscard]] std::string fault_of(const std::string& unit) const;
 
@@ -109,6 +111,7 @@ class UnitAgent {
     std::map<std::string, std::uint32_t> restarts_;  // by systemd, of each unit, as last seen
     std::map<std::string, std::unique_ptr<Watched>> watched_;  // by unit
     std::map<std::string, std::string> faults_;                // by unit
+    std::multimap<std::string, GroupName> followed_;           // by unit
     std::map<std::uint64_t, std::unique_ptr<Call>> calls_;
     std::vector<OperationDone> finished_;
     runtime::FdEvent readable_;

@@ -20,6 +20,17 @@ bool listens_at(const TcpListener& one, const std::vector<IpAddress>& addresses)
     return !one.address || std::ranges::count(addresses, *one.address) > 0;
 }
 
+// They are kept apart from the group's own, by which the suite finds a stuck or failed group.
+GroupCgroups cgroups_of_units(const ServicePlan& plan) {
+    GroupCgroups found;
+    for (const std::string& unit : plan.units)
+        if (const std::string path = cgroup_of_unit(unit); !path.empty()) {
+            found.of_services.insert(path);
+            found.of_sockets.merge(cgroup_ids(path));
+        }
+    return found;
+}
+
 bool is_certbot_running() {
     const runtime::UniqueFd file(
         ::open("/etc/letsencrypt/.certbot.lock", O_RDONLY | O_NONBLOCK | O_CLOEXEC));
@@ -30,14 +41,16 @@ bool is_certbot_running() {
 }  // namespace
 
 HostTests::HostTests(runtime::EventLoop& loop, const std::string& state_dir, Sink sink,
-                     CgroupsOf cgroups_of)
+                     CgroupsOf cgroups_of, IsOwn is_own)
     : loop_(loop),
       sink_(std::move(sink)),
       cgroups_of_(std::move(cgroups_of)),
+      is_own_(std::move(is_own)),
       tell_(loop, [this]() noexcept { tell(); }),
       state_(loop, plan_, state_dir, SelfTest::kRead, [this] { tell_.schedule(); }),
       suspects_timer_(loop, [this]() noexcept { look_at_suspects(); }),
       ports_timer_(loop, [this]() noexcept { look_at_ports(); }),
+      visits_timer_(loop, [this]() noexcept { look_at_visits(); }),
       taken_timer_(loop, [this]() noexcept { look_at_taken_ports(); }) {}
 
 void HostTests::plan(const TestPlan& plan) {
@@ -45,6 +58,10 @@ void HostTests::plan(const TestPlan& plan) {
     if (plan_.services.empty() && !plan.services.empty())
         ports_timer_.arm(runtime::now() + plan.pace.interval / 3);
     if (plan.failed != plan_.failed) taken_timer_.arm(runtime::now());
+    for (const auto& [group, service] : plan.services)
+        if (const auto before = plan_.services.find(group);
+            service.missed != (before == plan_.services.end() ? Ports() : before->second.missed))
+            visits_timer_.arm(runtime::now());
     plan_ = plan;
 
     std::erase_if(taken_, [&](const auto& one) { return !plan.failed.contains(one.first); });
@@ -86,7 +103,9 @@ void HostTests::tell() noexcept {
                              service.listens,
                              reloaded_at_.contains(group) ? reloaded_at_.at(group) : kNever,
                              service.wide_ports,
-                             service.record.taken()};
+                             service.record.taken(),
+                             service.record.missed(),
+                             service.record.visited()};
         if (std::exchange(service.told, seen) != seen) news.emplace_back(seen);
     }
     for (const OwnershipInput& finding : news)
@@ -116,9 +135,13 @@ void HostTests::look_at_ports() noexcept {
             if (listeners && !plan.runs_here)
                 record.see_taken(ports_in_the_way(group, plan, *listeners));
         }
-        if (plan.runs_here || knocks >= kMostKnocks) continue;
+        // During a drain this host has the address too, and would only knock at its own door.
+        const auto addresses = plan.addresses | std::views::take(kKnockedAddresses);
+        if (plan.runs_here || knocks >= kMostKnocks ||
+            (!plan.units.empty() && std::ranges::any_of(addresses, is_own_)))
+            continue;
         for (const std::uint32_t port : record.next_tries(plan))
-            for (const IpAddress& address : plan.addresses | std::views::take(kKnockedAddresses))
+            for (const IpAddress& address : addresses)
                 service.knocks.emplace_back(loop_, address, port, [this, &record, port] {
                     record.works(port);
                     tell_.schedule();
@@ -128,12 +151,28 @@ void HostTests::look_at_ports() noexcept {
     tell();
 }
 
+// The whole table of sockets is read, so this is done only while a peer misses a port.
+void HostTests::look_at_visits() noexcept {
+    std::vector<TcpConnection> connections;
+    if (std::ranges::any_of(plan_.services,
+                            [](const auto& one) { return !one.second.missed.empty(); })) {
+        visits_timer_.arm(runtime::now() + kIntervalsPerPortLook * plan_.pace.interval);
+        connections = recent_connections();
+        std::erase_if(connections,
+                      [this](const TcpConnection& one) { return is_own_(one.client); });
+    }
+    for (auto& [group, service] : services_)
+        service.record.see_visits(plan_.services.at(group), connections);
+    tell();
+}
+
 // A copy of the group's own service is stopped before a start, or is needed by another group.
 Ports HostTests::ports_in_the_way(const GroupName& group, const ServicePlan& plan,
                                   std::vector<TcpListener> listeners) const {
     std::erase_if(listeners, [&](const TcpListener& one) { return !is_in_the_way(one, plan); });
     if (listeners.empty()) return {};
-    const GroupCgroups own = cgroups_of_(group);
+    GroupCgroups own = cgroups_of_(group);
+    own.of_sockets.merge(cgroups_of_units(plan).of_sockets);
     Ports ports;
     for (const TcpListener& one : listeners)
         if (!own.of_sockets.contains(one.cgroup)) ports.insert(one.port);
@@ -180,7 +219,15 @@ void HostTests::look_at_taken_ports() noexcept {
 
 void HostTests::look_at_listeners(const ServicePlan& plan,
                                   const std::vector<TcpListener>& listeners, Service& service) {
-    const GroupCgroups cgroups = cgroups_of_(service.told.group);
+    GroupCgroups cgroups = cgroups_of_(service.told.group);
+    GroupCgroups units = cgroups_of_units(plan);
+    cgroups.of_services.merge(units.of_services);
+    const auto holder_of = [&](const TcpListener& one) -> std::optional<PortHolder> {
+        if (cgroups.of_sockets.contains(one.cgroup)) return PortHolder::kMovingService;
+        if (units.of_sockets.contains(one.cgroup)) return PortHolder::kUnitOnAllHosts;
+        if (plan.checked_ports.contains(one.port)) return PortHolder::kHelper;
+        return std::nullopt;
+    };
     const auto keeps_clients_waiting = [&](const TcpListener& one) {
         return one.has_queue && plan.ports.contains(one.port);
     };
@@ -190,6 +237,7 @@ void HostTests::look_at_listeners(const ServicePlan& plan,
     const bool stands_still = std::ranges::any_of(
         before, [&](const std::string& mark) { return service.waiting.contains(mark); });
     Ports own;
+    Ports staying;  // of those, the ones of services on all hosts
     Ports open;
     service.wide_ports.clear();
     for (const TcpListener& one : listeners) {
@@ -197,15 +245,19 @@ void HostTests::look_at_listeners(const ServicePlan& plan,
         // The kernel completes connections also for a process that is stopped, or waits for a disk.
         if (stands_still && keeps_clients_waiting(one)) continue;
         open.insert(one.port);
-        if (!cgroups.of_sockets.contains(one.cgroup)) continue;
+        const std::optional<PortHolder> holder = holder_of(one);
+        if (!holder) continue;
         own.insert(one.port);
-        if (!one.address && one.port < PortRecord::kFirstRandomPort &&
+        if (holder != PortHolder::kMovingService) staying.insert(one.port);
+        if ((!one.address || holder == PortHolder::kHelper) &&
+            one.port < PortRecord::kFirstRandomPort &&
             service.wide_ports.size() < GroupReport::kMostNeeds)
-            service.wide_ports.insert(wide_port(one));
+            service.wide_ports.insert(wide_port(one, *holder));
     }
-    if (!own.empty()) {
+    if (own != staying) {
         ServicePlan& served = last_served_[service.told.group] = plan;
         served.ports.insert(own.begin(), own.end());
+        std::erase_if(served.ports, [&](std::uint32_t port) { return staying.contains(port); });
     }
     service.listens = !own.empty() && !stands_still;
     service.record.see(plan, std::move(own), open);

@@ -26,8 +26,9 @@ struct GroupCgroups {
 class HostTests {
   public:
     using CgroupsOf = std::function<GroupCgroups(const GroupName&)>;
+    using IsOwn = std::function<bool(const IpAddress&)>;  // this host has that address
     HostTests(runtime::EventLoop& loop, const std::string& state_dir, Sink sink,
-              CgroupsOf cgroups_of);
+              CgroupsOf cgroups_of, IsOwn is_own);
 
     void plan(const TestPlan& plan);
     void was_reloaded(const GroupName& group);
@@ -47,6 +48,7 @@ class HostTests {
     void tell() noexcept;
     void look_at_suspects() noexcept;
     void look_at_ports() noexcept;
+    void look_at_visits() noexcept;
     void look_at_taken_ports() noexcept;
     void look_at_listeners(const ServicePlan& plan, const std::vector<TcpListener>& listeners,
                            Service& service);
@@ -59,6 +61,7 @@ class HostTests {
     runtime::EventLoop& loop_;
     Sink sink_;
     CgroupsOf cgroups_of_;
+    IsOwn is_own_;
     TestPlan plan_;
     runtime::Defer tell_;
     DiskTrial state_;
@@ -71,6 +74,7 @@ class HostTests {
     std::set<GroupName> stuck_;
     runtime::Timer suspects_timer_;
     runtime::Timer ports_timer_;
+    runtime::Timer visits_timer_;
     std::map<GroupName, Ports> taken_;  // as told
     runtime::Timer taken_timer_;
 };

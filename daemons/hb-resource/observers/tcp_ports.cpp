@@ -9,6 +9,7 @@
 #include <netlink/msg.h>
 
 #include <cerrno>
+#include <tuple>
 #include <utility>
 
 #include "common/net/tcp_table.hpp"
@@ -31,6 +32,20 @@ std::optional<std::vector<TcpListener>> tcp_listeners() {
                        .has_queue = socket.idiag_rqueue > 0});
     };
     if (!for_each_tcp_socket(1U << TCP_LISTEN, take)) return std::nullopt;
+    return all;
+}
+
+std::vector<TcpConnection> recent_connections() {
+    // The event loop waits meanwhile.
+    constexpr std::size_t kMostRead = 10000;
+    constexpr std::uint32_t kAfterHandshake = 1U << TCP_ESTABLISHED | 1U << TCP_FIN_WAIT1 |
+                                              1U << TCP_FIN_WAIT2 | 1U << TCP_TIME_WAIT |
+                                              1U << TCP_CLOSE_WAIT | 1U << TCP_LAST_ACK;
+    std::vector<TcpConnection> all;
+    std::ignore = for_each_tcp_socket(
+        kAfterHandshake,
+        [&](const inet_diag_msg& socket, nlmsghdr&) { all.push_back(connection_of(socket)); },
+        kMostRead);
     return all;
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/ip_address.hpp"
+#include "common/base/tcp_connection.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-resource/groups/start_needs.hpp"
@@ -15,6 +16,10 @@ namespace hb::resource {
 
 // Returns nothing if the kernel does not tell.
 [[nodiscard]] std::optional<std::vector<TcpListener>> tcp_listeners();
+
+// The connections that are open, or that this host has closed within the last minute. Of a very
+// long table, only the beginning is read.
+[[nodiscard]] std::vector<TcpConnection> recent_connections();
 
 // Begins a connection, and resets it in place of the handshake's last packet. The service is never
 // handed that connection, so it logs nothing and blocks nobody. No byte is read.

@@ -146,6 +146,8 @@ struct GroupPorts {
     Ports failing;  // closed if the group runs here, and otherwise not reached from here
     Ports wide;     // on the owner: GroupReport::wide_ports
     Ports taken;    // on a spare node, by other programs
+    Ports missed;   // these two as in GroupReport
+    Ports visited;
 };
 
 // The group's maintenance, as the nodes know it (M1 to M5).

@@ -20,6 +20,7 @@
 #include "common/base/event.hpp"
 #include "common/base/ip_address.hpp"
 #include "common/base/time.hpp"
+#include "common/config/services.hpp"
 #include "common/config/settings.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/ipc/comm_resource.hpp"
@@ -50,6 +51,7 @@ struct GroupSettings {
     bool holds_storage = false;
     std::vector<config::SharedDisk> disks = {};
     bool has_only_addresses = false;
+    std::vector<config::Service> services = {};
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 

@@ -117,6 +117,8 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.is_unsteady = connectivity_.is_unsteady(known_.s.self, g, now);
     r.reads_disks = g.sickness.reads_disks;
     r.ports = g.ports.learned;
+    r.missed_ports = g.ports.missed;
+    r.visited_ports = g.ports.visited;
     if (g.state() == GroupState::kRunning && known_.groups.size() <= kMostGroupsWithNeeds) {
         r.wide_ports = g.ports.wide;
         r.images = image_marks(addresses.needs);

@@ -37,7 +37,10 @@ bool has_database(const config::Settings& settings, const GroupName& name) {
 
 void ServicePorts::begin_run(Watch& watch) {
     watch.run = ++runs_;
+    watch.bad.clear();
     watch.failing.clear();
+    watch.missed.clear();
+    watch.visited.clear();
     watch.wide.clear();
     watch.taken.clear();
 }
@@ -46,7 +49,9 @@ void ServicePorts::heard(const PortsSeen& seen) {
     const auto found = known_.groups.find(seen.group);
     if (found == known_.groups.end() || watches_[found->second].run != seen.run) return;
     Watch& watch = watches_[found->second];
-    watch.failing = seen.bad;
+    watch.bad = seen.bad;
+    watch.missed = seen.missed;
+    watch.visited = seen.visited;
     watch.listens = seen.listens;
     watch.reloaded_at = seen.reloaded_at;
     watch.wide = seen.wide_ports;
@@ -54,8 +59,27 @@ void ServicePorts::heard(const PortsSeen& seen) {
     if (!seen.taken.empty() && has_database(known_.s.config, seen.group)) watch.taken.clear();
     if (watch.server == known_.s.self) return add_ports(watch.learned.listened, seen.good);
     add_ports(watch.learned.reached, seen.good);
-    std::erase_if(watch.failing,
+    std::erase_if(watch.bad,
                   [&](std::uint32_t port) { return !watch.learned.reached.contains(port); });
+}
+
+// The ports of a unit that ha.cf no longer names are given up.
+void ServicePorts::note_units(const Group& g) {
+    std::set<std::string> units;
+    for (const config::Service& service : g.settings.services)
+        if (service.runs_on_all_hosts()) units.insert(service.unit);
+    if (!std::ranges::includes(units, watches_[g].units)) forget(g);
+    watches_[g].units = std::move(units);
+}
+
+// A firewall may admit only the clients, as it does behind a CDN.
+void ServicePorts::note_failing(const Group& g) {
+    Watch& watch = watches_[g];
+    watch.failing = watch.bad;
+    if (!watch.server || watch.server == known_.s.self) return;
+    if (const GroupReport* const said = known_.said_by(*watch.server, g.settings.name))
+        for (const std::uint32_t port : said->visited_ports)
+            watch.failing.erase(port);
 }
 
 void ServicePorts::learn(const Report& report) {
@@ -91,9 +115,12 @@ bool ServicePorts::forget(const Group& g, bool dry_run) {
 
 std::optional<NodeId> ServicePorts::server_of(const Group& g) const {
     if (g.maintenance.on || !known_.s.config.learn_ports) return std::nullopt;
+    // Only its check notices that a service on all hosts has failed, and that is reported already.
+    const bool is_checked = !watches_[g].units.empty();
     if (g.state() == GroupState::kRunning) {
         const bool is_silent =
-            !g.status().trouble.empty() && explains_silence(g.status().trouble_kind);
+            (!g.status().trouble.empty() && explains_silence(g.status().trouble_kind)) ||
+            (is_checked && conditions_.faults_on(known_.s.self, g).has(ConditionKind::kIll));
         return is_silent ? std::nullopt : std::optional(known_.s.self);
     }
     const std::optional<Row>& row = g.row();
@@ -103,6 +130,7 @@ std::optional<NodeId> ServicePorts::server_of(const Group& g) const {
     const bool should_answer =
         said != nullptr && said->state == GroupState::kRunning &&
         !said->conditions.is_unreachable() &&
+        !(is_checked && said->conditions.has(ConditionKind::kIll)) &&
         !conditions_.faults_on(known_.s.self, g).is_unreachable() &&
         std::ranges::none_of(said->conditions, explains_silence, &Condition::kind);
     return should_answer ? std::optional(row->owner) : std::nullopt;
@@ -139,8 +167,10 @@ void ServicePorts::follow_admin(const Group& g, MonoTime now) {
 void ServicePorts::judge(MonoTime now) {
     for (const auto& [name, g] : known_.groups) {
         if (!known_.s.config.learn_ports) forget(g);
+        note_units(g);
         const std::optional<NodeId> server = server_of(g);
         if (std::exchange(watches_[g].server, server) != server) begin_run(watches_[g]);
+        note_failing(g);
         follow_admin(g, now);
     }
 }
@@ -148,8 +178,7 @@ void ServicePorts::judge(MonoTime now) {
 void ServicePorts::add_to(TestPlan& plan) const {
     for (const auto& [name, g] : known_.groups) {
         const Watch& watch = watches_[g];
-        const std::size_t addresses = g.addresses.places.size() + g.settings.routed.size();
-        if (!watch.server || g.settings.resources.size() <= addresses) continue;
+        if (!watch.server || g.settings.services.empty()) continue;
         ServicePlan& service = plan.services[name] = {.addresses = g.settings.routed,
                                                       .runs_here = watch.server == known_.s.self,
                                                       .ports = watch.learned.listened,
@@ -157,9 +186,16 @@ void ServicePorts::add_to(TestPlan& plan) const {
                                                       .run = watch.run};
         for (const PlacedAddress& place : g.addresses.places)
             service.addresses.push_back(place.address);
-        if (service.runs_here) continue;
-        if (const GroupReport* const said = known_.said_by(*watch.server, name))
-            service.wide_ports = said->wide_ports;
+        service.units = watch.units;
+        for (const config::Service& one : g.settings.services)
+            if (one.runs_on_all_hosts())
+                service.checked_ports.insert(one.ports.begin(), one.ports.end());
+        for (const auto& [peer, state] : known_.peers) {
+            const GroupReport* const said = known_.said_by(peer, name);
+            if (said == nullptr) continue;
+            if (service.runs_here) add_ports(service.missed, said->missed_ports);
+            if (peer == watch.server) service.wide_ports = said->wide_ports;
+        }
     }
 }
 

@@ -30,6 +30,8 @@ class ServicePorts {
     struct Watch : GroupPorts {
         std::optional<NodeId> server;
         std::uint64_t run = 0;
+        Ports bad;                    // as the observer has found them
+        std::set<std::string> units;  // that run on all hosts
         bool listens = false;
         MonoTime reloaded_at = kNever;
         std::uint64_t files = 0;          // the digest that was last agreed on
@@ -38,6 +40,8 @@ class ServicePorts {
 
     [[nodiscard]] std::optional<NodeId> server_of(const Group& g) const;
     void begin_run(Watch& watch);
+    void note_units(const Group& g);
+    void note_failing(const Group& g);
     void follow_admin(const Group& g, MonoTime now);
 
     const Situation& known_;

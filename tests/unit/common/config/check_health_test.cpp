@@ -20,6 +20,12 @@ std::string said_of_health(const std::string& line) {
     return text;
 }
 
+TEST(HealthLines, OneThatAsksAServiceOnAllHostsIsNotToldToRunOnTheOwner) {
+    EXPECT_EQ(said_of_health("web http http://127.0.0.1/\n"
+                             "health web service haproxy.service 127.0.0.1:80"),
+              "");
+}
+
 TEST(HealthLines, OneThatCannotDoItsJobGetsABetterLine) {
     for (const auto& [line, better] : std::vector<std::pair<std::string, std::string>>{
              {"proxy fall=2 http http://10.0.0.6:8080/",

@@ -82,6 +82,28 @@ TEST_F(GroupDown, ACheckThatFailsEverywhereIsOneProblemThatIsSaidOnce) {
     EXPECT_THAT(first().text, AllOf(HasSubstr("404"), Not(HasSubstr("s3cret"))));
 }
 
+TEST_F(GroupDown, OnOwnerIsOfferedOnlyForACheckOfAServiceThatMoves) {
+    group().conditions[kB] = {{ConditionKind::kIll, "at length"}};
+    const auto remedy = [&](const std::string& check, const std::string& resources) {
+        config::Settings settings = with("health all " + check + "\n");
+        config::Diagnostics ignored;
+        settings.groups.clear();
+        config::parse_haresources("node1 10.0.0.5 " + resources, settings, ignored);
+        settings.groups.at(0).name = group().name;
+        status_.nodes[1].checks = {
+            {.check = names_of_checks(settings.health).at(0), .fails = true}};
+        group().failing_checks.clear();
+        note_failing_checks(status_, settings);
+        return first().remedy;
+    };
+    EXPECT_THAT(remedy("service nginx.service 127.0.0.1:80", "app"),
+                AllOf(HasSubstr("systemctl status nginx.service"), Not(HasSubstr("on=owner"))));
+    EXPECT_THAT(remedy("tcp 127.0.0.1:80", ""), Not(HasSubstr("on=owner")));
+    EXPECT_THAT(remedy("tcp 127.0.0.1:80", "nginx"), HasSubstr("on=owner"));
+    group().services = {{"haproxy.service", true}};
+    EXPECT_THAT(remedy("tcp 127.0.0.1:80", ""), HasSubstr("systemctl status haproxy.service"));
+}
+
 TEST_F(GroupDown, ACheckOnTheOwnerIsBlamedOnlyForItsOwnFailure) {
     stop();
     const std::string failure = "no such file";

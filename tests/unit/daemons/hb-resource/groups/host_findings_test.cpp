@@ -7,6 +7,47 @@
 namespace hb::resource {
 namespace {
 
+TEST(PortRecord, MissesAPortBeforeItIsBadAndForAsLongAsItIsTried) {
+    for (const Ports& reached : {Ports{80}, Ports{}}) {
+        const ServicePlan plan{.ports = {80}, .reached = reached};
+        PortRecord record;
+        EXPECT_EQ(record.next_tries(plan), Ports{80});
+        EXPECT_EQ(record.missed(), Ports{});
+        EXPECT_EQ(record.next_tries(plan), Ports{80});
+        EXPECT_EQ(record.missed(), Ports{80});
+        EXPECT_EQ(record.bad(), Ports{});
+        for (int look = 0; look < 10; ++look)
+            std::ignore = record.next_tries(plan);
+        EXPECT_EQ(record.missed(), reached);
+        record.works(80);
+        EXPECT_EQ(record.missed(), Ports{});
+    }
+}
+
+TEST(PortRecord, CountsOnlyNewClientsOfTheGroupAndLearnsTheirPauses) {
+    const IpAddress own = *IpAddress::parse("fd00::5");
+    const IpAddress client = *IpAddress::parse("fd00::99");
+    const ServicePlan plan{.addresses = {own}, .missed = {80}};
+    PortRecord record;
+    std::vector<TcpConnection> open = {{own, 80, client, 1}, {own, 80, client, 2}};
+    const auto visited_after = [&](int looks) {
+        for (int look = 0; look < looks; ++look)
+            record.see_visits(plan, open);
+        return record.visited();
+    };
+    EXPECT_EQ(visited_after(1), Ports{});
+    open = {
+        {own, 80, client, 1}, {own, 22, client, 3}, {*IpAddress::parse("fd00::1"), 80, client, 4}};
+    EXPECT_EQ(visited_after(1), Ports{});
+    open = {{own, 80, client, 5}};
+    EXPECT_EQ(visited_after(10), Ports{80});
+    EXPECT_EQ(visited_after(20), Ports{});
+    open = {{own, 80, client, 6}};
+    EXPECT_EQ(visited_after(50), Ports{80});
+    record.see_visits({}, open);
+    EXPECT_EQ(record.visited(), Ports{});
+}
+
 TEST(PortRecord, LearnsOnlyOwnPortsThatStay) {
     PortRecord record;
     record.see({}, {80, 2121, 40000}, {22, 80, 2121, 40000});

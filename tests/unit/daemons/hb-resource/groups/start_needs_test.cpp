@@ -38,6 +38,21 @@ TEST(StartNeeds, AServiceAtAllAddressesMindsEachListenerOfThatFamily) {
     EXPECT_FALSE(is_in_the_way(listener_for(kIpv4Bit), service));
 }
 
+TEST(StartNeeds, AUnitOnAllHostsMindsAnotherProgramUnlessAHelperHasItsPort) {
+    const TcpListener other = listener_for(kIpv4Bit);
+    const auto owner_has = [&](PortHolder holder) {
+        return ServicePlan{.ports = {80}, .wide_ports = {wide_port(other, holder)}};
+    };
+    EXPECT_TRUE(is_in_the_way(other, owner_has(PortHolder::kUnitOnAllHosts)));
+    EXPECT_FALSE(is_in_the_way(listener_for(kIpv6Bit), owner_has(PortHolder::kUnitOnAllHosts)));
+    EXPECT_FALSE(is_in_the_way(other, owner_has(PortHolder::kHelper)));
+    // This is how release 0.4.0 reads the families.
+    for (const PortHolder holder : {PortHolder::kUnitOnAllHosts, PortHolder::kHelper}) {
+        EXPECT_NE(wide_port(other, holder) >> 16U, 0U);
+        EXPECT_EQ(wide_port(other, holder) >> 16U & (kIpv4Bit | kIpv6Bit), 0U);
+    }
+}
+
 TEST(StartNeeds, APortCountsAsTakenFromTheThirdLookUntilItIsFree) {
     PortRecord record;
     record.see_taken({80});

@@ -51,14 +51,26 @@ class Past : public testing::Test {
         a_.peer_reports(GroupState::kRunning, 1,
                         [](Report& r) { r.groups["g"].ports.listened = {80}; });
     }
-    static OwnershipSettings with_service() {
+    static OwnershipSettings with_service(bool moves) {
         OwnershipSettings s = settings(kA);
-        s.groups.front().resources = {1, 2};
+        s.groups.front().resources = {1};
+        s.groups.front().services = {{.name = "web.service", .unit = "web.service"}};
+        if (moves) s.groups.front().resources.push_back(2);
+        if (moves) s.groups.front().services.front().resource = 1;
         return s;
     }
 
-    Scene a_{kA, with_service()};
+    explicit Past(bool moves = true) : a_(kA, with_service(moves)) {}
+
+    Scene a_;
 };
+
+// The parameter says whether the service moves, or runs on all hosts.
+class PastPorts : public Past, public testing::WithParamInterface<bool> {
+  protected:
+    PastPorts() : Past(GetParam()) {}
+};
+INSTANTIATE_TEST_SUITE_P(BothForms, PastPorts, testing::Bool());
 
 TEST_F(Past, ALostRouteMovesTheGroupOnlyOnceItWorksOnAPeer) {
     run_with_routes(kIpv4Bit, has_routes<kIpv6Bit>);
@@ -162,7 +174,7 @@ TEST_F(Past, AGroupWhoseStatusGivesNoAnswerIsStoppedButNotSaidToRun) {
     }
 }
 
-TEST_F(Past, AClosedPortIsAProblemUntilTheChangeIsApplied) {
+TEST_P(PastPorts, AClosedPortIsAProblemUntilTheChangeIsApplied) {
     learn_two_ports();
     see_ports({80, 8080}, {8080});
     EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kPortClosed));
@@ -171,7 +183,7 @@ TEST_F(Past, AClosedPortIsAProblemUntilTheChangeIsApplied) {
     EXPECT_EQ(a_.mine().ports, (LearnedPorts{1, {80}, {}}));
 }
 
-TEST_F(Past, AReloadMayCloseSomePortsButNotAll) {
+TEST_P(PastPorts, AReloadMayCloseSomePortsButNotAll) {
     learn_two_ports();
     a_.tell(ipc::FilesStanding{2});
     const std::uint64_t run = a_.newest<TestPlan>().services.at("g").run;
@@ -181,7 +193,7 @@ TEST_F(Past, AReloadMayCloseSomePortsButNotAll) {
     EXPECT_EQ(a_.mine().ports, (LearnedPorts{1, {80}, {}}));
 }
 
-TEST_F(Past, AChangeExcusesNeitherADeafServiceNorAnotherEditNorALateLoss) {
+TEST_P(PastPorts, AChangeExcusesNeitherADeafServiceNorAnotherEditNorALateLoss) {
     learn_two_ports();
     agree_on(2);
     see_ports({80, 8080}, {80, 8080}, /*listens=*/false);
@@ -191,6 +203,36 @@ TEST_F(Past, AChangeExcusesNeitherADeafServiceNorAnotherEditNorALateLoss) {
     agree_on(2);
     EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kPortClosed));
     EXPECT_EQ(a_.mine().ports.resets, 0U);
+}
+
+TEST_P(PastPorts, ABlockedPortIsNoProblemWhileTheOwnerHasVisitors) {
+    fail_over({});
+    pass(1s);
+    see_ports({80}, {});
+    see_ports({80}, {80});
+    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kPortBlocked));
+    a_.peer_reports(GroupState::kRunning, 1, [](Report& r) { r.groups["g"].visited_ports = {80}; });
+    EXPECT_FALSE(a_.mine().conditions.has(ConditionKind::kPortBlocked));
+    a_.peer_reports(GroupState::kRunning, 1);
+    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kPortBlocked));
+}
+
+TEST_P(PastPorts, TheOwnerLooksForVisitorsOnlyWhileAPeerMissesAPort) {
+    learn_two_ports();
+    a_.peer_reports(GroupState::kStopped, 1, [](Report& r) { r.groups["g"].missed_ports = {80}; });
+    EXPECT_EQ(a_.newest<TestPlan>().services.at("g").missed, Ports{80});
+    a_.peer_reports(GroupState::kStopped, 1);
+    EXPECT_EQ(a_.newest<TestPlan>().services.at("g").missed, Ports{});
+}
+
+TEST_P(PastPorts, AreForgottenWhenAUnitOnAllHostsIsNoLongerNamed) {
+    learn_two_ports();
+    OwnershipSettings fresh = with_service(GetParam());
+    fresh.groups.front().services.push_back({.name = "dns.service", .unit = "dns.service"});
+    a_.tell(NewSettings{.to = fresh});
+    EXPECT_EQ(a_.mine().ports.listened, (Ports{80, 8080}));
+    a_.tell(NewSettings{.to = with_service(GetParam())});
+    EXPECT_EQ(a_.mine().ports.listened, Ports{});
 }
 
 TEST_F(Past, AFailureEndsWhenItsPortIsFreeAndNothingFailsBack) {

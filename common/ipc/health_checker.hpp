@@ -24,8 +24,9 @@ struct CheckMade {
     bool is_known = true;  // false: the problem kept it from being made
     std::string output;    // of a program that passed
     bool lacks_port = false;
+    std::uint32_t http_status = 0;
     HB_MESSAGE(CheckMade, check_made, HB_F(id, Given{}), HB_F(problem), HB_F(is_known),
-               HB_F(output), HB_F(lacks_port))
+               HB_F(output), HB_F(lacks_port), HB_F(http_status))
 };
 using CheckerToHealth = std::variant<CheckMade>;
 

@@ -53,7 +53,8 @@ int run_checker(const std::vector<std::string>& arguments) {
                  "it is new or has changed, and the process that runs the checks has not loaded it",
                  false});
         checks.start(check->second, [id, answer](const CheckResult& result) {
-            answer({id, result.problem, result.is_known, result.output, result.lacks_port});
+            answer({id, result.problem, result.is_known, result.output, result.lacks_port,
+                    result.http_status});
         });
     };
     channel = std::make_unique<runtime::Channel>(

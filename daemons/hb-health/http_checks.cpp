@@ -62,7 +62,8 @@ class HttpChecks::Transfer final : public RunningCheck {
         if (code == CURLE_PEER_FAILED_VERIFICATION && !untried_bundle_.empty() &&
             std::ranges::find(kUnknownIssuer, verdict) != kUnknownIssuer.end())
             return try_bundle();
-        made_({.problem = is_whole(code) ? answer_problem() : transfer_problem(code)});
+        if (!is_whole(code)) return made_({.problem = transfer_problem(code)});
+        made_({.problem = answer_problem(), .http_status = static_cast<std::uint32_t>(status())});
     }
 
     [[nodiscard]] CheckResult overdue() const override {

@@ -2,6 +2,7 @@
 #include "common/base/text.hpp"
 #include "common/change/cluster_change.hpp"
 #include "tests/lab/cluster_test.hpp"
+#include "tests/lab/service_forms.hpp"
 #include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
@@ -68,6 +69,36 @@ TEST_F(AdminOrders, a_restart_from_the_other_node_keeps_the_owner) {
     EXPECT_TRUE(node(2).holds(kVip));
     cluster().wait("the address has gone and come twice",
                    [&] { return lab().addresses().events_of(kVip, addresses_).size() == 4; });
+}
+
+TEST_F(AdminOrders, name_the_command_for_a_service_only_if_it_runs_on_all_hosts) {
+    ClusterConfig config = with_web();
+    config.haresources_text =
+        "node1 web = 10.77.0.100/24/eth0\nnode1 app = 10.77.0.101/24/eth0 app\n";
+    config.more.emplace_back(kCheckOfWebUnit);
+    prepare_cluster(config);
+    cluster().write_script("/etc/ha.d/resource.d/app", R"(#!/bin/sh
+case $1 in
+  start) touch /run/app ;;
+  stop) rm -f /run/app ;;
+  status) [ -e /run/app ] && echo running || echo stopped ;;
+esac
+)");
+    for (const unsigned n : {1U, 2U})
+        node(n).spawn({"/usr/bin/python3", "-Sc",
+                       "import socket\n"
+                       "server = socket.create_server(('', 80))\n"
+                       "while True: server.accept()[0].close()"},
+                      "web");
+    start_cluster();
+    hactl(1, {"status", "--check", "--wait"});
+    for (const std::string verb : {"restart", "stop", "start", "cleanup"}) {
+        const std::string command =
+            "systemctl " + (verb == "cleanup" ? "restart" : verb) + " web.service";
+        EXPECT_THAT(hactl(2, {verb, "web", "--dry-run", "--json"}), HasSubstr(command));
+        EXPECT_THAT(hactl(2, {verb, "web"}), HasSubstr(command));
+        EXPECT_THAT(hactl(2, {verb, "app"}), Not(HasSubstr("systemctl")));
+    }
 }
 
 TEST_F(AdminOrders, standby_and_maintenance_outlast_a_power_failure) {

@@ -4,6 +4,7 @@
 #include <random>
 
 #include "tests/lab/cluster_test.hpp"
+#include "tests/lab/service_forms.hpp"
 #include "tools/ha-lab/lab/bmc.hpp"
 #include "tools/ha-lab/lab/witness_host.hpp"
 
@@ -28,6 +29,18 @@ class Rehearsal : public ClusterTest {
         cluster().write_script("/etc/ha.d/resource.d/site", kSiteScript);
         for (const unsigned n : {1U, 2U})
             configure_site(n, 80, 200);
+        start_cluster();
+        wait_well();
+    }
+    // With `drain`, as `hactl init` writes it.
+    void run_pair_with_site_on_both(unsigned status_on_node2) {
+        prepare_cluster({.more = {kCheckOfWebUnit, "drain 5s", "sick_timeout 9s"},
+                         .groups = {{1, "web = 10.77.0.100/24/eth0"}}});
+        cluster().write_script("/etc/site", kSiteScript);
+        for (const unsigned n : {1U, 2U}) {
+            configure_site(n, 80, n == 2 ? status_on_node2 : 200);
+            node(n).run({"sh", "-ec", std::string(kEnterWebUnit) + "/etc/site start"});
+        }
         start_cluster();
         wait_well();
     }
@@ -74,6 +87,40 @@ TEST_F(Rehearsal, passes_on_a_sound_pair) {
     cluster().wait_owner(1);
     EXPECT_EQ(lab().addresses().events_of(kVip, addresses_).size(), 8U)
         << "four moves, and no more";
+}
+
+TEST_F(Rehearsal, passes_with_a_service_on_all_hosts) {
+    run_pair_with_site_on_both(200);
+    const nlohmann::json report = nlohmann::json::parse(rehearse(2, 0, {"--json"}));
+    EXPECT_EQ(report.at("steps").back().at("asked"), "tcp/80");
+}
+
+TEST_F(Rehearsal, finds_a_service_on_all_hosts_whose_standby_lacks_the_site) {
+    run_pair_with_site_on_both(404);
+    for (const unsigned n : {1U, 2U})
+        expect_report(n, testing::AllOf(HasSubstr(" 200 "), HasSubstr(" 404 ")));
+}
+
+TEST_F(Rehearsal, finds_a_closed_port_of_a_service_on_all_hosts_unless_clients_get_through) {
+    run_pair_with_site_on_both(200);
+    node(2).network().run({"nft", "-f", "-"},
+                          "table inet cdn { chain in { type filter hook input priority 0; ip saddr "
+                          "10.77.0.1 tcp dport 80 drop; }; }\n");
+    expect_found(1, "port 80");
+    wait_well();
+    const auto process = node(1).spawn(command(), "hactl");
+    cluster().wait(
+        "the rehearsal ends",
+        [&] {
+            lab().far().run(
+                {"bash", "-c",
+                 fmt::format("timeout 1 bash -c 'exec 3<>/dev/tcp/{}/80; printf \"GET / "
+                             "HTTP/1.0\\r\\n\\r\\n\" >&3; cat <&3' || true",
+                             kVip)});
+            return process->has_ended();
+        },
+        170s);
+    says(1, "The rehearsal has passed");
 }
 
 TEST_F(Rehearsal, finds_a_service_that_does_not_start_on_the_standby) {

@@ -30,15 +30,21 @@ def forget_pair(cluster):
         node.run('ip', 'neighbour', 'flush', 'all')  # a test host gets new MAC addresses at each boot
 
 
-def create_pair(cluster, recipe):
+def init_and_join(cluster, recipe):
+    """Returns what `hactl join` has printed."""
     first, second = cluster.nodes.values()
     forget_pair(cluster)
     first.run('systemd-run', '--quiet', '--property=StandardOutput=file:/run/init', *recipe.shows('hactl init').split())
     line = cluster.poll(lambda: re.search(r'^ +hactl join .*', first.call('cat', '/run/init')[1], re.M), c.PATIENCE,
                         'hactl init prints its line')
-    second.run(*line[0].split())
+    said = second.run(*line[0].split())
     first.run(*WAIT_UNTIL_WELL)
-    return first, second
+    return said
+
+
+def create_pair(cluster, recipe):
+    init_and_join(cluster, recipe)
+    return tuple(cluster.nodes.values())
 
 
 def append(node, path, text):

@@ -110,6 +110,14 @@ def the_pair_changes_over_without_a_restart_of_its_server(cluster):
     check(owner.show('nginx', 'InvocationID') == run, 'nginx was restarted')
 
 
+def join_tells_of_a_standby_that_lacks_the_site(cluster):
+    _, second = start_afresh(cluster)
+    second.run('mv', '/var/www/html', '/var/www/away')
+    said = recipes.init_and_join(cluster, recipes.Recipe('Setting it up', PAGE))
+    second.run('mv', '/var/www/away', '/var/www/html')
+    check(' 200 ' in said and ' 404 ' in said, said)
+
+
 def init_and_join_prepare_the_server_on_both_hosts(cluster):
     first, second = start_afresh(cluster)
     recipe = recipes.Recipe('Setting it up', PAGE)
@@ -121,13 +129,15 @@ def init_and_join_prepare_the_server_on_both_hosts(cluster):
     check(first.show('nginx', 'ActiveState') == 'inactive', 'nginx was started')
     for node in first, second:
         node.run('sh', '-c', ': >/var/log/nginx/access.log; : >/var/log/nginx/error.log')
-    recipes.create_pair(cluster, recipe)
+    said = recipes.init_and_join(cluster, recipe)
+    check('HTTP status' not in said, said)
     for node in first, second:
         lines = node.run('cat', '/etc/ha.d/ha.cf').splitlines()
         check(all(line in lines for line in recipe.shows('health nginx').splitlines()), lines)
         state = [node.show('nginx', name) for name in ('ActiveState', 'UnitFileState', 'Restart')]
         check(state == ['active', 'enabled', 'on-failure'], f'{node.name}: {state}')
-        check(not node.run('cat', '/var/log/nginx/access.log'), 'the check is in the access log')
+        requests = node.run('cat', '/var/log/nginx/access.log').splitlines()
+        check(len(requests) == 1, f'only hactl join should have asked for a page: {requests}')
     first.run(*init, '--peer', second.name)
     check(first.call('hactl', 'init', '--peer', second.name, 'nginx.service')[0] == 6, 'the other form was accepted')
     refuses_binding(owner_and_standby(cluster)[0])
@@ -199,6 +209,7 @@ def certbot_renews_only_on_the_owner(cluster):
 
 CASES = [a_server_that_binds_the_address_starts_after_it, a_server_that_moves_starts_first_and_is_restarted_if_it_hangs,
          the_check_does_not_stop_a_group_that_has_nowhere_to_go,
-         the_pair_changes_over_without_a_restart_of_its_server, init_and_join_prepare_the_server_on_both_hosts,
+         the_pair_changes_over_without_a_restart_of_its_server, join_tells_of_a_standby_that_lacks_the_site,
+         init_and_join_prepare_the_server_on_both_hosts,
          systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported, the_address_leaves_a_server_that_hangs,
          at_a_shutdown_the_address_leaves_before_the_server_and_its_backend, certbot_renews_only_on_the_owner]

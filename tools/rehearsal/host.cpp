@@ -98,19 +98,8 @@ bool host_answers(const IpAddress& address, Duration patience) {
     return connection || connection.error() == ECONNREFUSED;
 }
 
-std::optional<int> ask_port(const IpAddress& address, std::uint16_t port) {
-    const auto connection = connection_to(address, port, kServiceAnswersWithin);
-    if (!connection) return std::nullopt;
-    if (!is_http_port(port)) return 0;
-    constexpr std::string_view kRequest = "HEAD / HTTP/1.0\r\nUser-Agent: hactl-rehearse\r\n\r\n";
-    std::array<char, 64> answer{};
-    if (::send(connection->get(), kRequest.data(), kRequest.size(), MSG_NOSIGNAL) < 0 ||
-        !becomes_ready(connection->get(), POLLIN, kServiceAnswersWithin) ||
-        ::recv(connection->get(), answer.data(), answer.size() - 1, 0) <= 0)
-        return 0;
-    std::string_view line(answer.data());
-    if (!take_until(line, ' ').starts_with("HTTP/")) return 0;
-    return whole_number<int>(line.substr(0, 3)).value_or(0);
+bool takes_connection(const IpAddress& address, std::uint16_t port) {
+    return connection_to(address, port, kServiceAnswersWithin).has_value();
 }
 
 }  // namespace hb::rehearsal

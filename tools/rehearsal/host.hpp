@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 
@@ -25,12 +24,6 @@ using Ports = std::set<std::uint16_t>;
 // connections to a real service could make that one block this host, as MySQL does.
 [[nodiscard]] bool host_answers(const IpAddress& address, Duration patience);
 
-[[nodiscard]] constexpr bool is_http_port(std::uint16_t port) {
-    return port == 80 || port == 8080;
-}
-
-// Returns nothing if the port takes no connection. For a port of HTTP it returns the status of a
-// request for "/", and otherwise 0.
-[[nodiscard]] std::optional<int> ask_port(const IpAddress& address, std::uint16_t port);
+[[nodiscard]] bool takes_connection(const IpAddress& address, std::uint16_t port);
 
 }  // namespace hb::rehearsal

@@ -6,15 +6,19 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <iterator>
 #include <thread>
 
 #include "common/config/address_spec.hpp"
+#include "common/config/services.hpp"
 #include "common/config/shown_names.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/incident.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/control/wish.hpp"
 #include "tools/hactl/diagnose/notify.hpp"
+#include "tools/hactl/host/front_page.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
 
 namespace hb::rehearsal {
 namespace {
@@ -23,10 +27,10 @@ constexpr Duration kBetweenLooks = 5ms;
 constexpr Duration kHostAnswersWithin = 100ms;
 constexpr Duration kListensWithin = 10s;  // a unit may count as started before it listens
 constexpr Duration kPortsRest = 500ms;
+constexpr Duration kVisitsShowWithin = 30s;
 constexpr Duration kForHands = 15min;
 constexpr const char* kSeeLog = "run 'journalctl -u ha-suite' to find the cause";
 constexpr std::size_t kMostProbed = 4;
-constexpr std::array<std::uint16_t, 3> kWebPorts = {80, 443, 8080};
 
 Finding finding_of(const control::Trouble& trouble) {
     return {trouble.text, kSeeLog};
@@ -37,6 +41,20 @@ bool have_all_checks_answered(const ClusterStatus& status) {
         return std::ranges::all_of(node.checks,
                                    [](const CheckState& c) { return c.idle || c.answered; });
     });
+}
+
+// This host cannot see the ports of a service that runs only elsewhere, so the usual ones are
+// tried.
+Ports ports_to_compare(const config::Service& service, const IpAddress& address, bool is_owner) {
+    const Ports usual(hactl::kWebPorts.begin(), hactl::kWebPorts.end());
+    if (service.moves()) return is_owner ? Ports() : usual;
+    const Ports open = listening_ports(address);
+    Ports all = service.ports;
+    std::ranges::set_intersection(hactl::ports_here(service), open, std::inserter(all, all.end()));
+    // Beside its sites, a proxy often has a port for statistics, which the firewall closes.
+    Ports main = service.ports;
+    std::ranges::set_intersection(all, usual, std::inserter(main, main.end()));
+    return !main.empty() ? main : !all.empty() ? all : usual;
 }
 
 }  // namespace
@@ -54,19 +72,18 @@ Player::Player(const hactl::Options& options, const config::Settings& settings,
         const auto line =
             std::ranges::find(settings.groups, names.real(group.name), &config::Group::name);
         if (line == settings.groups.end()) continue;
-        bool has_service = false;
-        for (const config::Resource& resource : line->resources) {
-            const auto spec = config::address_of(resource);
-            has_service = has_service || !spec;
-            if (spec && !service.address) service.address = spec->address;
-        }
+        for (const config::Resource& resource : line->resources)
+            if (const auto spec = config::address_of(resource); spec && !service.address)
+                service.address = spec->address;
         if (!service.address) continue;
         service.is_probed = host_answers(*service.address, kHostAnswersWithin);
-        // This host cannot see the ports of another owner, so the usual ones are tried.
-        if (has_service && group.owner && group.owner != status_.self)
-            for (const std::uint16_t port : kWebPorts)
-                if (const auto answer = ask_port(*service.address, port))
-                    service.answers[port] = {*answer, *group.owner};
+        if (!group.owner) continue;
+        Ports ports;
+        for (const config::Service& one : config::services_of(settings, *line))
+            ports.merge(ports_to_compare(one, *service.address, group.owner == status_.self));
+        for (const std::uint16_t port : ports)
+            if (const auto answer = ask_port(*service.address, port))
+                service.answers[port] = {*answer, *group.owner};
     }
 }
 
@@ -246,7 +263,12 @@ Player::Found Player::kill_daemon(const std::string& daemon) {
 
 // ---- moves
 
-// The ports of a group are those that this host has only while the group runs here.
+std::optional<unsigned> Player::ask_port(const IpAddress& address, std::uint16_t port) const {
+    if (!takes_connection(address, port)) return std::nullopt;
+    return hactl::front_page_status(options_.libexec_dir, address, port);
+}
+
+// The ports of a service that moves are those that this host has only while the group runs here.
 void Player::note_ports(const GroupSummary& group) {
     Service& service = services_[group.name];
     if (!service.address) return;
@@ -256,7 +278,7 @@ void Player::note_ports(const GroupSummary& group) {
     } else if (service.ports_with.empty()) {
         for (const std::uint16_t port : now)
             service.ports_with[port] =
-                is_http_port(port) ? ask_port(*service.address, port).value_or(0) : 0;
+                hactl::front_page_status(options_.libexec_dir, *service.address, port);
     }
     if (!service.ports_without) return;
     for (const auto& [port, http_status] : service.ports_with)
@@ -291,8 +313,29 @@ Player::Found Player::move(const GroupName& group, NodeId node) {
                        repair};
     const ClusterStatus arrived = status_;
     watch(kPortsRest, [] { return false; });
+    // Until its drain has ended, this host would answer its own requests.
+    watch(settings_.drain + kListensWithin, [&] {
+        return std::ranges::none_of(status_.groups, [&](const GroupSummary& one) {
+            return one.name == group && one.on(status_.self).has(ConditionKind::kDraining);
+        });
+    });
     if (Found problem = settle(patience_)) return problem;
     return any_moved(arrived);
+}
+
+// A firewall may admit only the clients, as it does behind a CDN. The owner then sees them come.
+bool Player::is_open_to_clients(const GroupName& group, std::uint16_t port) {
+    const auto find = [&] { return std::ranges::find(status_.groups, group, &GroupSummary::name); };
+    const auto is_decided = [&] {
+        if (find() == status_.groups.end() || find()->owner == status_.self) return true;
+        for (const std::uint32_t visited : find()->visited_ports)
+            services_[group].visited.insert(static_cast<std::uint16_t>(visited));
+        return services_[group].visited.contains(port);
+    };
+    // The suite looks at the ports five times within this time.
+    watch(settings_.learn_ports ? std::min(settings_.sick_timeout, kVisitsShowWithin) : 0s,
+          is_decided);
+    return services_[group].visited.contains(port);
 }
 
 Player::Found Player::ask_service(const GroupName& group, NodeId node, std::string& asked) {
@@ -304,6 +347,7 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
     }
     const std::string shown = found->shown();
     note_ports(*found);
+    service.visited.clear();
     const IpAddress address = *service.address;
     const std::string repair =
         "compare the service's configuration and the firewall rules between the nodes";
@@ -313,12 +357,18 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
                        "run 'hactl net' to examine the network"};
     std::vector<std::string> ports;
     for (const auto& [port, first] : service.answers) {
-        std::optional<int> answer;
-        const auto is_alike = [&] { return answer && *answer / 100 == first.http_status / 100; };
+        std::optional<unsigned> answer;
+        const auto is_alike = [&] {
+            return answer && hactl::is_same_class(*answer, first.http_status);
+        };
         for (const MonoTime until = runtime::now() + kListensWithin;
              !is_alike() && runtime::now() < until;) {
             answer = ask_port(address, port);
             if (!is_alike()) std::this_thread::sleep_for(kPortsRest);
+        }
+        if (!answer && is_open_to_clients(group, port)) {
+            ports.push_back(fmt::format("tcp/{} is open only to other hosts", port));
+            continue;
         }
         if (!answer)
             return Finding{
@@ -330,7 +380,7 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
                 fmt::format("{} returns HTTP status {} when it runs on {}, but status {} when it "
                             "runs on {}",
                             shown, first.http_status, name(first.node), *answer, name(node)),
-                repair};
+                fmt::format("{}. If the content is there, {}", hactl::kCopyTheContent, repair)};
         ports.push_back(fmt::format("tcp/{}", port));
     }
     asked = ports.empty() ? "only the group's status was checked"

@@ -25,15 +25,16 @@ class Player {
   private:
     using Found = std::optional<Finding>;
     struct Answer {
-        int http_status = 0;
+        unsigned http_status = 0;
         NodeId node{};  // the first one that gave it
     };
     struct Service {
         std::optional<IpAddress> address;
         bool is_probed = false;                   // the address answers host_answers()
-        std::map<std::uint16_t, int> ports_with;  // of this host while the group runs here
+        std::map<std::uint16_t, unsigned> ports_with;  // of this host while the group runs here
         std::optional<Ports> ports_without;       // and while it does not
         std::map<std::uint16_t, Answer> answers;
+        Ports visited;  // by other hosts since the last move, although this one is shut out
         OutageMeter meter{MonoTime{}};
     };
 
@@ -44,6 +45,7 @@ class Player {
     [[nodiscard]] Found kill_daemon(const std::string& name);
     [[nodiscard]] Found move(const GroupName& group, NodeId node);
     [[nodiscard]] Found ask_service(const GroupName& group, NodeId node, std::string& asked);
+    [[nodiscard]] bool is_open_to_clients(const GroupName& group, std::uint16_t port);
     [[nodiscard]] Found by_hand(const Step& step);
 
     // Returns whether `holds` has come to hold. It is asked only of a fresh status.
@@ -53,6 +55,9 @@ class Player {
     [[nodiscard]] Found settle(Duration patience);
     [[nodiscard]] Found any_moved(const ClusterStatus& before) const;
     [[nodiscard]] control::Outcome<ipc::AdminAnswer> ask(const ipc::AdminRequest& request) const;
+    // Returns nothing if the port takes no connection, and else the front page's status or 0.
+    [[nodiscard]] std::optional<unsigned> ask_port(const IpAddress& address,
+                                                   std::uint16_t port) const;
     void note_ports(const GroupSummary& group);
     [[nodiscard]] const std::string& name(NodeId node) const {
         return status_.nodes.at(rank(node)).name;

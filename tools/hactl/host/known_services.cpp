@@ -19,6 +19,7 @@
 #include "common/config/files_lines.hpp"
 #include "common/config/host/script_facts.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/services.hpp"
 #include "common/config/web_servers.hpp"
 #include "common/runtime/trusted_path.hpp"
 
@@ -91,16 +92,20 @@ bool is_checked_everywhere(const WebServer& service, const config::HealthCheck& 
 // Returns a line without paths and test if a group depends on the service.
 std::optional<config::FilesLine> use_of(const WebServer& service, const config::Settings& settings,
                                         const ServicePlaces& places) {
+    const auto unit = config::find_unit(service.name, places.agents);
     for (const config::Group& group : settings.groups)
-        for (const config::Resource& resource : group.resources)
-            if (names_service(resource.type, service))
-                return config::FilesLine{.group = group.shown(),
-                                         .reload = reload_of(resource, places),
-                                         .position = resource.position};
+        for (const config::Service& one : config::services_of(settings, group))
+            if (names_service(one.unit, service) && (one.moves() || unit))
+                return config::FilesLine{
+                    .group = group.shown(),
+                    .reload = one.resource ? reload_of(group.resources.at(*one.resource), places)
+                                           : unit->name,
+                    .reloads_everywhere = one.runs_on_all_hosts(),
+                    .position = one.position};
+    // The import of keepalived's scripts writes checks of other kinds.
     for (const config::HealthCheck& check : settings.health) {
         if (!is_checked_everywhere(service, check, places)) continue;
         const std::vector<GroupName> names = settings.groups_of(check);
-        const auto unit = config::find_unit(service.name, places.agents);
         for (const config::Group& group : settings.groups)
             if (unit && std::ranges::count(names, group.name) > 0)
                 return config::FilesLine{.group = group.shown(),

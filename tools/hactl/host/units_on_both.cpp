@@ -1,14 +1,15 @@
 #include "tools/hactl/host/units_on_both.hpp"
 
 #include <fmt/format.h>
+#include <netinet/tcp.h>
 #include <sys/stat.h>
 
 #include <algorithm>
 #include <filesystem>
 
-#include "common/config/check_target.hpp"
 #include "common/config/host/find_agent.hpp"
 #include "common/config/lexer.hpp"
+#include "common/net/tcp_table.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "tools/hactl/host/this_host.hpp"
@@ -51,26 +52,33 @@ Result<void> add_drop_in(const std::string& unit) {
     return {};
 }
 
-}  // namespace
-
-bool is_started_by_group(const std::string& unit, const config::Settings& settings) {
-    return std::ranges::any_of(settings.groups, [&](const config::Group& group) {
-        return std::ranges::any_of(group.resources, [&](const config::Resource& resource) {
-            return resource.type == unit || resource.type + ".service" == unit;
-        });
-    });
-}
-
-std::vector<std::string> units_on_both(const config::Settings& settings) {
-    std::vector<std::string> units;
-    for (const config::HealthCheck& check : settings.health) {
-        std::string unit = config::checked_unit(check);
-        if (check.kind == config::CheckKind::kService && !check.on_owner &&
-            !is_started_by_group(unit, settings) && std::ranges::count(units, unit) == 0)
-            units.push_back(std::move(unit));
+// They have the form "socket:[INODE]".
+std::set<std::string> open_files_of(const std::string& unit) {
+    namespace fs = std::filesystem;
+    std::set<std::string> files;
+    const std::string cgroup = unit_property(unit, "ControlGroup");
+    if (cgroup.empty()) return files;
+    std::error_code gone;
+    for (fs::directory_iterator process("/proc", gone), end; process != end;
+         process.increment(gone)) {
+        if (!text_of_file(process->path() / "cgroup").value_or("").contains(":" + cgroup + "\n"))
+            continue;
+        for (fs::directory_iterator file(process->path() / "fd", gone); file != end;
+             file.increment(gone))
+            files.insert(fs::read_symlink(file->path(), gone));
     }
-    return units;
+    return files;
 }
+
+// Returns null unless a service on all hosts is checked on the port of certbot's own server.
+const config::Service* on_challenge_port(const std::vector<config::Service>& services) {
+    static constexpr std::uint16_t kChallengePort = 80;
+    const auto found = std::ranges::find_if(
+        services, [](const config::Service& one) { return one.ports.contains(kChallengePort); });
+    return found == services.end() ? nullptr : &*found;
+}
+
+}  // namespace
 
 std::string unit_property(const std::string& unit, const std::string& name) {
     std::string said;
@@ -83,6 +91,24 @@ std::string unit_property(const std::string& unit, const std::string& name) {
 
 bool unit_runs(const std::string& unit) {
     return has_systemd() && systemctl("is-active", unit);
+}
+
+std::vector<TcpConnection> listeners_of(const std::string& unit) {
+    const std::set<std::string> files = open_files_of(unit);
+    std::vector<TcpConnection> listeners;
+    std::ignore =
+        for_each_tcp_socket(1U << TCP_LISTEN, [&](const inet_diag_msg& socket, nlmsghdr&) {
+            if (files.contains(fmt::format("socket:[{}]", socket.idiag_inode)))
+                listeners.push_back(connection_of(socket));
+        });
+    return listeners;
+}
+
+std::set<std::uint16_t> ports_here(const config::Service& service) {
+    std::set<std::uint16_t> ports = service.ports;
+    for (const TcpConnection& listener : listeners_of(service.unit))
+        ports.insert(listener.port);
+    return ports;
 }
 
 Result<void> start_unit(const std::string& unit) {
@@ -126,12 +152,7 @@ std::vector<std::string> keep_units_running(const std::vector<std::string>& unit
 }
 
 std::string why_renewal_would_fail(const config::Settings& settings) {
-    const auto has_port_80 = [](const config::HealthCheck& check) {
-        const auto server = config::server_of(check);
-        return check.kind == config::CheckKind::kService && !check.on_owner && server &&
-               server->port == 80;
-    };
-    if (std::ranges::none_of(settings.health, has_port_80)) return {};
+    if (on_challenge_port(config::services_on_all_hosts(settings)) == nullptr) return {};
     std::error_code absent;
     for (const std::filesystem::path& path :
          std::filesystem::directory_iterator("/etc/letsencrypt/renewal", absent)) {
@@ -149,19 +170,18 @@ std::string why_renewal_would_fail(const config::Settings& settings) {
 
 void check_units_on_both(const config::Loaded& loaded, config::Diagnostics& to) {
     const config::Settings& settings = loaded.settings;
+    const std::vector<config::Service> services = config::services_on_all_hosts(settings);
     if (std::string why = why_renewal_would_fail(settings); !why.empty())
-        to.warning(std::ranges::find(settings.health, config::CheckKind::kService,
-                                     &config::HealthCheck::kind)
-                       ->position,
-                   std::move(why));
+        to.warning(on_challenge_port(services)->position, std::move(why));
     const auto peer = std::ranges::find_if(
         settings.nodes, [&](const std::string& name) { return name != loaded.own_node; });
-    for (const std::string& unit : units_on_both(settings)) {
+    for (const config::Service& service : services) {
+        const std::string& unit = service.unit;
         if (peer == settings.nodes.end() || unit_property(unit, "LoadState") != "loaded") continue;
         const bool is_disabled = unit_property(unit, "UnitFileState") == "disabled";
         if (!is_disabled && is_held_at_shutdown(unit)) continue;
         to.warning(
-            std::ranges::find(settings.health, unit, config::checked_unit)->position,
+            service.position,
             fmt::format(
                 "on this host, {0} {1}. To change that, run 'hactl init --on-both {0} --peer {2}'",
                 unit,

@@ -1,20 +1,25 @@
 // The units that run on every node beside a floating address. systemd starts and restarts them, and
-// the suite only checks them. ha.cf names each in a `service` check without `on=owner`.
+// the suite only checks them. common/config/services.hpp says which they are.
 #pragma once
 
+#include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "common/base/tcp_connection.hpp"
 #include "common/config/host/load.hpp"
+#include "common/config/services.hpp"
 
 namespace hb::hactl {
-
-[[nodiscard]] bool is_started_by_group(const std::string& unit, const config::Settings& settings);
-[[nodiscard]] std::vector<std::string> units_on_both(const config::Settings& settings);
 
 // Asks systemd. The answer is empty if systemd does not run.
 [[nodiscard]] std::string unit_property(const std::string& unit, const std::string& name);
 [[nodiscard]] bool unit_runs(const std::string& unit);
+// Where the unit's processes listen on this host. No client is filled in.
+[[nodiscard]] std::vector<TcpConnection> listeners_of(const std::string& unit);
+// The ports of those listeners, and those that the service's checks name.
+[[nodiscard]] std::set<std::uint16_t> ports_here(const config::Service& service);
 // Also if it has failed too often.
 [[nodiscard]] Result<void> start_unit(const std::string& unit);
 

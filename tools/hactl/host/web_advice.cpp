@@ -4,58 +4,59 @@
 
 #include <algorithm>
 
-#include "common/config/address_spec.hpp"
+#include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/resolved.hpp"
+#include "common/config/services.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/config/web_servers.hpp"
-#include "tools/hactl/host/units_on_both.hpp"
 
 namespace hb::hactl {
 namespace {
 
 bool is_web_server(const config::Resource& resource) {
-    return config::web_server_named(resource.type) != nullptr;
+    return config::web_server_named(config::unit_of(resource)) != nullptr;
 }
 
 bool has_health_check(const config::Settings& settings, const config::Group& group) {
     return std::ranges::any_of(settings.health, [&](const config::HealthCheck& check) {
-        return std::ranges::count(settings.groups_of(check), group.name) > 0;
+        return config::is_check_of(check, group);
     });
 }
 
 }  // namespace
 
 bool could_run_on_both(const config::Group& group) {
-    const auto is_address = [](const config::Resource& r) {
-        return config::is_address_type(r.type);
-    };
     return std::ranges::any_of(group.resources, is_web_server) &&
-           std::ranges::any_of(group.resources, is_address) &&
+           std::ranges::any_of(group.resources, config::is_address) &&
            std::ranges::all_of(group.resources, [&](const config::Resource& resource) {
-               return is_address(resource) || is_web_server(resource);
+               return config::is_address(resource) || is_web_server(resource);
            });
 }
 
 void advise_on_web_servers(const config::Settings& settings, config::Diagnostics& to) {
     for (const config::Group& group : settings.groups) {
-        const auto server = std::ranges::find_if(group.resources, is_web_server);
-        if (server == group.resources.end()) continue;
+        const std::vector<config::Service> services = config::services_of(settings, group);
+        const auto server = std::ranges::find_if(services, [](const config::Service& one) {
+            return one.moves() && config::web_server_named(one.unit) != nullptr;
+        });
+        if (server == services.end()) continue;
         if (could_run_on_both(group))
             to.note(server->position,
                     fmt::format("{} could run on all nodes, so that a move or a reboot breaks no "
                                 "connection. See 'Changing over' in docs/guide/web-pair.md",
-                                server->type));
-        if (server->type.ends_with(".service") && !has_health_check(settings, group))
+                                server->name));
+        if (server->name == server->unit && !has_health_check(settings, group))
             to.note(server->position,
                     fmt::format("nothing would notice if {} hung. To change that, add this line to "
                                 "ha.cf, with the server's port: {}",
-                                server->type,
-                                owner_health_line(group.shown(), server->type, "127.0.0.1:80")));
+                                server->name,
+                                owner_health_line(group.shown(), server->name, "127.0.0.1:80")));
     }
 }
 
 bool has_data_in_web_pair(const config::Settings& settings) {
-    return settings.deadtime < kVirtualDeadtime && !units_on_both(settings).empty() &&
+    return settings.deadtime < kVirtualDeadtime && !config::units_on_all_hosts(settings).empty() &&
            (!config::data_specs(settings).empty() ||
             std::ranges::any_of(settings.groups, config::holds_storage));
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <set>
 
 #include "common/status/remedies.hpp"
 #include "common/status/verdict.hpp"
@@ -105,6 +106,32 @@ void warn_of_what_stays(const ipc::AdminRequest& request, const ClusterStatus& s
     }
 }
 
+// The suite never starts or stops a service that runs on all hosts. Each line of the result
+// begins with a line break.
+std::string what_is_left_to_systemd(const ipc::AdminRequest& request, const ClusterStatus& status) {
+    using enum ipc::RequestKind;
+    if (std::ranges::count(std::array{kRestart, kStart, kStop, kCleanup}, request.kind) == 0)
+        return {};
+    const char* const advice = request.kind == kStop    ? "stop it, run 'systemctl stop"
+                               : request.kind == kStart ? "start it, run 'systemctl start"
+                               : request.kind == kRestart
+                                   ? "restart it, run 'systemctl restart"
+                                   : "try it again after a failure, run 'systemctl restart";
+    std::string text;
+    std::set<std::string> named;
+    for (const GroupSummary& group : status.groups) {
+        if (request.scope == ipc::Scope::kGroup && group.name != request.group) continue;
+        for (const ServiceSummary& service : group.services)
+            if (service.runs_on_all_hosts && named.insert(service.name).second)
+                text += fmt::format(
+                    "\nThis command concerns only {0} {1}, and not {2}, which runs on all hosts. "
+                    "To {3} {2}' on the host in question.",
+                    group.has_only_addresses ? "the address of" : "what moves with", group.shown(),
+                    service.name, advice);
+    }
+    return text;
+}
+
 }  // namespace
 
 ExitCode run_request(ipc::RequestKind kind, Session& session) {
@@ -129,7 +156,8 @@ ExitCode run_request(ipc::RequestKind kind, Session& session) {
     find_scope(session, before, request);
     warn_of_what_stays(request, before);
     // A fence device may take its time to say how it is.
-    const auto answer = must(client.request(request, kind == kFenceTest ? session.patience() : 0s));
+    auto answer = must(client.request(request, kind == kFenceTest ? session.patience() : 0s));
+    answer.text += what_is_left_to_systemd(request, before);
     if (!answer.ok) fail(ExitCode::kRefused, (kind == kFenceTest ? "" : "refused: ") + answer.text);
     if (kind == kFenceHistory) {
         fmt::print("{}", session.json ? fence_history_json(before, answer.history) + "\n"

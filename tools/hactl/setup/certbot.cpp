@@ -9,6 +9,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/config/host/find_agent.hpp"
+#include "common/config/resolved.hpp"
 #include "common/runtime/program.hpp"
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
@@ -49,8 +50,7 @@ bool has_certificates(const config::FilesLine& line) {
 std::vector<CertbotFile> certbot_files(const config::Settings& settings, bool is_first_host) {
     std::vector<CertbotFile> files;
     for (const config::Group& group : settings.groups) {
-        const auto address =
-            std::ranges::find_if(group.resources, config::is_address_type, &config::Resource::type);
+        const auto address = std::ranges::find_if(group.resources, config::is_address);
         if (address == group.resources.end() ||
             std::ranges::none_of(config::files_of(settings, group), has_certificates))
             continue;

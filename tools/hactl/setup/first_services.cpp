@@ -1,16 +1,13 @@
 #include "tools/hactl/setup/first_services.hpp"
 
 #include <fmt/format.h>
-#include <netinet/tcp.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <set>
 
 #include "common/config/check_target.hpp"
 #include "common/config/host/bound_addresses.hpp"
 #include "common/config/parser.hpp"
-#include "common/net/tcp_table.hpp"
+#include "common/config/resolved.hpp"
 #include "common/runtime/program.hpp"
 #include "daemons/shared/program_files.hpp"
 #include "tools/hactl/frame/session.hpp"
@@ -35,27 +32,19 @@ bool test_misses_address(const config::WebServer& server, const IpAddress& addre
            said.contains(config::CheckedServer{address}.host() + ":");
 }
 
-// PHP's process manager listens on a local socket.
-bool never_needs_address(const std::string& word) {
-    return word.starts_with("Filesystem::") || word.ends_with("-fpm.service");
+bool is_file_system_word(const std::string& word) {
+    config::Settings settings;
+    config::Diagnostics reported_later;
+    config::parse_haresources("node " + word, settings, reported_later);
+    return std::ranges::any_of(settings.groups, [](const config::Group& group) {
+        return std::ranges::count(group.resources, config::ResourceRole::kFileSystem,
+                                  config::role_of) > 0;
+    });
 }
 
-// They have the form "socket:[INODE]".
-std::set<std::string> open_files_of(const std::string& unit) {
-    namespace fs = std::filesystem;
-    std::set<std::string> files;
-    const std::string cgroup = unit_property(unit, "ControlGroup");
-    if (cgroup.empty()) return files;
-    std::error_code gone;
-    for (fs::directory_iterator process("/proc", gone), end; process != end;
-         process.increment(gone)) {
-        if (!text_of_file(process->path() / "cgroup").value_or("").contains(":" + cgroup + "\n"))
-            continue;
-        for (fs::directory_iterator file(process->path() / "fd", gone); file != end;
-             file.increment(gone))
-            files.insert(fs::read_symlink(file->path(), gone));
-    }
-    return files;
+// PHP's process manager listens on a local socket.
+bool never_needs_address(const std::string& word) {
+    return is_file_system_word(word) || word.ends_with("-fpm.service");
 }
 
 bool is_web_port(const config::CheckedServer& server) {
@@ -64,20 +53,15 @@ bool is_web_port(const config::CheckedServer& server) {
 
 // Only these are the same on both hosts. The usual ports come first.
 std::vector<config::CheckedServer> loopback_listeners(const std::string& unit) {
-    const std::set<std::string> files = open_files_of(unit);
     const IpAddress v4 = IpAddress::parse("127.0.0.1").value();
     const IpAddress v6 = IpAddress::parse("::1").value();
     std::vector<config::CheckedServer> servers;
-    std::ignore =
-        for_each_tcp_socket(1U << TCP_LISTEN, [&](const inet_diag_msg& socket, nlmsghdr&) {
-            if (!files.contains(fmt::format("socket:[{}]", socket.idiag_inode))) return;
-            const TcpConnection own = connection_of(socket);
-            const bool is_any = own.address.bytes == IpAddress{}.bytes;
-            // An IPv6 socket may take IPv4 too.
-            if (is_any || own.address == v4) servers.push_back({v4, own.port});
-            if (is_any ? !own.address.is_v4() : own.address == v6)
-                servers.push_back({v6, own.port});
-        });
+    for (const TcpConnection& own : listeners_of(unit)) {
+        const bool is_any = own.address.bytes == IpAddress{}.bytes;
+        // An IPv6 socket may take IPv4 too.
+        if (is_any || own.address == v4) servers.push_back({v4, own.port});
+        if (is_any ? !own.address.is_v4() : own.address == v6) servers.push_back({v6, own.port});
+    }
     std::ranges::sort(servers, {}, [](const config::CheckedServer& server) {
         return std::tuple(!is_web_port(server), server.port, !server.address.is_v4());
     });
@@ -164,7 +148,7 @@ Result<void> try_services(Wanted& wanted, const IpAddress& address, bool may_sta
     may_start = may_start && wanted.replicated.empty();
     for (std::size_t i = 0; i < wanted.resources.size(); i++) {
         const std::string& word = wanted.resources[i];
-        may_start = may_start && i < wanted.before_address && !word.starts_with("Filesystem::");
+        may_start = may_start && i < wanted.before_address && !is_file_system_word(word);
         const config::WebServer* const server = config::web_server_named(word);
         if (server == nullptr) continue;
         const std::string unit = fmt::format("{}.service", server->name);

@@ -14,6 +14,7 @@
 #include "common/config/host/load.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/parser.hpp"
+#include "common/config/services.hpp"
 #include "common/config/values.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/witness_key.hpp"
@@ -246,7 +247,8 @@ class FirstHost {
                 all, data_problems_here(settings_, session_.config_dir, /*is_first_host=*/true));
         add_problems(all, addresses_in_use(config::group_addresses(settings_), here_));
         for (const std::string& unit : wanted.on_both)
-            if (is_started_by_group(unit, settings_))
+            if (std::ranges::count(config::moving_services(settings_), unit,
+                                   &config::Service::unit) > 0)
                 all.push_back(fmt::format(
                     "{} cannot both run on both hosts and move with the address", unit));
         add_problems(all, write_problems(files->first, session_.config_dir,

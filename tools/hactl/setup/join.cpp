@@ -22,6 +22,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/files_lines.hpp"
+#include "common/config/services.hpp"
 #include "common/model/file_tree.hpp"
 #include "common/model/state_table.hpp"
 #include "common/runtime/state_file.hpp"
@@ -39,6 +40,7 @@
 #include "tools/hactl/setup/commands.hpp"
 #include "tools/hactl/setup/link_trial.hpp"
 #include "tools/hactl/setup/own_files.hpp"
+#include "tools/hactl/setup/same_site.hpp"
 #include "tools/hactl/setup/set_up.hpp"
 #include "tools/hactl/setup/wanted_checks.hpp"
 
@@ -117,7 +119,7 @@ Checked check_offer(const Offer& offer, const Session& session) {
     Checked checked = check_files(offer.files, session.config_dir, session.run_dir);
     for (const std::vector<std::string>& more :
          {write_problems(offer.files, session.config_dir, session.run_dir),
-          missing_units(units_on_both(checked.settings), session.config_dir),
+          missing_units(config::units_on_all_hosts(checked.settings), session.config_dir),
           LinkTrial(checked.settings, offer.trial.tries_unicast).problems()})
         checked.problems.insert(checked.problems.end(), more.begin(), more.end());
     if (const auto status = control::present_status(session.run_dir);
@@ -310,6 +312,7 @@ ExitCode run_join(const Session& session) {
     // If a suite runs here, the offer is accepted only if it has the same files.
     const auto is_member = [&] { return session.status_if_running().has_value(); };
     runtime::UniqueFd socket = must(connect_to(place_of(session.peer)));
+    const std::optional<JoinAddresses> addresses = join_addresses(socket.get());
     auto line = must(control::PrivateLine::begin(
         std::move(socket), secret, control::LineEnd::kConnects, runtime::now() + kTalk));
     const std::optional<Admission> agreed = seek_admission(session, line, here, is_member());
@@ -331,7 +334,8 @@ ExitCode run_join(const Session& session) {
     must(write_files(offer.files, session.config_dir));
     write_certbot_files(certbot);
     const std::vector<std::string> stopped =
-        is_new ? keep_units_running(units_on_both(settings)) : std::vector<std::string>();
+        is_new ? keep_units_running(config::units_on_all_hosts(settings))
+               : std::vector<std::string>();
     if (change != 0 && (session.no_start || !has_systemd()))
         fmt::print(
             "Start ha-suite on this host within {} s. After that, the other nodes go on without "
@@ -339,7 +343,9 @@ ExitCode run_join(const Session& session) {
             to_ms(config::change_patience(settings.deadtime)) / 1000);
     if (session.no_start) return ExitCode::kDone;
     if (is_new) stop_units_without_address(settings, here);
-    return start_suite(session, settings, stopped);
+    const ExitCode code = start_suite(session, settings, stopped);
+    if (addresses && has_systemd()) compare_sites(settings, *addresses, session.libexec_dir);
+    return code;
 }
 
 }  // namespace hb::hactl

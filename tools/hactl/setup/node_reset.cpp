@@ -14,6 +14,7 @@
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/setup/commands.hpp"
 #include "tools/hactl/setup/join_talk.hpp"
+#include "tools/hactl/setup/set_up.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -70,11 +71,8 @@ ExitCode run_node_reset(const Session& session) {
     for (const std::string& path : paths)
         if (std::rename(path.c_str(), (path + suffix).c_str()) != 0)
             refuse(errno_failure("cannot rename " + path).error().text);
-    for (const config::Group& group : settings.groups)
-        for (const config::Resource& resource : group.resources)
-            if (resource.word.ends_with(".service"))
-                fmt::print("To run {0} without a cluster: systemctl enable --now {0}\n",
-                           resource.word);
+    for (const std::string& unit : moving_units(settings))
+        fmt::print("To run {0} without a cluster: systemctl enable --now {0}\n", unit);
     fmt::print("This host is ready for 'hactl init' or 'hactl join'.\n");
     return ExitCode::kDone;
 }

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdio>
 #include <filesystem>
+#include <functional>
 #include <iostream>
 #include <map>
 #include <set>
@@ -15,6 +16,7 @@
 #include "common/base/text.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/files_lines.hpp"
+#include "common/config/services.hpp"
 #include "common/config/values.hpp"
 #include "common/runtime/package_manager.hpp"
 #include "common/runtime/program.hpp"
@@ -22,6 +24,7 @@
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/known_services.hpp"
 #include "tools/hactl/host/this_host.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
 
 namespace hb::hactl {
@@ -181,21 +184,21 @@ std::string why_a_site_would_stop(const config::Settings& settings, const FilesB
                                   const FilesByPath& all, const std::set<std::uint64_t>& shared) {
     if (!has_systemd()) return {};
     for (const config::Group& group : settings.groups) {
+        std::vector<config::Service> services = config::services_of(settings, group);
+        std::erase_if(services, std::mem_fn(&config::Service::runs_on_all_hosts));
         const bool is_known =
-            std::ranges::any_of(group.resources, is_known_service, &config::Resource::type);
+            std::ranges::any_of(services, is_known_service, &config::Service::unit);
         const auto site = std::ranges::find_if(own, [&](const FilesByPath::value_type& one) {
             return one.second.group == &group &&
                    (!is_known || is_lone_site(one.first, one.second, all, shared));
         });
         if (site == own.end()) continue;
-        std::string ignored;
-        for (const config::Resource& resource : group.resources)
-            if (runtime::run_program({"systemctl", "is-active", "--", resource.type}, &ignored) ==
-                0)
+        for (const config::Service& service : services)
+            if (!service.unit.empty() && unit_runs(service.unit))
                 return fmt::format(
                     "joining would stop {} on this host, and the cluster does not have what it "
                     "serves from {}",
-                    resource.type, plain_text(site->first, limits::kTreePathBytes));
+                    service.name, plain_text(site->first, limits::kTreePathBytes));
     }
     return {};
 }

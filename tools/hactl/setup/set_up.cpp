@@ -16,6 +16,7 @@
 #include "common/base/secret_values.hpp"
 #include "common/config/checks/assess.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/services.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/firewall.hpp"
 #include "common/runtime/program.hpp"
@@ -107,15 +108,6 @@ void disable_unit(const std::string& unit) {
     if (runtime::run_program({"systemctl", "is-enabled", "--quiet", unit}, &unknown_unit) == 0 &&
         runtime::run_program({"systemctl", "disable", "--quiet", unit}) == 0)
         fmt::print("{} will no longer start at boot; ha-suite starts it from now on\n", unit);
-}
-
-// A service of a group is the suite's to start, on one host.
-void disable_units(const config::Settings& settings) {
-    std::set<std::string> seen;
-    for (const config::Group& group : settings.groups)
-        for (const config::Resource& resource : group.resources)
-            if (resource.word.ends_with(".service") && seen.insert(resource.word).second)
-                disable_unit(resource.word);
 }
 
 // If the driver stopped the server, systemd would keep its unit as failed until the next boot.
@@ -236,16 +228,22 @@ void accept_verdict(const LinkVerdict& verdict, const Trial& trial, const char* 
                fmt::join(verdict.silent, ", "));
 }
 
+std::vector<std::string> moving_units(const config::Settings& settings) {
+    std::vector<std::string> units;
+    for (const config::Service& service : config::moving_services(settings))
+        if (service.name == service.unit && service.unit.ends_with(".service") &&
+            std::ranges::count(units, service.unit) == 0)
+            units.push_back(service.unit);
+    return units;
+}
+
 void stop_units(const config::Settings& settings) {
     if (!has_systemd()) return;
-    for (const config::Group& group : settings.groups)
-        for (const config::Resource& resource : group.resources)
-            if (resource.word.ends_with(".service") &&
-                runtime::run_program({"systemctl", "is-active", "--quiet", resource.word}) == 0 &&
-                runtime::run_program({"systemctl", "stop", resource.word}) == 0)
-                fmt::print(
-                    "{} has been stopped on this host; the cluster now decides where it runs\n",
-                    resource.word);
+    for (const std::string& unit : moving_units(settings))
+        if (runtime::run_program({"systemctl", "is-active", "--quiet", unit}) == 0 &&
+            runtime::run_program({"systemctl", "stop", unit}) == 0)
+            fmt::print("{} has been stopped on this host; the cluster now decides where it runs\n",
+                       unit);
 }
 
 ExitCode start_suite(const Session& session, const config::Settings& settings,
@@ -256,7 +254,9 @@ ExitCode start_suite(const Session& session, const config::Settings& settings,
             "manager\n");
         return ExitCode::kDone;
     }
-    disable_units(settings);
+    // A service that moves is the suite's to start, on one host.
+    for (const std::string& unit : moving_units(settings))
+        disable_unit(unit);
     stop_database_units(settings);
     if (runtime::run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0)
         fail(ExitCode::kNotRunning, "ha-suite did not start: see journalctl -u ha-suite");

@@ -42,6 +42,8 @@ void accept_verdict(const LinkVerdict& verdict, const Trial& trial, const char* 
 // Prints nothing unless firewalld or ufw is active on this host.
 void print_firewall_advice(const config::Settings& settings, unsigned set_up_port);
 
+// Those that haresources names with the ending .service. A plain name may be a script's.
+[[nodiscard]] std::vector<std::string> moving_units(const config::Settings& settings);
 // A host that joins a running cluster must not be found with a service of a group.
 void stop_units(const config::Settings& settings);
 

@@ -4,10 +4,9 @@
 
 #include <algorithm>
 
-#include "common/config/check_target.hpp"
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/data_spec.hpp"
-#include "tools/hactl/host/units_on_both.hpp"
+#include "common/config/services.hpp"
 
 namespace hb::hactl {
 
@@ -38,12 +37,12 @@ std::vector<std::string> not_configured(const Wanted& wanted, const config::Sett
                 return std::ranges::count(group.resources, word, &config::Resource::word) > 0;
             }))
             missing.push_back(word);
+    // For a host of an older release, init has written a check of the kind `unit`.
+    config::Settings upgraded = settings;
+    for (config::HealthCheck& check : upgraded.health)
+        if (check.kind == config::CheckKind::kUnit) check.kind = config::CheckKind::kService;
     for (const std::string& unit : wanted.on_both)
-        if (std::ranges::none_of(settings.health,
-                                 [&](const config::HealthCheck& check) {
-                                     return !check.on_owner && config::checked_unit(check) == unit;
-                                 }) ||
-            is_started_by_group(unit, settings))
+        if (std::ranges::count(config::units_on_all_hosts(upgraded), unit) == 0)
             missing.push_back("--on-both " + unit);
     const auto is_replicated = [&](const config::DataSpec& spec) {
         return (wanted.replicated + "::").starts_with(spec.name + "::");

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "common/config/parser.hpp"
+#include "common/config/services.hpp"
 #include "common/config/web_servers.hpp"
-#include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/web_advice.hpp"
 
 namespace hb::hactl {
@@ -126,7 +126,7 @@ TEST(FirstFiles, OnlyTheAddressMovesIfTheServiceRunsOnBothHosts) {
     EXPECT_EQ(made.groups.at(0).label, "nginx");
     EXPECT_EQ(made.groups[0].resources.size(), 1U);
     EXPECT_EQ(made.deadtime, 1s);
-    EXPECT_EQ(units_on_both(made), wanted.on_both);
+    EXPECT_EQ(config::units_on_all_hosts(made), wanted.on_both);
     EXPECT_EQ(made.health.at(0).target, "nginx.service [::1]:443");
     EXPECT_THAT(first_files(wanted, kHere, kThere).value().ha_cf, HasSubstr("\ndrain 30s\n"));
 

@@ -1,0 +1,28 @@
+#include "tools/hactl/host/front_page.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "common/config/check_target.hpp"
+#include "common/config/parser.hpp"
+#include "daemons/shared/program_files.hpp"
+#include "tools/hactl/host/check_trial.hpp"
+
+namespace hb::hactl {
+
+unsigned front_page_status(const std::string& libexec_dir, const IpAddress& address,
+                           std::uint16_t port) {
+    if (std::ranges::count(kWebPorts, port) == 0) return 0;
+    // No certificate is made out to an address.
+    const std::string line = fmt::format("health all interval=5s timeout=5s {}://{}/",
+                                         port == kHttpsPort ? "verify=no https https" : "http http",
+                                         config::CheckedServer{address, port}.endpoint());
+    const std::vector<config::HealthCheck> checks = config::parse_ha_cf(line).settings.health;
+    runtime::EventLoop loop;
+    CheckTrial trial(loop, master::find_program(libexec_dir, "hb-health"), "", checks);
+    return checks.empty() || !trial.is_there() ? 0 : trial.make(checks.front()).http_status;
+}
+
+}  // namespace hb::hactl

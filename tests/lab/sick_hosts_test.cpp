@@ -119,8 +119,8 @@ class SickHosts : public ClusterTest {
     }
     void block_port(unsigned n) {
         node(n).network().run({"nft", "-f", "-"},
-                              "table inet lab { chain in { type filter hook input priority 0; tcp "
-                              "dport 80 drop; }; }\n");
+                              "table inet lab { chain in { type filter hook input priority 0; "
+                              "iifname != lo tcp dport 80 drop; }; }\n");
     }
 
     // The client is behind the router.

@@ -179,13 +179,16 @@ class UnitAgentTest : public testing::Test {
     }
     void open() {
         agent_ = std::make_unique<UnitAgent>(
-            loop_, UnitAgent::Callbacks{
-                       .on_done = [this](const OperationDone& d) noexcept { done_.push_back(d); },
-                       .on_event = [this](const Event& e) noexcept { log_ += e.text + "\n"; },
-                       .on_change =
-                           [this](const GroupName& group, const std::string& word) noexcept {
-                               changed_.push_back(group + " " + word);
-                           }});
+            loop_,
+            UnitAgent::Callbacks{
+                .on_done = [this](const OperationDone& d) noexcept { done_.push_back(d); },
+                .on_event = [this](const Event& e) noexcept { log_ += e.text + "\n"; },
+                .on_change =
+                    [this](const GroupName& group, const std::string& word) noexcept {
+                        changed_.push_back(group + " " + word);
+                    },
+                .on_foreign_job =
+                    [this](const GroupName& group) noexcept { reloaded_.push_back(group); }});
     }
     void end_bus() {
         if (daemon_ <= 0) return;
@@ -223,6 +226,7 @@ class UnitAgentTest : public testing::Test {
     std::unique_ptr<FakeSystemd> systemd_;
     std::unique_ptr<UnitAgent> agent_;
     std::vector<OperationDone> done_;
+    std::vector<GroupName> reloaded_;
     std::string log_;
     std::vector<std::string> changed_;
     std::uint64_t id_ = 0;
@@ -311,6 +315,15 @@ TEST_F(UnitAgentTest, WhatCannotBeAskedIsUnknownAndNotFailed) {
     const OperationDone none = call(Operation::kStart, "good.service", 50ms);
     EXPECT_EQ(none.outcome, Outcome::kTimeout);
     EXPECT_THAT(none.detail, HasSubstr("cannot reach systemd: "));
+}
+
+TEST_F(UnitAgentTest, PassesOnTheJobsThatAreDoneForAFollowedUnit) {
+    agent_->follow_jobs({{"good.service", "web"}, {"bad.service", "mail"}});
+    EXPECT_EQ(call(Operation::kStart, "bad.service").outcome, Outcome::kFailed);
+    EXPECT_EQ(call(Operation::kStop, "good.service").outcome, Outcome::kOk);
+    agent_->follow_jobs({});
+    EXPECT_EQ(call(Operation::kStop, "good.service").outcome, Outcome::kOk);
+    EXPECT_THAT(reloaded_, testing::ElementsAre("web"));
 }
 
 // systemd is started again (daemon-reexec), or its bus is.

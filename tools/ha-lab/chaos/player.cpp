@@ -163,6 +163,15 @@ class Player {
                restored.configured != intact.configured;
     }
 
+    // For some seconds the status takes different files for a step of a change, and no problem.
+    bool has_restored_files() {
+        const Circumstances so_far(record_, clock_.now());
+        return std::ranges::any_of(so_far.acts(), [&](const Act* act) {
+            return act->step.kind->has(kRevertsFiles) &&
+                   !observer_.files_agree(act->step.node, act->step.other);
+        });
+    }
+
     // The suite takes restored files for an edit, and overwrites no edit.
     void take_back_files(const Scene& scene) {
         const Circumstances so_far(record_, clock_.now());
@@ -237,7 +246,8 @@ class Player {
             scene.witness_is_due =
                 plan_.profile.witness && !witness_was_lost_ && stalls_.stalls().empty();
             record_.looks.insert(record_.looks.end(), scene.looks.begin(), scene.looks.end());
-            calm = what_is_amiss(scene).empty() && !stage_.awaits_outage() ? calm + 1 : 0;
+            const bool is_busy = stage_.awaits_outage() || has_restored_files();
+            calm = what_is_amiss(scene).empty() && !is_busy ? calm + 1 : 0;
             for (unsigned node = 1; node <= plan_.profile.nodes; ++node)
                 for (const Sighting& seen : note_processes(node))
                     keep_least(round.at_rest, seen);

@@ -93,6 +93,21 @@ def the_check_does_not_stop_a_group_that_has_nowhere_to_go(cluster):
     check(owner.show('nginx', 'InvocationID') == run, 'nginx was stopped')
 
 
+def the_preview_names_a_running_service_that_a_new_group_would_stop(cluster):
+    owner, _ = owner_and_standby(cluster)
+    for node in cluster.nodes.values():
+        for unit in 'cache', 'queue':
+            recipes.append(node, f'/run/systemd/system/{unit}.service', '[Service]\nExecStart=/bin/sleep infinity')
+        node.run('systemctl', 'daemon-reload')
+    recipes.append(owner, '/etc/ha.d/haresources', f'{owner.name} more = cache.service queue.service')
+    before = owner.run('hactl', 'apply', '--dry-run')
+    owner.run('systemctl', 'start', 'queue')
+    after = owner.run('hactl', 'apply', '--dry-run')
+    owner.run('sh', '-ec', 'systemctl stop queue; sed -i "/ more = /d" /etc/ha.d/haresources')
+    added = [after.count(unit) - before.count(unit) for unit in ('cache.service', 'queue.service')]
+    check(added == [0, 1], after)
+
+
 def the_pair_changes_over_without_a_restart_of_its_server(cluster):
     owner, standby = owner_and_standby(cluster)
     run = owner.show('nginx', 'InvocationID')
@@ -209,6 +224,7 @@ def certbot_renews_only_on_the_owner(cluster):
 
 CASES = [a_server_that_binds_the_address_starts_after_it, a_server_that_moves_starts_first_and_is_restarted_if_it_hangs,
          the_check_does_not_stop_a_group_that_has_nowhere_to_go,
+         the_preview_names_a_running_service_that_a_new_group_would_stop,
          the_pair_changes_over_without_a_restart_of_its_server, join_tells_of_a_standby_that_lacks_the_site,
          init_and_join_prepare_the_server_on_both_hosts,
          systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported, the_address_leaves_a_server_that_hangs,

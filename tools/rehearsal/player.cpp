@@ -51,10 +51,13 @@ Ports ports_to_compare(const config::Service& service, const IpAddress& address,
     const Ports open = listening_ports(address);
     Ports all = service.ports;
     std::ranges::set_intersection(hactl::ports_here(service), open, std::inserter(all, all.end()));
-    // Beside its sites, a proxy often has a port for statistics, which the firewall closes.
-    Ports main = service.ports;
-    std::ranges::set_intersection(all, usual, std::inserter(main, main.end()));
-    return !main.empty() ? main : !all.empty() ? all : usual;
+    return all.empty() ? usual : all;
+}
+
+// Beside its sites, a proxy often has a port for statistics, which the firewall closes on purpose.
+bool may_be_private(const config::Service& service, std::uint16_t port) {
+    return !service.ports.empty() && !service.ports.contains(port) && port != 80 &&
+           port != hactl::kHttpsPort;
 }
 
 }  // namespace
@@ -78,12 +81,12 @@ Player::Player(const hactl::Options& options, const config::Settings& settings,
         if (!service.address) continue;
         service.is_probed = host_answers(*service.address, kHostAnswersWithin);
         if (!group.owner) continue;
-        Ports ports;
+        const bool is_owner = group.owner == status_.self;
         for (const config::Service& one : config::services_of(settings, *line))
-            ports.merge(ports_to_compare(one, *service.address, group.owner == status_.self));
-        for (const std::uint16_t port : ports)
-            if (const auto answer = ask_port(*service.address, port))
-                service.answers[port] = {*answer, *group.owner};
+            for (const std::uint16_t port : ports_to_compare(one, *service.address, is_owner))
+                if (const auto answer = ask_port(*service.address, port))
+                    service.answers[port] = {*answer, *group.owner,
+                                             is_owner && may_be_private(one, port)};
     }
 }
 
@@ -357,6 +360,11 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
                        "run 'hactl net' to examine the network"};
     std::vector<std::string> ports;
     for (const auto& [port, first] : service.answers) {
+        if (first.may_be_private && node != status_.self && !takes_connection(address, port)) {
+            ports.push_back(fmt::format("not tcp/{}, which {} cannot reach on {}", port,
+                                        name(status_.self), name(node)));
+            continue;
+        }
         std::optional<unsigned> answer;
         const auto is_alike = [&] {
             return answer && hactl::is_same_class(*answer, first.http_status);

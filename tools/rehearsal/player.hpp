@@ -26,13 +26,14 @@ class Player {
     using Found = std::optional<Finding>;
     struct Answer {
         unsigned http_status = 0;
-        NodeId node{};  // the first one that gave it
+        NodeId node{};                // the first one that gave it
+        bool may_be_private = false;  // only this host has asked, and no firewall lay between
     };
     struct Service {
         std::optional<IpAddress> address;
-        bool is_probed = false;                   // the address answers host_answers()
+        bool is_probed = false;                        // the address answers host_answers()
         std::map<std::uint16_t, unsigned> ports_with;  // of this host while the group runs here
-        std::optional<Ports> ports_without;       // and while it does not
+        std::optional<Ports> ports_without;            // and while it does not
         std::map<std::uint16_t, Answer> answers;
         Ports visited;  // by other hosts since the last move, although this one is shut out
         OutageMeter meter{MonoTime{}};

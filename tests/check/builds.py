@@ -109,7 +109,7 @@ def debs(run: Run) -> None:
     run.call('tools/packaging/make-debs', BUILD, f'{BUILD}/debs', env={'DPKG_DEB_COMPRESSOR_TYPE': 'none'})
     # Releases are compiled on Debian 12. A later C library has later versions of its symbols.
     if pathlib.Path('/etc/debian_version').read_text(encoding='utf-8').startswith('12.'):
-        run.call('tools/packaging/check-portable', *pathlib.Path(BUILD, 'debs').glob('*.deb'))
+        run.call('tools/packaging/check-portable', '--assertions', *pathlib.Path(BUILD, 'debs').glob('*.deb'))
 
 
 def old_releases(run: Run) -> None:

@@ -95,22 +95,6 @@ TEST_F(Rehearsal, passes_with_a_service_on_all_hosts) {
     EXPECT_EQ(report.at("steps").back().at("asked"), "tcp/80");
 }
 
-TEST_F(Rehearsal, only_names_a_further_port_that_the_firewall_closes) {
-    run_pair_with_site_on_both(200);
-    for (const unsigned n : {1U, 2U}) {
-        node(n).network().run({"nft", "-f", "-"},
-                              "table inet own { chain in { type filter hook input priority 0; "
-                              "iifname eth0 tcp dport 8080 drop; }; }\n");
-        node(n).spawn(
-            {"sh", "-ec", std::string(kEnterWebUnit) + "exec python3 -m http.server 8080"},
-            "statistics");
-        cluster().wait("the further port is open",
-                       [&] { return node(n).run({"ss", "-Hltn"}).out.contains(":8080"); });
-    }
-    const nlohmann::json steps = nlohmann::json::parse(rehearse(1, 0, {"--json"})).at("steps");
-    EXPECT_THAT(steps.at(steps.size() - 2).dump(), HasSubstr("8080"));
-}
-
 TEST_F(Rehearsal, finds_a_service_on_all_hosts_whose_standby_lacks_the_site) {
     run_pair_with_site_on_both(404);
     for (const unsigned n : {1U, 2U})

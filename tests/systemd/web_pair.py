@@ -171,6 +171,23 @@ def systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported(cluster):
     owner.run(*WAIT_UNTIL_WELL)
 
 
+def the_rehearsal_only_names_a_further_port_that_the_firewall_closes(cluster):
+    owner, _ = owner_and_standby(cluster)
+    for node in cluster.nodes.values():
+        node.run('nft', 'table inet own { chain in { type filter hook input priority 0; '
+                 'iifname != lo tcp dport 8080 drop; }; }')
+    owner.write(SITE, 'server { listen 8080; return 200 statistics; }\n')
+    owner.run('hactl', 'apply')
+    owner.run(*WAIT_UNTIL_WELL)
+    code, said = owner.call('hactl', 'rehearse', '--yes', '--json')
+    for node in cluster.nodes.values():
+        node.run('nft', 'delete table inet own')
+    owner.run('rm', SITE)
+    owner.run('hactl', 'apply')
+    check(code == 0 and all('8080' in step['asked'] for step in json.loads(said)['steps'][-2:]), said)
+    owner.run(*WAIT_UNTIL_WELL)
+
+
 def the_address_leaves_a_server_that_hangs(cluster):
     owner, standby = owner_and_standby(cluster)
     began = time.monotonic()
@@ -227,5 +244,6 @@ CASES = [a_server_that_binds_the_address_starts_after_it, a_server_that_moves_st
          the_preview_names_a_running_service_that_a_new_group_would_stop,
          the_pair_changes_over_without_a_restart_of_its_server, join_tells_of_a_standby_that_lacks_the_site,
          init_and_join_prepare_the_server_on_both_hosts,
+         the_rehearsal_only_names_a_further_port_that_the_firewall_closes,
          systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported, the_address_leaves_a_server_that_hangs,
          at_a_shutdown_the_address_leaves_before_the_server_and_its_backend, certbot_renews_only_on_the_owner]

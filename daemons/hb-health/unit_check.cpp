@@ -130,14 +130,17 @@ class UnitCheck final : public RunningCheck {
     void ask_systemd() {
         stage_ = Stage::kAsksSystemd;
         half_time_.disarm();
-        units_.ask(id_, unit_, [this](CheckResult result) {
-            result.lacks_port = server_ && result.problem.empty();
-            if (result.lacks_port)
-                result.output =
-                    fmt::format("{} runs, but does not listen on {}", unit_, server_->endpoint());
-            if (is_monitored_ && !result.problem.empty()) result.is_known = false;
-            made_(std::move(result));
-        });
+        units_.ask(
+            id_, unit_,
+            [this](CheckResult result) {
+                result.lacks_port = server_ && result.problem.empty();
+                if (result.lacks_port)
+                    result.output = fmt::format("{} runs, but does not listen on {}", unit_,
+                                                server_->endpoint());
+                if (is_monitored_ && !result.problem.empty()) result.is_known = false;
+                made_(std::move(result));
+            },
+            /*may_rest=*/!server_);
     }
 
     // While the unit is stopped, another program may have its port, as certbot does.

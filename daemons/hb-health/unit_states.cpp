@@ -32,6 +32,7 @@ struct UnitStates::Question {
     std::uint64_t id;
     Answer answer;
     std::unique_ptr<sd_bus_slot, Unref> slot;
+    bool may_rest = false;
 };
 
 void UnitStates::CloseBus::operator()(sd_bus* bus) const noexcept {
@@ -55,12 +56,12 @@ int UnitStates::connect() {
     return rc;
 }
 
-void UnitStates::ask(std::uint64_t id, const std::string& unit, Answer answer) {
+void UnitStates::ask(std::uint64_t id, const std::string& unit, Answer answer, bool may_rest) {
     if (const int rc = connect(); rc < 0)
         return answer({fmt::format("cannot query systemd, because this host has no system bus: {}",
                                    std::strerror(-rc)),
                        false});
-    auto question = std::make_unique<Question>(*this, id, std::move(answer), nullptr);
+    auto question = std::make_unique<Question>(*this, id, std::move(answer), nullptr, may_rest);
     sd_bus_slot* slot = nullptr;
     const int rc = sd_bus_call_method_async(
         bus_.get(), &slot, "org.freedesktop.systemd1", "/org/freedesktop/systemd1",
@@ -79,7 +80,7 @@ void UnitStates::forget(std::uint64_t id) {
 
 int UnitStates::on_answer(sd_bus_message* message, void* data, void*) noexcept {
     Question& its = *static_cast<Question*>(data);
-    const auto question = its.states.questions_.extract(its.id);
+    auto question = its.states.questions_.extract(its.id);
     const char *name = nullptr, *text = nullptr, *loaded = nullptr, *active = nullptr,
                *sub = nullptr;
     const sd_bus_error* const error = sd_bus_message_get_error(message);
@@ -91,8 +92,36 @@ int UnitStates::on_answer(sd_bus_message* message, void* data, void*) noexcept {
              sd_bus_message_enter_container(message, 'r', "ssssssouso") <= 0 ||
              sd_bus_message_read(message, "sssss", &name, &text, &loaded, &active, &sub) <= 0)
         its.answer({"the reply from systemd does not contain a unit", false});
+    else if (its.may_rest && std::string_view(sub).starts_with("auto-restart") &&
+             its.states.ask_for_result(its, message))
+        its.states.questions_.insert(std::move(question));
     else
         its.answer({judge_unit(loaded, active, sub)});
+    return 1;
+}
+
+bool UnitStates::ask_for_result(Question& question, sd_bus_message* rest_of_unit) {
+    const char* followed = nullptr;
+    const char* path = nullptr;
+    sd_bus_slot* slot = nullptr;
+    if (sd_bus_message_read(rest_of_unit, "so", &followed, &path) <= 0 ||
+        sd_bus_call_method_async(
+            bus_.get(), &slot, "org.freedesktop.systemd1", path, "org.freedesktop.DBus.Properties",
+            "Get", [](sd_bus_message* m, void* q, sd_bus_error* e) { return on_result(m, q, e); },
+            &question, "ss", "org.freedesktop.systemd1.Service", "Result") < 0)
+        return false;
+    question.slot.reset(slot);
+    return true;
+}
+
+int UnitStates::on_result(sd_bus_message* message, void* data, void*) noexcept {
+    Question& its = *static_cast<Question*>(data);
+    const auto question = its.states.questions_.extract(its.id);
+    const char* result = "";
+    const bool rests = sd_bus_message_get_error(message) == nullptr &&
+                       sd_bus_message_read(message, "v", "s", &result) > 0 &&
+                       std::string_view(result) == "success";
+    its.answer({rests ? "" : judge_unit("loaded", "activating", "auto-restart")});
     return 1;
 }
 

@@ -26,8 +26,9 @@ class UnitStates {
     explicit UnitStates(runtime::EventLoop& loop);
     ~UnitStates();
 
-    // Answered once, unless it is forgotten before.
-    void ask(std::uint64_t id, const std::string& unit, Answer answer);
+    // Answered once, unless it is forgotten before. With `may_rest`, a service also passes while it
+    // waits for its restart after a successful exit, as a worker does between two batches of jobs.
+    void ask(std::uint64_t id, const std::string& unit, Answer answer, bool may_rest = false);
     void forget(std::uint64_t id);
 
   private:
@@ -36,6 +37,8 @@ class UnitStates {
         void operator()(sd_bus* bus) const noexcept;
     };
     static int on_answer(sd_bus_message* message, void* question, void* error) noexcept;
+    static int on_result(sd_bus_message* message, void* question, void* error) noexcept;
+    [[nodiscard]] bool ask_for_result(Question& question, sd_bus_message* rest_of_unit);
     [[nodiscard]] int connect();
     void process() noexcept;
     void watch();

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <utility>
+
 namespace hb::resource {
 
 namespace {
@@ -20,7 +23,29 @@ bool waits_for_restart(const UnitFacts& facts) {
     return facts.sub && facts.sub->starts_with("auto-restart");
 }
 
+// Under Restart=always, an exit that systemd calls a success is a part of the service's work.
+bool has_crashed(const UnitFacts& facts) {
+    return waits_for_restart(facts) && facts.result != "success";
+}
+
 }  // namespace
+
+void CrashCount::heard_result(std::string_view result) {
+    const bool has_failed = result != "success";
+    if (!std::exchange(has_failed_, has_failed) && has_failed) failed_runs_++;
+}
+
+std::uint32_t CrashCount::take(std::uint32_t restarts) {
+    const std::uint32_t before = std::exchange(restarts_, restarts).value_or(restarts);
+    if (restarts == before) return 0;
+    const std::uint32_t failed_runs = std::exchange(failed_runs_, 0);
+    return restarts > before ? std::min(restarts - before, failed_runs) : 0;
+}
+
+void CrashCount::begin_at(std::optional<std::uint32_t> restarts) {
+    restarts_ = restarts;
+    failed_runs_ = 0;
+}
 
 std::optional<UnitProperty> next_property(UnitQuestion question, const UnitFacts& facts,
                                           bool is_service) {
@@ -28,6 +53,8 @@ std::optional<UnitProperty> next_property(UnitQuestion question, const UnitFacts
     if (!is_up(*facts.active) && !is_between(*facts.active) && !facts.has_job)
         return UnitProperty::kJob;
     if (*facts.active == "activating" && !facts.sub) return UnitProperty::kSub;
+    if (waits_for_restart(facts) && question != UnitQuestion::kProbe && !facts.result)
+        return UnitProperty::kResult;
     if (*facts.active == "inactive" && question == UnitQuestion::kAfterStart && !facts.condition)
         return UnitProperty::kCondition;
     if (is_up(*facts.active) && is_service && !facts.restarts) return UnitProperty::kRestarts;
@@ -63,7 +90,7 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
                 return {Outcome::kNotRunning, state, OperationDone::Hint::kChanging};
             return {Outcome::kNotRunning, state};
         case UnitQuestion::kMonitor:
-            if (waits_for_restart(facts)) return {Outcome::kFailed, with_journal_of(unit, state)};
+            if (has_crashed(facts)) return {Outcome::kFailed, with_journal_of(unit, state)};
             if (is_up(active) || is_between(active)) return {Outcome::kRunning, ""};
             // Between the two halves of a restart a unit is inactive, or has even failed to stop.
             if (facts.has_job.value_or(false)) return {Outcome::kUnknown, state};
@@ -78,7 +105,7 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
                                     "check failed; see 'systemctl status {}'",
                                     unit, unit)};
             // One that has done its work and ended is inactive, and well.
-            if (active == "failed" || waits_for_restart(facts))
+            if (active == "failed" || has_crashed(facts))
                 return {Outcome::kFailed, with_journal_of(unit, state)};
             return {Outcome::kOk, ""};
     }

@@ -74,6 +74,8 @@ PropertyName property_name(UnitProperty property) {
             return {kService, "NRestarts"};
         case UnitProperty::kJob:
             return {kUnit, nullptr};
+        case UnitProperty::kResult:
+            return {kService, "Result"};
     }
     HB_UNREACHABLE();
 }
@@ -104,6 +106,22 @@ void read_state_and_job(sd_bus_message* message, UnitFacts& facts) {
     }
 }
 
+// Returns the Result that a signal PropertiesChanged has for a service, or null.
+const char* changed_result(sd_bus_message* signal) {
+    const char* text = nullptr;
+    if (sd_bus_message_read(signal, "s", &text) <= 0 || std::strcmp(text, kService) != 0 ||
+        sd_bus_message_enter_container(signal, 'a', "{sv}") <= 0)
+        return nullptr;
+    while (sd_bus_message_enter_container(signal, 'e', "sv") > 0 &&
+           sd_bus_message_read(signal, "s", &text) > 0) {
+        if (std::strcmp(text, "Result") == 0)
+            return sd_bus_message_read(signal, "v", "s", &text) > 0 ? text : nullptr;
+        if (sd_bus_message_skip(signal, "v") < 0 || sd_bus_message_exit_container(signal) < 0)
+            break;
+    }
+    return nullptr;
+}
+
 // What cannot be read is taken to be harmless, but for the state itself.
 bool read_property(sd_bus_message* message, UnitProperty property, UnitFacts& facts) {
     const char* text = nullptr;
@@ -131,6 +149,10 @@ bool read_property(sd_bus_message* message, UnitProperty property, UnitFacts& fa
             facts.has_job = false;
             if (!is_error) read_state_and_job(message, facts);
             return true;
+        case UnitProperty::kResult:
+            if (!is_error) (void)sd_bus_message_read(message, "v", "s", &text);
+            facts.result = text == nullptr ? "" : text;
+            return true;
     }
     HB_UNREACHABLE();
 }
@@ -145,7 +167,7 @@ struct UnitAgent::Call {
     std::string path;  // of the unit, once its state is asked
     UnitFacts facts;
     std::optional<UnitProperty> asked;
-    std::uint32_t restarted = 0;  // by systemd, since the last time that it was asked
+    std::uint32_t restarted = 0;  // by systemd after a failure, since it was last asked
     bool waits = false;           // for systemd, to begin again
     bool is_said = false;         // that it begins
     bool asks_for_jobs = false;
@@ -163,6 +185,13 @@ struct UnitAgent::Watched {
     UnitAgent* agent = nullptr;
     std::set<std::pair<GroupName, std::string>> resources;  // groups and their words for it
     Slot slot;
+    CrashCount crashes = {};
+
+    void tell_of_change() const {
+        if (!agent->callbacks_.on_change) return;
+        for (const auto& [group, word] : resources)
+            agent->callbacks_.on_change(group, word);
+    }
 };
 
 UnitAgent::UnitAgent(runtime::EventLoop& loop, Callbacks callbacks)
@@ -416,7 +445,7 @@ int UnitAgent::on_reloading(sd_bus_message* message, void* data, void*) noexcept
     int begins = 0;
     if (sd_bus_message_read(message, "b", &begins) < 0 || begins != 0) return 0;
     for (const auto& [unit, watched] : static_cast<UnitAgent*>(data)->watched_)
-        on_changed(message, watched.get(), nullptr);
+        watched->tell_of_change();
     return 0;
 }
 
@@ -488,12 +517,10 @@ void UnitAgent::watch_unit(const Call& call) {
         watched->slot.reset(slot);
 }
 
-int UnitAgent::on_changed(sd_bus_message*, void* data, void*) noexcept {
-    const Watched& watched = *static_cast<Watched*>(data);
-    UnitAgent& self = *watched.agent;
-    if (self.callbacks_.on_change)
-        for (const auto& [group, word] : watched.resources)
-            self.callbacks_.on_change(group, word);
+int UnitAgent::on_changed(sd_bus_message* message, void* data, void*) noexcept {
+    Watched& watched = *static_cast<Watched*>(data);
+    if (const char* const result = changed_result(message)) watched.crashes.heard_result(result);
+    watched.tell_of_change();
     return 0;
 }
 
@@ -522,13 +549,11 @@ int UnitAgent::on_property(sd_bus_message* message, void* data, void*) noexcept 
 
 void UnitAgent::answer(Call& call) {
     UnitAnswer said = unit_answer(call.question(), call.operation.unit, call.facts);
-    if (call.facts.restarts) {
-        const auto known = restarts_.find(call.operation.unit);
-        if (call.question() == UnitQuestion::kMonitor && known != restarts_.end() &&
-            known->second < *call.facts.restarts)
-            call.restarted = *call.facts.restarts - known->second;
-        restarts_[call.operation.unit] = *call.facts.restarts;
-    }
+    CrashCount& crashes = watched_.at(call.operation.unit)->crashes;
+    if (call.question() != UnitQuestion::kMonitor)
+        crashes.begin_at(call.facts.restarts);
+    else if (call.facts.restarts)
+        call.restarted = crashes.take(*call.facts.restarts);
     const std::string fault = load_fault(call.operation.unit, call.facts);
     if (std::exchange(faults_[call.operation.unit], fault) != fault && callbacks_.on_fault)
         callbacks_.on_fault();

@@ -107,8 +107,7 @@ class UnitAgent {
     runtime::EventLoop& loop_;
     Callbacks callbacks_;
     std::unique_ptr<sd_bus, CloseBus> bus_;
-    std::string problem_;                            // why there is none
-    std::map<std::string, std::uint32_t> restarts_;  // by systemd, of each unit, as last seen
+    std::string problem_;                                      // why there is none
     std::map<std::string, std::unique_ptr<Watched>> watched_;  // by unit
     std::map<std::string, std::string> faults_;                // by unit
     std::multimap<std::string, GroupName> followed_;           // by unit

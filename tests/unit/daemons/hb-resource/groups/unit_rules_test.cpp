@@ -41,6 +41,36 @@ TEST(UnitRules, AStateMeansWhatTheQuestionWantsToKnow) {
     }
 }
 
+TEST(UnitRules, OnlyAFailedRunMakesTheWaitForARestartAFailure) {
+    UnitFacts facts{.active = "activating", .sub = "auto-restart"};
+    EXPECT_EQ(next_property(UnitQuestion::kMonitor, facts, true), UnitProperty::kResult);
+    facts.result = "success";
+    EXPECT_EQ(next_property(UnitQuestion::kMonitor, facts, true), std::nullopt);
+    EXPECT_EQ(unit_answer(UnitQuestion::kMonitor, "x.service", facts).outcome, Outcome::kRunning);
+    EXPECT_EQ(unit_answer(UnitQuestion::kAfterStart, "x.service", facts).outcome, Outcome::kOk);
+    for (const char* result : {"exit-code", "signal", "core-dump", "oom-kill", "watchdog", ""}) {
+        facts.result = result;
+        EXPECT_EQ(unit_answer(UnitQuestion::kMonitor, "x.service", facts).outcome,
+                  Outcome::kFailed);
+    }
+}
+
+TEST(UnitRules, ACrashCountsOnceAndOnlyWithItsRestart) {
+    CrashCount count;
+    EXPECT_EQ(count.take(7), 0U);
+    for (const char* result : {"success", "signal", "signal", "signal"})
+        count.heard_result(result);
+    EXPECT_EQ(count.take(7), 0U);
+    count.heard_result("success");
+    EXPECT_EQ(count.take(9), 1U);
+    EXPECT_EQ(count.take(50), 0U);
+
+    count.heard_result("signal");
+    count.begin_at(0);  // the suite has restarted it, and has counted that
+    count.heard_result("success");
+    EXPECT_EQ(count.take(1), 0U);
+}
+
 TEST(UnitRules, ASkippedStartHasFailedAndSaysWhy) {
     const UnitAnswer answer =
         unit_answer(UnitQuestion::kAfterStart, "x.service",

@@ -56,6 +56,8 @@ class FakeSystemd {
             SD_BUS_VTABLE_END};
         static const sd_bus_vtable service[] = {
             SD_BUS_VTABLE_START(0), SD_BUS_PROPERTY("NRestarts", "u", &FakeSystemd::restarts, 0, 0),
+            SD_BUS_PROPERTY("Result", "s", &FakeSystemd::result, 0,
+                            SD_BUS_VTABLE_PROPERTY_EMITS_CHANGE),
             SD_BUS_VTABLE_END};
         EXPECT_GE(sd_bus_add_object_vtable(bus_, nullptr, kPath, "org.freedesktop.systemd1.Manager",
                                            manager, this),
@@ -75,6 +77,16 @@ class FakeSystemd {
                     sd_bus_emit_properties_changed(bus_, "/org/freedesktop/systemd1/unit/good",
                                                    "org.freedesktop.systemd1.Unit", "ActiveState",
                                                    nullptr);
+                if (const char* const ending = ending_.load()) {
+                    for (const char* const result : {ending, "success"}) {
+                        result_ = result;
+                        sd_bus_emit_properties_changed(bus_, "/org/freedesktop/systemd1/unit/good",
+                                                       "org.freedesktop.systemd1.Service", "Result",
+                                                       nullptr);
+                    }
+                    good_restarts++;
+                    ending_ = nullptr;
+                }
                 sd_bus_wait(bus_, 20000);
             }
         });
@@ -88,6 +100,12 @@ class FakeSystemd {
     void kill_good() {
         good_runs = false;
         kills_ = true;
+    }
+    // Its run ends with this result, and it is running again before anybody can ask.
+    void restart_good(const char* result) {
+        ending_ = result;
+        while (ending_ != nullptr)
+            std::this_thread::yield();
     }
     std::atomic<bool> good_runs = false;
     std::atomic<std::uint32_t> good_restarts = 0;
@@ -137,6 +155,12 @@ class FakeSystemd {
         return sd_bus_message_append(reply, "u",
                                      static_cast<FakeSystemd*>(self)->good_restarts.load());
     }
+    static int result(sd_bus*, const char*, const char*, const char*, sd_bus_message* reply,
+                      void* self, sd_bus_error*) {
+        return sd_bus_message_append(reply, "s", static_cast<FakeSystemd*>(self)->result_);
+    }
+    const char* result_ = "success";
+    std::atomic<const char*> ending_ = nullptr;
     sd_bus* bus_ = nullptr;
     unsigned jobs_ = 0;
     std::atomic<bool> end_ = false;
@@ -293,11 +317,12 @@ TEST_F(UnitAgentTest, AStartThatWasSkippedHasFailed) {
     EXPECT_THAT(skipped.detail, HasSubstr("unit skipped.service because a condition check failed"));
 }
 
-TEST_F(UnitAgentTest, CountsWhatSystemdRestarts) {
+TEST_F(UnitAgentTest, CountsOnlyTheRestartsAfterAFailure) {
     systemd_->good_restarts = 4;
     EXPECT_EQ(call(Operation::kStart, "good.service").outcome, Outcome::kOk);
     EXPECT_EQ(call(Operation::kStatus, "good.service", 20s, 1s).restarted, 0U);
-    systemd_->good_restarts = 6;
+    for (const char* result : {"success", "signal", "success", "exit-code", "success"})
+        systemd_->restart_good(result);
     EXPECT_EQ(call(Operation::kStatus, "good.service", 20s, 1s).restarted, 2U);
     EXPECT_EQ(call(Operation::kStatus, "good.service", 20s, 1s).restarted, 0U);
     systemd_->good_restarts = 0;  // an admin has started it

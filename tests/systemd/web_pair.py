@@ -19,6 +19,16 @@ ExecStop=/bin/sh -c 'echo %n $(ip -o address show to {address} scope global | wc
 [Install]
 WantedBy=multi-user.target
 '''
+RELEASED_DROP_IN = '''# Written by hactl. At a shutdown, this unit and the other ordinary services, which may
+# be its backends, run until the floating address and its connections have left.
+[Unit]
+Wants=ha-suite-hold@%n.service ha-suite-hold@multi-user.target.service
+
+# After a crash, the service is back before the address would move.
+[Service]
+Restart=on-failure
+RestartSec=10ms
+'''
 
 
 def problems(node):
@@ -171,6 +181,29 @@ def systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported(cluster):
     owner.run(*WAIT_UNTIL_WELL)
 
 
+def a_server_keeps_trying_to_start_also_after_the_drop_in_of_0_4_0(cluster):
+    _, standby = owner_and_standby(cluster)
+    path = f'{DROP_INS}/ha-suite-on-both.conf'
+    present = standby.run('cat', path)
+    for before, after in (RELEASED_DROP_IN + '# mine\n',) * 2, (RELEASED_DROP_IN, present):
+        standby.write(path, before)
+        standby.run('sh', '-ec', 'systemctl daemon-reload; /usr/lib/ha-suite/write-drop-in nginx.service')
+        check(standby.run('cat', path) == after, standby.run('cat', path))
+    standby.run('systemctl', 'daemon-reload')
+
+    standby.write(SITE, 'typo;\n')
+    for _ in range(6):  # systemd's own limit is five starts
+        check(standby.call('systemctl', 'restart', 'nginx')[0] != 0, 'nginx starts with a typo')
+    standby.run('sh', '-ec', f'rm {SITE}; systemctl restart nginx')
+    standby.write(SITE, 'typo;\n')
+    standby.call('systemctl', 'restart', 'nginx')
+    cluster.poll(lambda: 'sleep 2' in standby.call('systemctl', 'status', '--lines=0', 'nginx')[1] or None,
+                 c.PATIENCE, 'the tries have pauses')
+    standby.run('rm', SITE)
+    cluster.poll(lambda: standby.show('nginx', 'ActiveState') == 'active' or None, c.PATIENCE, 'nginx starts by itself')
+    standby.run(*WAIT_UNTIL_WELL)
+
+
 def the_rehearsal_only_names_a_further_port_that_the_firewall_closes(cluster):
     owner, _ = owner_and_standby(cluster)
     for node in cluster.nodes.values():
@@ -245,5 +278,6 @@ CASES = [a_server_that_binds_the_address_starts_after_it, a_server_that_moves_st
          the_pair_changes_over_without_a_restart_of_its_server, join_tells_of_a_standby_that_lacks_the_site,
          init_and_join_prepare_the_server_on_both_hosts,
          the_rehearsal_only_names_a_further_port_that_the_firewall_closes,
-         systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported, the_address_leaves_a_server_that_hangs,
+         systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported,
+         a_server_keeps_trying_to_start_also_after_the_drop_in_of_0_4_0, the_address_leaves_a_server_that_hangs,
          at_a_shutdown_the_address_leaves_before_the_server_and_its_backend, certbot_renews_only_on_the_owner]

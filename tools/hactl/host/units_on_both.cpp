@@ -5,8 +5,10 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <filesystem>
 
+#include "common/base/version.hpp"
 #include "common/config/host/find_agent.hpp"
 #include "common/config/lexer.hpp"
 #include "common/net/tcp_table.hpp"
@@ -17,17 +19,6 @@
 namespace hb::hactl {
 namespace {
 
-constexpr const char* kHoldDropIn =
-    "# Written by hactl. At a shutdown, this unit and the other ordinary services, which may\n"
-    "# be its backends, run until the floating address and its connections have left.\n"
-    "[Unit]\n"
-    "Wants=ha-suite-hold@%n.service ha-suite-hold@multi-user.target.service\n";
-constexpr const char* kRestartDropIn =
-    "\n# After a crash, the service is back before the address would move.\n"
-    "[Service]\n"
-    "Restart=on-failure\n"
-    "RestartSec=10ms\n";
-
 bool systemctl(const char* verb, const std::string& unit) {
     std::string said;
     return runtime::run_program({"systemctl", verb, "--", unit}, &said) == 0;
@@ -37,19 +28,11 @@ bool is_held_at_shutdown(const std::string& unit) {
     return unit_property(unit, "Wants").contains("ha-suite-hold@");
 }
 
+// A script writes it, because the package's upgrade has to correct it too.
 Result<void> add_drop_in(const std::string& unit) {
-    const std::string path = fmt::format("/etc/systemd/system/{}.d/ha-suite-on-both.conf", unit);
-    // The admin may have edited it.
-    if (std::error_code absent; std::filesystem::exists(path, absent)) return {};
-    const bool lacks_restart = unit_property(unit, "Restart") == "no";
-    if (!lacks_restart && is_held_at_shutdown(unit)) return {};
-    auto written =
-        install_file(path, std::string(kHoldDropIn) + (lacks_restart ? kRestartDropIn : ""), 0644);
-    if (!written) return written;
-    fmt::print("With {}, systemd {}stops {} at a shutdown only after the address has left.\n", path,
-               lacks_restart ? "restarts the service after a crash, and " : "",
-               lacks_restart ? "it" : unit);
-    return {};
+    std::fflush(stdout);
+    if (runtime::run_program({std::string(kLibexecDir) + "/write-drop-in", unit}) == 0) return {};
+    return failure(unit + " has not got its drop-in");
 }
 
 // They have the form "socket:[INODE]".

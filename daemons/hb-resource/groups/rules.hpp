@@ -31,7 +31,10 @@ struct TestOnlyRulesDropped {
     bool claim_unheard = false;  // a start while no hb-comm answers for the address
     bool claim_outlives = false;
     bool bar_respawn = false;
-    bool t10_count = false;  // a respawned hb-resource counts failed starts from the beginning
+    bool t10_count = false;      // a respawned hb-resource counts failed starts from the beginning
+    bool t10_go_on = false;      // a group is undone although no other node is fit
+    bool t10_no_pause = false;   // a database that starts well waits as if it did not
+    bool t4_check_hold = false;  // an address waits ever longer on a host that fails its check
     bool g2_heard = false;
     bool g2_deaf_late = false;
     bool g5 = false;

@@ -119,6 +119,22 @@ std::optional<CauseKind> Connectivity::better(const Connection& a, const Connect
     return condition_row(than.faults.first_repelling()->kind).cause;
 }
 
+// An address may follow a role, such as that of a database's primary. Its move costs little, and no
+// client is served while it waits.
+Duration Connectivity::hold_of(const Group& g, MonoTime now) const {
+    const Duration waits = g.reach.next_move_waits(now, shortest_hold());
+    if (!g.settings.has_only_addresses || known_.s.dropped.t4_check_hold) return waits;
+    return std::min(waits, g.reach.short_hold_left(now));
+}
+
+Duration Connectivity::owner_keeps(const Group& g, const Connection& owner_has,
+                                   MonoTime now) const {
+    const Condition* const fault = owner_has.faults.first_repelling();
+    return fault != nullptr && fault->kind == ConditionKind::kIll
+               ? hold_of(g, now)
+               : g.reach.next_move_waits(now, shortest_hold());
+}
+
 Duration Connectivity::carrier_settles(const Group& g) const {
     if (routes_.needs_answer()) return known_.s.config.deadtime;
     // When a router goes away, each node learns of that only with its next question.
@@ -143,8 +159,7 @@ void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) con
     if (!in.row) return;
     const NodeId owner = in.row->owner;
     const Connection has = connection(owner, g);
-    const bool stays =
-        g.reach.next_move_waits(now, shortest_hold()) > 0ns || as_it_was_wanted(g, has);
+    const bool stays = owner_keeps(g, has, now) > 0ns || as_it_was_wanted(g, has);
     for (Candidate& c : in.members) {
         if (c.node == owner) continue;
         // A dead node stays in the view while this one waits for a booting coordinator.
@@ -242,7 +257,7 @@ void Connectivity::note_preferred(const Group& g, bool worse_now, MonoTime now) 
 
 void Connectivity::note_held(const Group& g, NodeId owner, const Connection& owner_has,
                              const CandidatesOf& candidates, MonoTime now) {
-    const Duration waits = g.reach.next_move_waits(now, shortest_hold());
+    const Duration waits = owner_keeps(g, owner_has, now);
     if (g.reach.waiting_is_told() || waits == 0ns) return;
     for (const Candidate& m : candidates(g)) {
         if (m.node == owner || !m.eligible() || m.state == GroupState::kUnknown ||

@@ -13,7 +13,8 @@
 //   nodes and none of them answers, though they did before.
 // - After such a move the next one waits for a hold time, which doubles with each move until the
 //   group has been left alone for ten minutes; failback waits until the preferred node was no worse
-//   off for that long. The first move is never delayed.
+//   off for that long. The first move is never delayed. A group of addresses alone waits for at
+//   most 8 s on a host that fails its health check.
 // - Failback waits, too, until the owner has answered the preferred node through its switch
 //   (PortWatch).
 // - Where an admin asked for the group to be, it stays until that node is worse off than it was
@@ -77,10 +78,8 @@ class Connectivity {
     void note_placement(const Group& g, const Placement& p, const Row* before, MonoTime now);
     void note_written(const Group& g, const GroupReach::RowId& row) { reach_[g].written(row); }
     void enter_view(const Group& g) { reach_[g].enter_view(); }
-    // How long the next move for connectivity or health has to wait from now.
-    [[nodiscard]] Duration hold_of(const Group& g, MonoTime now) const {
-        return g.reach.next_move_waits(now, shortest_hold());
-    }
+    // How long the next move away from a failing health check has to wait from now.
+    [[nodiscard]] Duration hold_of(const Group& g, MonoTime now) const;
     // Reads back what an earlier coordinator, or an earlier life, wrote into its rows.
     void recall(const Table& from, bool own, MonoTime now);
 
@@ -98,6 +97,8 @@ class Connectivity {
     [[nodiscard]] Duration shortest_hold() const {
         return known_.s.dropped.t4_hold ? Duration{} : 2 * known_.s.config.deadtime;
     }
+    [[nodiscard]] Duration owner_keeps(const Group& g, const Connection& owner_has,
+                                       MonoTime now) const;
     [[nodiscard]] Duration carrier_settles(const Group& g) const;
     [[nodiscard]] bool opinion_is_awaited(const Connection& a, const Connection& b,
                                           MonoTime now) const;

@@ -10,6 +10,7 @@ namespace hb::resource {
 namespace {
 
 constexpr Duration kLongestHold = 5min;
+constexpr Duration kShortHold = 8s;
 constexpr Duration kLeftAlone = 10min;
 
 }  // namespace
@@ -27,6 +28,10 @@ Duration GroupReach::hold(Duration shortest) const {
 
 Duration GroupReach::next_move_waits(MonoTime now, Duration shortest) const {
     return moved_ ? std::max<Duration>(*moved_ + hold(shortest) - now, 0ns) : Duration{};
+}
+
+Duration GroupReach::short_hold_left(MonoTime now) const {
+    return moved_ ? std::max<Duration>(*moved_ + kShortHold - now, 0ns) : Duration{};
 }
 
 void GroupReach::forget_old_moves(MonoTime now, Duration shortest) {
@@ -95,6 +100,7 @@ MonoTime GroupReach::next_deadline(MonoTime after, Duration shortest,
     };
     at(preferred_worse_until_, hold(shortest));
     at(moved_, hold(shortest));
+    if (kShortHold < hold(shortest)) at(moved_, kShortHold);
     at(owner_cut_since_, owner_settles);
     return next;
 }

@@ -25,6 +25,8 @@ class GroupReach {
     [[nodiscard]] Duration hold(Duration shortest) const;
     // How long the next move has to wait; zero: no longer.
     [[nodiscard]] Duration next_move_waits(MonoTime now, Duration shortest) const;
+    // The same for a hold of 8 s, however many moves there were.
+    [[nodiscard]] Duration short_hold_left(MonoTime now) const;
     void forget_old_moves(MonoTime now, Duration shortest);
     // Once after each move: that another node is better off, and the group waits.
     [[nodiscard]] bool waiting_is_told() const { return waiting_told_; }

@@ -97,6 +97,7 @@ core_sources += files(
   'hb-resource/groups/group_runner.cpp',
   'hb-resource/groups/group_runner_reload.cpp',
   'hb-resource/groups/group_runner_times.cpp',
+  'hb-resource/groups/group_runner_units.cpp',
   'hb-resource/groups/group_runner_words.cpp',
   'hb-resource/groups/mount_changes.cpp',
   'hb-resource/groups/ocf_rules.cpp',

@@ -60,6 +60,9 @@ class GroupAgents {
     // ordinary stop goes on unheeded, and the next start waits for that.
     void kill(const GroupName& group);
     void hold_restarts(const GroupName& group, bool on);
+    void has_fit_peer(const GroupName& group, bool has) {
+        groups_.at(group).runner->has_fit_peer(has);
+    }
     void ask(const GroupName& group);
     // Maintenance: asked for its status, and not touched.
     virtual void leave_alone(const GroupName& group, bool on);

@@ -357,6 +357,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
                 agents_->hold_restarts(m.group, m.on);
                 if (!m.on) pass_on_failed_checks();
             },
+            [&](HasFitPeer& m) { agents_->has_fit_peer(m.group, m.has); },
             [&](GroupReleased& m) {
                 agents_->release(m.group);
                 known_.released(m.group);

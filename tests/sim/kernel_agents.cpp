@@ -6,6 +6,7 @@
 
 #include "common/base/overloaded.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/config/resolved.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/process.hpp"
 
@@ -102,7 +103,8 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
             s.resources.push_back({.word = r.word,
                                    .monitor = {.interval = agents.monitor, .trusted = true},
                                    .start_timeout = agents.timeout + 3 * data->second.patience,
-                                   .identity = data->second.name});
+                                   .identity = data->second.name,
+                                   .is_database = !data->second.is_mirror()});
             continue;
         }
         if (r.type == kProviderType) {
@@ -113,6 +115,7 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
                                    .provider = resource::Provider::kTellsWhere});
             continue;
         }
+        const bool is_address = config::is_address_type(r.type);
         s.resources.push_back(
             {.word = r.word,
              .alone = r.type == kAddressType,
@@ -121,7 +124,9 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
              .identity = r.word,
              .copies =
                  agents.copies_are_watched ? resource::Copies::kAsked : resource::Copies::kIgnored,
-             .is_address = config::is_address_type(r.type)});
+             .is_address = is_address,
+             .is_unit = !is_address && !agents.are_scripts && !config::mount_of(r),
+             .needs_whole_group = is_address ? r.type != kAddressType : agents.are_scripts});
     }
     return s;
 }

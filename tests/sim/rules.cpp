@@ -12,6 +12,7 @@
 #include "tests/sim/profiles_large.hpp"
 #include "tests/sim/profiles_rollback.hpp"
 #include "tests/sim/profiles_routed.hpp"
+#include "tests/sim/profiles_services.hpp"
 #include "tests/sim/profiles_sick.hpp"
 
 namespace hb::sim {
@@ -78,6 +79,9 @@ const std::vector<Rule>& table_rules() {
         {"t4-health", "failback to a node whose service does not work",
          "I9 no move without a reason", [](C& c) { c.drop_resource.t4_health = true; }, p::health,
          301},
+        {"t4-check-hold", "an address that follows a role waits for minutes on the wrong node",
+         "T4 an address leaves a failing check within seconds",
+         [](C& c) { c.drop_resource.t4_check_hold = true; }, p::address_follows_a_role},
         {"t4-made", "a check that cannot be made moves the group away from a service that works",
          "I9 no move without a reason", [](C& c) { c.drop_world.t4_made = true; }, p::health},
         {"t4-port", "failback to a booted node whose switch port does not forward yet",
@@ -150,6 +154,18 @@ const std::vector<Rule>& start_rules() {
         {"t10-count", "a respawned hb-resource tries at once what has failed on every node",
          "T10 ever more slowly", [](C& c) { c.drop_resource.t10_count = true; },
          p::starts_fail_and_kills},
+        {"t10-go-on", "a worker that starts nowhere takes its database down on both nodes",
+         "T10 a broken unit keeps no database down",
+         [](C& c) { c.drop_resource.t10_go_on = c.drop_resource.t10_no_pause = true; },
+         p::worker_is_broken},
+        {"t10-crashes", "a query that keeps crashing its server gets both copies stopped",
+         "T10 a database that starts well is not paused",
+         [](C& c) { c.drop_resource.t10_go_on = c.drop_resource.t10_no_pause = true; },
+         p::database_keeps_crashing},
+        {"t10-no-pause",
+         "crashes move a database; its new node dies, and the old one waits a minute",
+         "T10 a database that starts well is not paused",
+         [](C& c) { c.drop_resource.t10_no_pause = true; }, p::owner_dies_after_crashes},
         {"t10-shows", "a service dies before its first status: its group runs without it, for ever",
          "rest", [](C& c) { c.drop_world.t10_shows = true; }, p::service_ends_at_once},
     };

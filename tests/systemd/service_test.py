@@ -19,6 +19,7 @@ import machine
 import playbook
 import recipes
 import web_pair
+import workers
 from cases import check
 
 CASES = []
@@ -439,6 +440,9 @@ def the_group_leaves_a_node_where_a_unit_is_not_active(cluster):
     for node in cluster.nodes.values():
         node.write('/etc/ha.d/ha.cf', c.HA_CF)
         node.run('hactl', 'reload')
+
+
+CASES += workers.CASES
 
 
 @case

@@ -152,6 +152,7 @@ pure_tests = files(
   'daemons/hb-resource/groups/copy_watch_test.cpp',
   'daemons/hb-resource/groups/group_change_test.cpp',
   'daemons/hb-resource/groups/group_restart_test.cpp',
+  'daemons/hb-resource/groups/last_units_test.cpp',
   'daemons/hb-resource/groups/group_runner_checks_test.cpp',
   'daemons/hb-resource/groups/group_runner_test.cpp',
   'daemons/hb-resource/groups/host_findings_test.cpp',

@@ -19,6 +19,7 @@
 // are not allowed.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -90,6 +91,9 @@ class GroupMonitor {
 
     // It has failed, and nothing is done about it: it is asked again.
     void look_again(std::size_t resource, MonoTime when) { resources_.at(resource).due = when; }
+    void look_by(std::size_t resource, MonoTime when) {
+        look_again(resource, std::min(resources_.at(resource).due, when));
+    }
 
     [[nodiscard]] bool has_restart_left(std::size_t resource, MonoTime now) const;
     // Counts a restart, if one more is allowed.

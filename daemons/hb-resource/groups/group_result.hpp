@@ -29,6 +29,9 @@ struct GroupDone {
     bool worn_out = false;
     Duration stop_took{};  // of kStopped, from the first call of the stop; 0: there was no stop
     bool is_unconfirmed = false;  // of kPartial: no resource has said that it runs
+    // Of a failure: the next start needs no long pause. The database had started well, or only a
+    // unit has failed that the group could do without.
+    bool would_start = false;
     bool operator==(const GroupDone&) const = default;
 };
 

@@ -258,6 +258,8 @@ void GroupRunner::handle(const OperationDone& done, MonoTime now, std::vector<Ru
         guard_.statuses.emplace_back(asked.mapped(), done);
         return;
     }
+    if (missing_.start && missing_.start->first == done.id)
+        return missing_unit_tried(done, now, out);
     if (early_.calls.erase(done.id) > 0) {
         if (std::exchange(early_.holds_wave, false)) wave_ended(now, out);
         return call_early_stops(out);
@@ -336,7 +338,10 @@ void GroupRunner::start_wave_ended(MonoTime now, std::vector<RunnerAction>& out)
     const bool any_may_run =
         in_part_ || change_.is_starting || (restart_.alone && restart_.resource);
     const std::size_t started = any_may_run ? waves_.size() : step_.wave + 1;
+    if (!step_.failed.empty() && may_do_without(step_.failed.front()))
+        start_without(step_.failed.front(), now, out);
     if (!step_.failed.empty()) {
+        would_start_ = is_last_unit(step_.failed.front());
         out.emplace_back(Event{
             "resource-start-failed",
             Level::kCrit,
@@ -349,7 +354,10 @@ void GroupRunner::start_wave_ended(MonoTime now, std::vector<RunnerAction>& out)
     if (wanted_.stop) return begin_stop(started, now, out);
     if (change_.is_starting) return call_next_fresh(step_.wave + 1, now, out);
     if (restart_.resource && restart_.alone) return finish(GroupAnswer::kRunning, false, now, out);
-    if (++step_.wave == waves_.size())
+    step_.wave++;
+    while (step_.wave < waves_.size() && missing_.up_since.contains(waves_[step_.wave].begin))
+        step_.wave++;
+    if (step_.wave == waves_.size())
         return finish(GroupAnswer::kRunning, !restart_.resource, now, out);
     call_wave(Operation::kStart, out);
 }
@@ -434,19 +442,30 @@ void GroupRunner::end_monitoring(std::vector<RunnerAction>& out) {
     guard_.failing_since.clear();
     for (const auto& [id, resource] : std::exchange(statuses_, {}))
         out.emplace_back(CancelOperation{id, settings_.group});
+    const Missing missing = std::exchange(missing_, {});
+    if (missing.start) out.emplace_back(CancelOperation{missing.start->first, settings_.group});
     monitor_.end();
 }
 
 void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTime now,
                          std::vector<RunnerAction>& out) {
     const std::string problem = done.detail.empty() ? to_string(done.outcome) : done.detail;
-    switch (monitor_.answered(resource, health_of(done), now)) {
+    const GroupMonitor::Verdict verdict = monitor_.answered(resource, health_of(done), now);
+    if (missing_.up_since.contains(resource)) {
+        if (verdict == GroupMonitor::Verdict::kFine)
+            missing_unit_runs(resource, done.restarted > 0, now, out);
+        if (verdict == GroupMonitor::Verdict::kFailed ||
+            verdict == GroupMonitor::Verdict::kStartFailed)
+            missing_unit_failed(resource, now);
+        return;
+    }
+    switch (verdict) {
         case GroupMonitor::Verdict::kFine:
             guard_.failing_since.erase(resource);
             if (restarts_too_often(resource, done, now, out))
-                return failed(resource,
-                              done.ocf_reason.empty() ? "it keeps exiting" : done.ocf_reason, now,
-                              out);
+                return crashed(resource,
+                               done.ocf_reason.empty() ? "it keeps exiting" : done.ocf_reason, now,
+                               out);
             if (done.hint == OperationDone::Hint::kAiling)
                 return ails(resource, done.ocf_reason, out);
             return well_again(resource, out);
@@ -467,7 +486,7 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
             if (left_alone_ || holds_restarts_) return only_say(resource, problem, now, out);
             return done.hint == OperationDone::Hint::kBeyondRepair
                        ? give_up(resource, done.ocf_reason, now, out)
-                       : failed(resource, problem, now, out);
+                       : crashed(resource, problem, now, out);
         case GroupMonitor::Verdict::kStartFailed:
             return left_alone_ || holds_restarts_ ? only_say(resource, problem, now, out)
                                                   : did_not_come_up(resource, problem, now, out);
@@ -495,6 +514,8 @@ void GroupRunner::not_monitored(std::size_t resource, const OperationDone& done,
 
 void GroupRunner::did_not_come_up(std::size_t resource, const std::string& problem, MonoTime now,
                                   std::vector<RunnerAction>& out) {
+    if (may_do_without(resource)) return do_without(resource, problem, now, out);
+    would_start_ = is_last_unit(resource);
     problem_ = fmt::format("{} failed right after it was started ({})", word(resource), problem);
     out.emplace_back(Event{
         "resource-failed",
@@ -520,9 +541,31 @@ bool GroupRunner::restarts_too_often(std::size_t resource, const OperationDone& 
                            Level::kWarn,
                            how,
                            {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
-    if (!too_often && ill_.empty())
+    if (!too_often && ill_.empty() && missing_.up_since.empty())
         out.emplace_back(GroupTrouble{settings_.group, how, ConditionKind::kRestarted});
     return too_often;
+}
+
+void GroupRunner::crashed(std::size_t resource, const std::string& problem, MonoTime now,
+                          std::vector<RunnerAction>& out) {
+    if (monitor_.has_restart_left(resource, now)) return failed(resource, problem, now, out);
+    if (may_do_without(resource)) return do_without(resource, problem, now, out);
+    const bool is_database = settings_.resources[resource].is_database;
+    if (has_fit_peer_ || !is_database) {
+        would_start_ = is_database || is_last_unit(resource);
+        return failed(resource, problem, now, out);
+    }
+    out.emplace_back(Event{
+        "resource-failed",
+        Level::kError,
+        fmt::format("{} has failed ({}): restarting it on this node, because no other node is fit",
+                    word(resource), problem),
+        {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
+    out.emplace_back(GroupTrouble{
+        settings_.group,
+        fmt::format("{} keeps failing ({}) and was restarted", word(resource), problem),
+        ConditionKind::kRestarting});
+    begin_restart(resource, now, out);
 }
 
 void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoTime now,
@@ -595,6 +638,7 @@ void GroupRunner::check_failed(MonoTime run, const std::string& why, MonoTime no
                                std::vector<RunnerAction>& out) {
     const std::optional<Run> present = checked_run();
     if (!present || present->began != run || settings_.resources.empty() || holds_restarts_) return;
+    if (!missing_.up_since.empty()) return;  // the check may need that unit
     if (phase_ == Phase::kPuttingBack)
         guard_.failed_check = why;
     else
@@ -677,7 +721,7 @@ void GroupRunner::judge_again(MonoTime now, std::vector<RunnerAction>& out) {
     if (ill_.empty()) return;
     for (const auto& [resource, how] : std::exchange(ill_, {}))
         if (monitor_.active()) monitor_.look_again(resource, now);
-    out.emplace_back(GroupTrouble{settings_.group, ""});
+    tell_remaining_trouble(out);
 }
 
 void GroupRunner::only_say(std::size_t resource, const std::string& problem, MonoTime now,
@@ -707,6 +751,11 @@ void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& ou
 }
 
 void GroupRunner::tell_remaining_trouble(std::vector<RunnerAction>& out) const {
+    if (!missing_.up_since.empty()) {
+        out.emplace_back(
+            GroupTrouble{settings_.group, missing_.trouble, ConditionKind::kRestarting});
+        return;
+    }
     out.emplace_back(
         GroupTrouble{settings_.group, ill_.empty() ? "" : ill_.begin()->second,
                      left_alone_ ? ConditionKind::kFailed : ConditionKind::kNotMonitored});
@@ -739,6 +788,7 @@ std::size_t GroupRunner::wave_of(std::size_t resource) const {
 }
 
 void GroupRunner::on_deadline(MonoTime now, std::vector<RunnerAction>& out) {
+    if (monitor_.active() && now >= missing_.try_at) try_missing_unit(now, out);
     ask_for_health(now, out);
     if (!step_.retry_at || now < *step_.retry_at) return;
     const MonoTime due = *std::exchange(step_.retry_at, std::nullopt);
@@ -756,7 +806,8 @@ void GroupRunner::on_deadline(MonoTime now, std::vector<RunnerAction>& out) {
 }
 
 MonoTime GroupRunner::next_deadline() const {
-    return std::min(step_.retry_at.value_or(kForever), monitor_.next_deadline());
+    return std::min({step_.retry_at.value_or(kForever), monitor_.next_deadline(),
+                     monitor_.active() ? missing_.try_at : kForever});
 }
 
 void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
@@ -779,10 +830,12 @@ void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
         .detail = answer == GroupAnswer::kFailed ? stop_problem_ : problem_,
         .worn_out = std::exchange(worn_out_, false),
         .stop_took = ended_stopped_ ? took : Duration::zero(),
-        .is_unconfirmed = answer == GroupAnswer::kPartial && found_.running == found_.shared});
+        .is_unconfirmed = answer == GroupAnswer::kPartial && found_.running == found_.shared,
+        .would_start = std::exchange(would_start_, false)});
     run_ = Run{now, asked};
     if (answer == GroupAnswer::kRunning) has_failed_start_ = false;
     if (answer == GroupAnswer::kRunning) monitor_.begin(now, asked);
+    if (!missing_.up_since.empty()) tell_remaining_trouble(out);
     if (std::exchange(wanted_.ask, false)) begin_ask(now, out);
 }
 

@@ -21,6 +21,10 @@
 // Whoever wants to stop the group does not wait for a status: it is cancelled. A group that is left
 // alone (maintenance) is asked, and what failed is said and not touched.
 //
+// Where no other node is fit for the group, to undo it would only stop what works. A database is
+// then restarted however often it crashes. If one of the *last units* fails, the group goes on
+// without it, and that unit alone is started again every kTryAgain, beside the monitor's calls.
+//
 // A health check with `on=owner` asks the group as a whole. Its failure counts as one of the
 // leftmost service, so that every service of the group is restarted.
 //
@@ -107,8 +111,11 @@ struct RunnerResource {
     bool is_shared = false;   // guarded, and in another group too: it says nothing of this one
     bool is_address = false;
     Provider provider{};
-    Duration longest_pause{};  // between two questions to a provider, if the interval is shorter
+    Duration longest_pause{};   // between two questions to a provider, if the interval is shorter
     bool can_be_tried = false;  // its provider can be asked while the group is stopped here (P5)
+    bool is_unit = false;       // a service of systemd, and no mount unit
+    bool is_database = false;   // a replicated one
+    bool needs_whole_group = false;  // a script or a routed address
 };
 
 struct RunnerSettings {
@@ -127,6 +134,7 @@ struct RunnerSettings {
 class GroupRunner {
   public:
     static constexpr Duration kPutBackPatience = 10s;
+    static constexpr Duration kTryAgain = 10s;  // a unit that stays up for so long is back
 
     explicit GroupRunner(RunnerSettings settings);
     // Only when nothing is being stopped (T9: the state is `stopped`). An ask under way is not
@@ -162,6 +170,8 @@ class GroupRunner {
     // H4: while the host is in doubt, a failed resource is only reported, and a failed stop is
     // repeated without counting.
     void hold_restarts(bool on, MonoTime now, std::vector<RunnerAction>& out);
+    // T10: whether another node is fit for the group.
+    void has_fit_peer(bool has) { has_fit_peer_ = has; }
     // Other times and counts of the same resources; what is under way keeps its own.
     void configure(RunnerSettings settings, MonoTime now, std::vector<RunnerAction>& out);
     // Other resources, while nothing is under way and nothing is left alone. `fresh`, by resource:
@@ -225,6 +235,8 @@ class GroupRunner {
                 std::vector<RunnerAction>& out);
     [[nodiscard]] bool restarts_too_often(std::size_t resource, const OperationDone& done,
                                           MonoTime now, std::vector<RunnerAction>& out);
+    void crashed(std::size_t resource, const std::string& problem, MonoTime now,
+                 std::vector<RunnerAction>& out);
     void failed(std::size_t resource, const std::string& problem, MonoTime now,
                 std::vector<RunnerAction>& out);
     void wear_out(std::string problem, MonoTime now, std::vector<RunnerAction>& out);
@@ -245,6 +257,23 @@ class GroupRunner {
     void put_back(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
     void put_back_ended(MonoTime now, std::vector<RunnerAction>& out);
     void begin_restart(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
+    // ---- group_runner_units.cpp
+    [[nodiscard]] bool is_last_unit(std::size_t resource) const;
+    [[nodiscard]] bool may_do_without(std::size_t resource) const {
+        return !has_fit_peer_ && is_last_unit(resource);
+    }
+    [[nodiscard]] bool is_monitored(std::size_t resource) const {
+        return settings_.resources[resource].monitor.interval > Duration::zero();
+    }
+    void start_without(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
+    void do_without(std::size_t resource, const std::string& problem, MonoTime now,
+                    std::vector<RunnerAction>& out);
+    void try_missing_unit(MonoTime now, std::vector<RunnerAction>& out);
+    void missing_unit_tried(const OperationDone& done, MonoTime now,
+                            std::vector<RunnerAction>& out);
+    void missing_unit_failed(std::size_t resource, MonoTime now);
+    void missing_unit_runs(std::size_t resource, bool has_crashed, MonoTime now,
+                           std::vector<RunnerAction>& out);
     [[nodiscard]] const std::string& word(std::size_t resource) const {
         return settings_.resources[resource].word;
     }
@@ -289,6 +318,12 @@ class GroupRunner {
         std::deque<std::pair<std::size_t, OperationDone>> statuses;  // that came meanwhile
         std::optional<std::string> failed_check;                     // the same
     };
+    struct Missing {  // the last units that the group runs without
+        std::map<std::size_t, std::optional<MonoTime>> up_since;  // by resource; none: it is down
+        std::string trouble;
+        MonoTime try_at = kForever;
+        std::optional<std::pair<std::uint64_t, std::size_t>> start;  // call id and resource
+    };
     struct Change {                   // by a reload, of a group that runs
         bool waits = false;           // for complete()
         std::set<std::size_t> fresh;  // resources that were not started yet
@@ -305,6 +340,7 @@ class GroupRunner {
     std::optional<MonoTime> stop_began_;
     Restart restart_;
     Guard guard_;
+    Missing missing_;
     Change change_;
     std::uint64_t next_id_ = 1;
     GroupMonitor monitor_;
@@ -313,6 +349,8 @@ class GroupRunner {
     std::map<std::size_t, unsigned> too_slow_;       // starts in a row whose time was over
     std::set<std::size_t> warned_of_;                // resources whose status is of no use
     bool worn_out_ = false;
+    bool would_start_ = false;
+    bool has_fit_peer_ = true;
     bool has_failed_start_ = false;
     bool ended_stopped_ = false;
     bool in_part_ = false;  // found so: what is right of the present wave may be up, too

@@ -19,6 +19,7 @@ class Replicated final : public ResourceKind {
         RunnerResource result = configured_calls(settings, written_, {});
         result.monitor.trusted = true;
         result.identity = spec_.name;
+        result.is_database = !spec_.is_mirror();
         return result;
     }
 

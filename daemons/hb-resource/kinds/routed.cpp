@@ -19,7 +19,9 @@ class RoutedKind final : public ResourceKind, public std::enable_shared_from_thi
 
     [[nodiscard]] RunnerResource describe(const config::Settings& settings,
                                           const GroupName& group) const override {
-        return local_->describe(settings, group);
+        RunnerResource result = local_->describe(settings, group);
+        result.needs_whole_group = true;
+        return result;
     }
 
     void run(std::uint64_t id, const RunOperation& operation, const GroupName& line) override {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "common/base/doubling.hpp"
 #include "daemons/hb-resource/groups/soonest.hpp"
@@ -36,8 +37,9 @@ std::string FailedStarts::failed(const Group& g, const GroupDone& m, MonoTime no
     starts.failed = true;
     starts.has_recovered = false;
     starts_[g].causes = {};
-    starts.failures++;
-    if (m.worn_out) starts.failures = std::max(starts.failures, kQuickTries);
+    const bool would_start = m.would_start && !known_.s.dropped.t10_no_pause;
+    starts.failures = would_start ? 1 : starts.failures + 1;
+    if (m.worn_out && !would_start) starts.failures = std::max(starts.failures, kQuickTries);
     const Duration pause = pause_after(starts.failures);
     starts.retry_at = now + pause;
     const std::string cause = m.detail.empty() ? std::string("a resource failed") : m.detail;
@@ -76,6 +78,21 @@ void FailedStarts::retry(MonoTime now) {
         if (!known_.membership_there || !known_.view || known_.another_may_have(name)) continue;
         starts.failed = false;
         starts.retry_at.reset();
+    }
+}
+
+void FailedStarts::tell_of_peers() {
+    if (!known_.view || known_.s.dropped.t10_go_on) return;
+    for (const auto& [name, g] : known_.groups) {
+        if (g.settings.services.empty()) continue;
+        const bool has = std::ranges::any_of(known_.view->members, [&](const Member& m) {
+            const GroupReport* const said =
+                m.node == known_.s.self ? nullptr : known_.said_by(m.node, name);
+            return said != nullptr && said->state != GroupState::kUnknown &&
+                   known_.conditions_of(m.node, name).first(Outlook::kDefective) == nullptr;
+        });
+        if (std::exchange(told_fit_peer_.try_emplace(name, true).first->second, has) != has)
+            outbox_.after_publish(HasFitPeer{name, has});
     }
 }
 

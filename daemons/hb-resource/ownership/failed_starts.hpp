@@ -5,6 +5,7 @@
 // A failure ends by itself if this node saw a cause for it, and sees that the cause is gone.
 #pragma once
 
+#include <map>
 #include <string>
 
 #include "daemons/hb-resource/ownership/outbox.hpp"
@@ -25,6 +26,8 @@ class FailedStarts {
     // The cause may be gone.
     void forget(const Group& g) { starts_[g] = {}; }
     void retry(MonoTime now);
+    // Tells the agents of each group that has services whether it could go elsewhere.
+    void tell_of_peers();
     void heard(const PortsTaken& taken);
     void follow_causes(MonoTime now);
     void add_to(TestPlan& plan) const;
@@ -60,6 +63,7 @@ class FailedStarts {
     const Situation& known_;
     Outbox& outbox_;
     PerGroup<Record> starts_;
+    std::map<GroupName, bool> told_fit_peer_;
 };
 
 }  // namespace hb::resource

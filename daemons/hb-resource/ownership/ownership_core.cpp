@@ -201,6 +201,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
         forget_failures(*excused);
     failed_starts.follow_causes(now);
     failed_starts.retry(now);
+    failed_starts.tell_of_peers();
     orders.save_news();
     tell_agents();
     Report report = conclude(now);

@@ -193,6 +193,10 @@ struct HoldRestarts {  // H4
     GroupName group;
     bool on = false;
 };
+struct HasFitPeer {  // T10; until it is said, there is one
+    GroupName group;
+    bool has = true;
+};
 struct AskGroup {  // what is here? (after a respawn; after cleanup)
     GroupName group;
 };
@@ -247,7 +251,7 @@ using OwnershipAction =
                  LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryChanged,
                  UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses, KillGroup,
                  ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
-                 ipc::Store, TestPlan, StartDrain, EndDrain, Event>;
+                 HasFitPeer, ipc::Store, TestPlan, StartDrain, EndDrain, Event>;
 
 class OwnershipCore {
   public:

@@ -1,0 +1,146 @@
+// What a GroupRunner does with a failing unit or database where no other node is fit.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/unit/daemons/hb-resource/groups/runner_story.hpp"
+
+namespace hb::resource {
+namespace {
+
+using testing::HasSubstr;
+
+// The letters are d for a database, u for a unit, U for one with `monitor off`, i for an address,
+// s for a script or a routed address, and f for a file system. Only units are monitored often.
+std::vector<RunnerResource> line_of(std::string_view letters) {
+    std::vector<RunnerResource> all;
+    for (const char c : letters)
+        all.push_back({.word = {},
+                       .monitor = {.interval = c == 'u'   ? 60s
+                                               : c == 'd' ? 3600s
+                                                          : 0s},
+                       .is_address = c == 'i',
+                       .is_unit = c == 'u' || c == 'U',
+                       .is_database = c == 'd',
+                       .needs_whole_group = c == 's'});
+    return all;
+}
+
+class LastUnits : public testing::Test {
+  protected:
+    void make(std::string_view letters, bool has_fit_peer = false) {
+        story_ = std::make_unique<test::Story>(line_of(letters), 0);
+        story_->runner().has_fit_peer(has_fit_peer);
+    }
+    // Returns what the runner says to the last of the words, without the text of a trouble.
+    std::string say(std::initializer_list<const char*> all) {
+        std::string heard;
+        for (const char* words : all)
+            heard = story_->say(words);
+        const std::size_t trouble = heard.find("! ");
+        if (trouble == std::string::npos) return heard;
+        const std::size_t end = heard.find("), ", trouble);
+        if (end == std::string::npos) return heard.substr(0, trouble) + "well";
+        return heard.replace(trouble, end + 1 - trouble, "trouble");
+    }
+    GroupRunner& runner() { return story_->runner(); }
+
+    std::unique_ptr<test::Story> story_;
+};
+
+TEST_F(LastUnits, AUnitThatDoesNotStartIsTriedAloneUntilItStaysUp) {
+    make("diu");
+    EXPECT_EQ(say({"start", "a ok", "b ok", "c failed"}),
+              "= running after start, trouble, next in 10s");
+    EXPECT_THAT(say({"wait"}), testing::StartsWith("start c, trouble, next"));
+    EXPECT_EQ(say({"c failed"}), "next in 10s");
+    EXPECT_EQ(say({"wait", "c ok", "wait"}), "next in 10s");
+    EXPECT_EQ(say({"look c", "c not-running"}), "next in 10s");
+    EXPECT_THAT(say({"wait"}), testing::StartsWith("start c, trouble, next"));
+    EXPECT_FALSE(runner().is_stopped());
+}
+
+TEST_F(LastUnits, TheTroubleEndsWhenTheUnitHasRunForTenSeconds) {
+    make("du");
+    say({"start", "a ok", "b failed", "wait", "b ok", "wait"});
+    const MonoTime began = runner().checked_run().value_or(GroupRunner::Run{}).began;
+    EXPECT_EQ(say({"wait", "b running"}), "well");
+    EXPECT_GT(runner().checked_run().value_or(GroupRunner::Run{}).began, began);
+}
+
+TEST_F(LastUnits, WithoutMonitoringItsStartIsBelieved) {
+    make("dU");
+    EXPECT_EQ(say({"start", "a ok", "b failed", "wait", "b ok"}), "well");
+}
+
+TEST_F(LastUnits, AUnitThatCrashesTouchesNoOther) {
+    make("uuu");
+    EXPECT_EQ(say({"start", "a ok", "b ok", "c ok", "look b", "b failed"}), "trouble, next in 0s");
+    EXPECT_THAT(say({"wait"}), testing::StartsWith("start b, trouble"));
+}
+
+TEST_F(LastUnits, LaterUnitsWaitForItButAddressesDoNot) {
+    make("uUUi");
+    EXPECT_EQ(say({"start", "a ok", "b failed"}), "start d");
+    EXPECT_THAT(say({"d ok", "wait"}), testing::StartsWith("start b"));
+    EXPECT_THAT(say({"b ok", "wait"}), testing::StartsWith("start c"));
+    EXPECT_EQ(say({"c ok"}), "well");
+}
+
+TEST_F(LastUnits, OtherGroupsAreUndone) {
+    for (const char* letters : {"ifu", "sdu", "dsu", "duf", "dus", "udf"}) {
+        make(letters);
+        const bool is_second = letters[1] == 'u' || letters[0] == 'u';
+        const std::string heard = is_second ? say({"start", "a ok", "b failed"})
+                                            : say({"start", "a ok", "b ok", "c failed"});
+        EXPECT_THAT(heard, testing::StartsWith("stop ")) << letters;
+    }
+}
+
+TEST_F(LastUnits, AFitPeerGetsTheGroupFirst) {
+    make("du", true);
+    EXPECT_EQ(say({"start", "a ok", "b failed"}), "stop b");
+
+    make("du");
+    say({"start", "a ok", "b failed"});
+    runner().has_fit_peer(true);
+    EXPECT_EQ(say({"wait"}), "stop b");
+}
+
+TEST_F(LastUnits, AStopDoesNotWaitForATry) {
+    make("du");
+    say({"start", "a ok", "b failed", "wait"});
+    EXPECT_TRUE(runner().idle());
+    std::vector<RunnerAction> out;
+    runner().stop(MonoTime{2000s}, out);
+    EXPECT_EQ(
+        std::ranges::count_if(
+            out, [](const auto& one) { return std::holds_alternative<CancelOperation>(one); }),
+        1);
+    EXPECT_TRUE(std::holds_alternative<RunOperation>(out.back()));
+}
+
+TEST_F(LastUnits, NothingIsTriedInMaintenance) {
+    make("du");
+    EXPECT_EQ(say({"start", "a ok", "b failed", "leave-alone on", "wait"}), "next in 10s");
+    EXPECT_THAT(say({"leave-alone off", "wait"}), HasSubstr("start b"));
+}
+
+TEST_F(LastUnits, TheTroubleGoesWithItsUnit) {
+    make("du");
+    EXPECT_EQ(say({"start", "a ok", "b failed", "change a"}), "well");
+}
+
+TEST_F(LastUnits, ADatabaseIsRestartedHoweverOftenItCrashes) {
+    make("d");
+    say({"start", "a ok"});
+    for (int crash = 0; crash < 20; crash++) {
+        say({"look a", "a not-running"});
+        EXPECT_EQ(say({"a ok"}), "start a");
+        EXPECT_THAT(say({"a ok"}), testing::StartsWith("= running"));
+    }
+    runner().has_fit_peer(true);
+    EXPECT_EQ(say({"look a", "a not-running", "a ok"}), "= stopped after start, worn out");
+}
+
+}  // namespace
+}  // namespace hb::resource

@@ -2,7 +2,7 @@
 import json
 import time
 
-from admin_hosts import AFTERMATH, OUTSIDE, PLAIN, c, check, shell
+from admin_hosts import AFTERMATH, OUTSIDE, PLAIN, at_once, c, check, shell
 from site_events import STARTS, Site
 
 import recipes
@@ -49,6 +49,17 @@ while kill -0 $!; do
 done
 wait $!
 certbot delete --cert-name {name}'''
+# Like the job runner of MediaWiki, it exits after each batch of jobs.
+WORKER = """[Service]
+ExecStart=sh -c 'echo >>/run/batches; sleep 2'
+Restart=always
+RestartSec=1
+[Install]
+WantedBy=multi-user.target
+"""
+BAD_DEPLOYMENT = '''echo 'typo;' >/etc/nginx/conf.d/new.conf
+if systemctl restart nginx; then exit 1; fi
+sleep 4; rm /etc/nginx/conf.d/new.conf; systemctl restart nginx'''
 
 
 class Nginx(Site):
@@ -90,6 +101,16 @@ class Nginx(Site):
 
     def check_standby_is_idle(self):
         self.hosts.wait(lambda: self.standby.call('pidof', 'nginx')[0] != 0, 'the standby runs no nginx')
+
+    def add_worker(self):
+        shell(self.owner, "sed -i '/^node1 /s/$/ worker.service/' /etc/ha.d/haresources; hactl apply")
+
+    def remove_worker(self):
+        shell(self.owner, "sed -i 's/ worker.service//' /etc/ha.d/haresources; hactl apply")
+
+    def wait_served_by_any(self):
+        now = time.monotonic()
+        self.hosts.wait(lambda: set(self.client.answers(now)) - {'-'}, 'the pair serves the client')
 
     def served_certificate(self):
         return shell(self.outside, f'openssl s_client -connect {c.ADDRESS}:443 2>/dev/null | openssl x509')
@@ -263,6 +284,21 @@ def a_snapshot_freezes_each_disk(site):
 
 
 @Nginx.event
+def a_worker_exits_after_each_batch(site):
+    site.plain_client.wait_served(site.hosts.plain)
+    for host in site.hosts.plain, site.owner, site.standby:
+        host.write('/etc/systemd/system/worker.service', WORKER)
+        shell(host, ': >/run/batches; systemctl daemon-reload')
+    site.hosts.plain.run('systemctl', 'start', 'worker')
+    site.add_worker()
+    for host in site.hosts.plain, site.owner:
+        site.hosts.wait(lambda host=host: len(host.run('cat', '/run/batches')) >= 10, f'{host.name} does ten batches')
+    site.wait_well()
+    site.remove_worker()
+    site.hosts.plain.run('systemctl', 'stop', 'worker')
+
+
+@Nginx.event
 def nothing_happens_for_a_minute(_site):
     time.sleep(60 - AFTERMATH)
 
@@ -273,3 +309,30 @@ def the_standby_serves_the_newest_certificate_when_the_lease_ends(site):
     shell(site.owner, 'ip route del default; ip address del 10.77.0.1/24 dev eth0')
     site.client.wait_served(site.standby)
     check(site.served_certificate() == newest, 'clients get an old certificate')
+
+
+@Nginx.ending
+def a_deployment_fails_and_is_taken_back(site):
+    """The script must end as well as on the plain host, and the site must return without any other command."""
+    site.plain_client.wait_served(site.hosts.plain)
+    at_once([site.hosts.plain, site.owner, site.standby], lambda host: shell(host, BAD_DEPLOYMENT))
+    site.plain_client.wait_served(site.hosts.plain)
+    site.wait_served_by_any()
+
+
+@Nginx.ending
+def the_name_of_a_backend_resolves_late(site):
+    """The plain host stays down until an admin starts nginx. The pair has to return by itself."""
+    plain = site.hosts.plain
+    site.plain_client.wait_served(plain)
+    everyone = [plain, site.owner, site.standby]
+    for host in everyone:
+        host.write('/etc/nginx/conf.d/app.conf', 'upstream app { server backend.test:8000; }\n')
+    for host in everyone:
+        host.call('systemctl', 'restart', 'nginx')
+    time.sleep(15)
+    check(set(site.client.answers(time.monotonic() - 3)) <= {'-'}, 'nginx has started without the name')
+    for host in everyone:
+        recipes.append(host, '/etc/hosts', f'{OUTSIDE} backend.test')
+    site.wait_served_by_any()
+    check(plain.show('nginx', 'ActiveState') == 'failed', 'the plain host has returned by itself')

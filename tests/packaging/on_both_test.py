@@ -19,7 +19,8 @@ from web_moves import wait_drained
 # address leaves that host before the challenge, unless the group is in maintenance. On a frozen disk, nginx hangs.
 UNFIT = ['the_standby_has_a_certificate_of_its_own_for_a_while', 'certbot_stops_nginx_to_use_its_port',
          'a_snapshot_freezes_each_disk']
-ENDINGS = ['the_standby_serves_the_newest_certificate_when_the_lease_ends']
+ENDINGS = ['the_standby_serves_the_newest_certificate_when_the_lease_ends', 'a_deployment_fails_and_is_taken_back',
+           'the_name_of_a_backend_resolves_late']
 
 
 class BothHosts(AdminHosts):
@@ -55,6 +56,15 @@ class OnBoth(Nginx):
                 wait_drained(self.hosts)
                 self.hosts.moved_back_at = time.monotonic()
         super().disturb(work_and_move_back)
+
+    def add_worker(self):
+        for node, peer in (self.owner, self.standby), (self.standby, self.owner):
+            node.run('hactl', 'init', '--on-both', 'worker.service', '--peer', peer.name)
+        shell(self.owner, "echo 'health nginx interval=200ms service worker.service' >>/etc/ha.d/ha.cf; hactl apply")
+
+    def remove_worker(self):
+        shell(self.owner, "sed -i '/worker.service/d' /etc/ha.d/ha.cf; hactl apply")
+        self.hosts.on_both('systemctl disable --now worker')
 
     def check_standby_is_idle(self):
         self.wait_whole(self.standby)

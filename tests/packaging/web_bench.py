@@ -21,6 +21,7 @@ from web_moves import NAMES, other, wait_drained
 
 PATIENCE_OF_CLIENTS = 2
 IDLE_SECONDS = 20
+KILLS = 10  # keepalived's figures depend much on the moment
 MOVE, REBOOT, KILL, POWER = 'planned move', 'reboot of the owner, and its return', 'nginx is killed', 'power failure'
 KEEPALIVED = '''global_defs {{
     enable_script_security
@@ -156,7 +157,7 @@ class Bench:
         self.come_to_rest()
         figures = {}
         for name, event, count in ((MOVE, self.move, 1), (REBOOT, self.reboot, 1), (POWER, self.cut_power, runs),
-                                   (KILL, self.kill, runs)):
+                                   (KILL, self.kill, KILLS)):
             for _ in range(count):
                 figures.setdefault(name, []).append(self.measure(event))
                 print(name, figures[name][-1], flush=True)
@@ -177,6 +178,8 @@ def report(set_ups):
                for event, figure, share in ((MOVE, 'outage', 1), (MOVE, 'failed', 1), (REBOOT, 'outage', 1),
                                             (REBOOT, 'failed', 1), (KILL, 'outage', 1), (KILL, 'failed', 1),
                                             (POWER, 'outage', 0.4))]
+    targets.append((f'{KILL}: failed, beside 1 s', median(ours[KILL], 'failed'),
+                    median(set_ups['keepalived, 1 s'][KILL], 'failed')))
     targets.append(('CPU time of the idle pair', ours['idle_ms'], theirs['idle_ms']))
     rows = [['seconds of outage / failed requests', *set_ups]]
     for event in MOVE, REBOOT, KILL, POWER:
@@ -194,7 +197,7 @@ def report(set_ups):
 
 def main():
     parser = arguments(__doc__)
-    parser.add_argument('--runs', type=int, default=3, help='of a killed nginx and of a power failure')
+    parser.add_argument('--runs', type=int, default=3, help='of a power failure')
     parser.add_argument('--json', action='store_true', help='print the JSON instead of the table')
     given = parser.parse_args()
     hosts = make_hosts(given, ['keepalived'])

@@ -95,6 +95,7 @@ core_sources += files(
   'hb-resource/groups/copy_watch.cpp',
   'hb-resource/groups/group_monitor.cpp',
   'hb-resource/groups/group_runner.cpp',
+  'hb-resource/groups/group_runner_health.cpp',
   'hb-resource/groups/group_runner_reload.cpp',
   'hb-resource/groups/group_runner_times.cpp',
   'hb-resource/groups/group_runner_units.cpp',

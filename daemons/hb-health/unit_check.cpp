@@ -61,8 +61,8 @@ bool is_taken_by_server(int client) {
 }
 
 // As during the freeze for a snapshot. A restart would hang too, and the self-test judges disks.
-bool waits_for_disk(const std::string& unit) {
-    std::ifstream threads(fmt::format("/sys/fs/cgroup/system.slice/{}/cgroup.threads", unit));
+bool waits_for_disk(const std::string& control_group) {
+    std::ifstream threads(fmt::format("/sys/fs/cgroup{}/cgroup.threads", control_group));
     for (std::string thread, stat; threads >> thread;) {
         std::ifstream file("/proc/" + thread + "/stat");
         if (std::getline(file, stat) && stat.substr(stat.rfind(')') + 1).starts_with(" D"))
@@ -78,6 +78,7 @@ class UnitCheck final : public RunningCheck {
         : units_(units),
           id_(id),
           unit_(config::checked_unit(check)),
+          control_group_("/system.slice/" + unit_),
           server_(config::server_of(check)),
           is_monitored_(check.on_owner && server_),
           made_(std::move(made)),
@@ -95,7 +96,7 @@ class UnitCheck final : public RunningCheck {
     [[nodiscard]] CheckResult overdue() const override {
         if (stage_ == Stage::kAsksSystemd) return {"systemd did not answer in time", false};
         if (is_taken_by_server(socket_.get())) return {};
-        if (is_monitored_ && waits_for_disk(unit_))
+        if (is_monitored_ && waits_for_disk(control_group_))
             return {unit_ + " is waiting for a disk", false};
         return {.problem = fmt::format("{} takes no connection on {}", unit_, server_->endpoint())};
     }
@@ -146,13 +147,18 @@ class UnitCheck final : public RunningCheck {
     // While the unit is stopped, another program may have its port, as certbot does.
     void ask_whose_port() {
         units_.ask(id_, unit_, [this](const CheckResult& result) {
-            if (result.is_known && !result.problem.empty()) made_({result.problem, false});
+            if (!result.is_known) return;
+            if (!result.problem.empty()) return made_({result.problem, false});
+            units_.ask_control_group(
+                id_, unit_, [this](std::string path) { control_group_ = std::move(path); });
         });
     }
 
     UnitStates& units_;
     std::uint64_t id_;
     std::string unit_;
+    // The usual one until systemd has told. That of an instance or of an alias is another.
+    std::string control_group_;
     std::optional<config::CheckedServer> server_;
     bool is_monitored_;  // the group's own monitoring deals with a unit that does not run
     Made made_;

@@ -5,6 +5,7 @@
 #include <systemd/sd-bus.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <string_view>
 #include <utility>
@@ -33,6 +34,7 @@ struct UnitStates::Question {
     Answer answer;
     std::unique_ptr<sd_bus_slot, Unref> slot;
     bool may_rest = false;
+    std::function<void(std::string path)> take_control_group = {};
 };
 
 void UnitStates::CloseBus::operator()(sd_bus* bus) const noexcept {
@@ -68,6 +70,34 @@ void UnitStates::ask(std::uint64_t id, const std::string& unit, Answer answer, b
         "org.freedesktop.systemd1.Manager", "ListUnitsByNames",
         [](sd_bus_message* m, void* q, sd_bus_error* e) { return on_answer(m, q, e); },
         question.get(), "as", 1, unit.c_str());
+    question->slot.reset(slot);
+    questions_[id] = std::move(question);
+    if (rc < 0) return disconnect(-rc);
+    watch();
+}
+
+void UnitStates::ask_control_group(std::uint64_t id, const std::string& service,
+                                   std::function<void(std::string path)> answer) {
+    char* object = nullptr;
+    if (connect() < 0 ||
+        sd_bus_path_encode("/org/freedesktop/systemd1/unit", service.c_str(), &object) < 0)
+        return;
+    const std::unique_ptr<char, decltype(&std::free)> owned(object, &std::free);
+    const auto on_path = [](sd_bus_message* message, void* data, sd_bus_error*) {
+        const Question& its = *static_cast<Question*>(data);
+        const auto ended = its.states.questions_.extract(its.id);
+        const char* path = nullptr;
+        if (sd_bus_message_get_error(message) == nullptr &&
+            sd_bus_message_read(message, "v", "s", &path) > 0 && *path != '\0')
+            its.take_control_group(path);
+        return 1;
+    };
+    auto question = std::make_unique<Question>(
+        *this, id, [](const CheckResult&) {}, nullptr, false, std::move(answer));
+    sd_bus_slot* slot = nullptr;
+    const int rc = sd_bus_call_method_async(
+        bus_.get(), &slot, "org.freedesktop.systemd1", object, "org.freedesktop.DBus.Properties",
+        "Get", on_path, question.get(), "ss", "org.freedesktop.systemd1.Service", "ControlGroup");
     question->slot.reset(slot);
     questions_[id] = std::move(question);
     if (rc < 0) return disconnect(-rc);

@@ -29,6 +29,10 @@ Wants=ha-suite-hold@%n.service ha-suite-hold@multi-user.target.service
 Restart=on-failure
 RestartSec=10ms
 '''
+# Until its child has opened the pipe, the kernel shows it in the state D, as if it waited for a disk.
+WAITER = """import os
+os.posix_spawn('/bin/true', ['true'], {}, file_actions=[(os.POSIX_SPAWN_OPEN, 0, '/run/disk', os.O_RDONLY, 0)])
+"""
 
 
 def problems(node):
@@ -85,6 +89,22 @@ def a_server_that_moves_starts_first_and_is_restarted_if_it_hangs(cluster):
     owner.call('systemctl', 'kill', '--signal=CONT', 'nginx')  # or its stop would take ten seconds
     recipes.wait_for_page(cluster, standby, '/', 'nginx')
     check(cluster.wait_for_owner() == owner.name, 'the group has moved')
+
+
+def a_server_in_another_slice_is_not_restarted_while_it_waits_for_a_disk(cluster):
+    owner, _ = owner_and_standby(cluster)
+    owner.write(f'{DROP_INS}/slice.conf', '[Service]\nSlice=web.slice\n')
+    owner.run('sh', '-ec', 'systemctl daemon-reload; hactl cleanup; hactl restart nginx')
+    owner.run(*WAIT_UNTIL_WELL)
+    run = owner.show('nginx', 'InvocationID')
+    owner.run('sh', '-ec', 'mkfifo /run/disk; echo $$ >/sys/fs/cgroup/web.slice/nginx.service/cgroup.procs; '
+                           'python3 -c "$0" </dev/null >/dev/null 2>&1 &', WAITER)
+    owner.run('pkill', '-STOP', '-x', 'nginx')
+    cluster.poll(lambda: 'waiting for a disk' in owner.call('hactl', 'health')[1] or None, c.PATIENCE,
+                 'the check has no result')
+    check(owner.show('nginx', 'InvocationID') == run, 'nginx was restarted')
+    owner.run('sh', '-ec', f'pkill -CONT -x nginx; : >/run/disk; rm {DROP_INS}/slice.conf; systemctl daemon-reload')
+    owner.run(*WAIT_UNTIL_WELL)
 
 
 def the_check_does_not_stop_a_group_that_has_nowhere_to_go(cluster):
@@ -273,6 +293,7 @@ def certbot_renews_only_on_the_owner(cluster):
 
 
 CASES = [a_server_that_binds_the_address_starts_after_it, a_server_that_moves_starts_first_and_is_restarted_if_it_hangs,
+         a_server_in_another_slice_is_not_restarted_while_it_waits_for_a_disk,
          the_check_does_not_stop_a_group_that_has_nowhere_to_go,
          the_preview_names_a_running_service_that_a_new_group_would_stop,
          the_pair_changes_over_without_a_restart_of_its_server, join_tells_of_a_standby_that_lacks_the_site,

@@ -194,6 +194,11 @@ struct UnitAgent::Watched {
     }
 };
 
+struct UnitAgent::PrimaryName {
+    std::string name;
+    Slot slot;
+};
+
 UnitAgent::UnitAgent(runtime::EventLoop& loop, Callbacks callbacks)
     : loop_(loop),
       callbacks_(std::move(callbacks)),
@@ -240,6 +245,9 @@ void UnitAgent::cancel(std::uint64_t id) {
 void UnitAgent::follow_jobs(std::multimap<std::string, GroupName> units) {
     followed_ = std::move(units);
     if (!followed_.empty() && !bus_) connect_again_.arm(runtime::now());
+    for (const auto& [unit, group] : followed_)
+        if (!primary_names_.contains(unit)) ask_primary_name(unit);
+    watch();
 }
 
 std::string UnitAgent::fault_of(const std::string& unit) const {
@@ -277,10 +285,14 @@ bool UnitAgent::connect() {
     if (rc >= 0)
         rc = sd_bus_call_method_async(bus, nullptr, kSystemd, kManagerPath, kManager, "Subscribe",
                                       nullptr, nullptr, "");
-    if (rc >= 0) return true;
-    problem_ = std::strerror(-rc);
-    bus_.reset();
-    return false;
+    if (rc < 0) {
+        problem_ = std::strerror(-rc);
+        bus_.reset();
+        return false;
+    }
+    for (const auto& [unit, group] : followed_)
+        ask_primary_name(unit);
+    return true;
 }
 
 void UnitAgent::disconnect(const std::string& problem) {
@@ -291,6 +303,7 @@ void UnitAgent::disconnect(const std::string& problem) {
         call->waits = true;
     }
     watched_.clear();
+    primary_names_.clear();
     bus_.reset();
     problem_ = problem;
     connect_again_.arm(runtime::now() + kConnectPause);
@@ -444,9 +457,38 @@ int UnitAgent::on_signal(sd_bus_message* message, void* data, void*) noexcept {
 int UnitAgent::on_reloading(sd_bus_message* message, void* data, void*) noexcept {
     int begins = 0;
     if (sd_bus_message_read(message, "b", &begins) < 0 || begins != 0) return 0;
-    for (const auto& [unit, watched] : static_cast<UnitAgent*>(data)->watched_)
+    UnitAgent& self = *static_cast<UnitAgent*>(data);
+    for (const auto& [unit, primary] : self.primary_names_)
+        self.ask_primary_name(unit);
+    for (const auto& [unit, watched] : self.watched_)
         watched->tell_of_change();
     return 0;
+}
+
+// systemd reports a job under the unit's primary name, which an alias such as mysql.service is not.
+void UnitAgent::ask_primary_name(const std::string& unit) {
+    char* path = nullptr;
+    if (!bus_ || sd_bus_path_encode("/org/freedesktop/systemd1/unit", unit.c_str(), &path) < 0)
+        return;
+    const std::unique_ptr<char, decltype(&std::free)> owned(path, &std::free);
+    const auto on_name = [](sd_bus_message* message, void* data, sd_bus_error*) {
+        const char* name = nullptr;
+        if (sd_bus_message_get_error(message) == nullptr &&
+            sd_bus_message_read(message, "v", "s", &name) > 0)
+            static_cast<PrimaryName*>(data)->name = name;
+        return 1;
+    };
+    auto& primary = primary_names_[unit];
+    if (!primary) primary = std::make_unique<PrimaryName>();
+    sd_bus_slot* slot = nullptr;
+    sd_bus_call_method_async(bus_.get(), &slot, kSystemd, path, kProperties, "Get", on_name,
+                             primary.get(), "ss", kUnit, "Id");
+    primary->slot.reset(slot);
+}
+
+bool UnitAgent::is_name_of(const std::string& unit, const std::string& primary) const {
+    const auto found = primary_names_.find(unit);
+    return unit == primary || (found != primary_names_.end() && found->second->name == primary);
 }
 
 // Several operations may have been given the same job.
@@ -455,12 +497,16 @@ void UnitAgent::job_removed(const std::string& job, const std::string& unit,
     std::vector<std::uint64_t> ids;
     for (const auto& [id, call] : calls_)
         if (call->job == job && !call->is_answered()) ids.push_back(id);
-    if (ids.empty() && result == "done" && watched_.contains(unit) && callbacks_.on_foreign_job)
-        for (const auto& [group, word] : watched_.at(unit)->resources)
-            callbacks_.on_foreign_job(group);
+    std::vector<GroupName> groups;
+    for (const auto& [name, watched] : watched_)
+        if (ids.empty() && is_name_of(name, unit))
+            for (const auto& [group, word] : watched->resources)
+                groups.push_back(group);
+    for (const auto& [name, group] : followed_)
+        if (is_name_of(name, unit)) groups.push_back(group);
     if (result == "done" && callbacks_.on_foreign_job)
-        for (auto [at, end] = followed_.equal_range(unit); at != end; ++at)
-            callbacks_.on_foreign_job(at->second);
+        for (const GroupName& group : groups)
+            callbacks_.on_foreign_job(group);
     for (const std::uint64_t id : ids) {
         Call& call = *calls_.at(id);
         const bool is_stop = call.operation.operation == Operation::kStop;
@@ -508,6 +554,7 @@ void UnitAgent::watch_unit(const Call& call) {
     watched->resources.emplace(call.operation.group, call.operation.word);
     if (watched->slot) return;
     hold_at_shutdown(bus_.get(), call.operation.unit);
+    ask_primary_name(call.operation.unit);
     sd_bus_slot* slot = nullptr;
     // Where that fails, its state is still asked from time to time.
     if (sd_bus_match_signal_async(

@@ -72,6 +72,7 @@ class UnitAgent {
   private:
     struct Call;
     struct Watched;
+    struct PrimaryName;
     struct CloseBus {
         void operator()(sd_bus* bus) const noexcept;
     };
@@ -86,6 +87,8 @@ class UnitAgent {
     void watch_unit(const Call& call);
     void ask_property(Call& call);
     void answer(Call& call);
+    void ask_primary_name(const std::string& unit);
+    [[nodiscard]] bool is_name_of(const std::string& unit, const std::string& primary) const;
     void job_removed(const std::string& job, const std::string& unit, const std::string& result);
     void finish(std::uint64_t id, OperationDone::Outcome outcome, std::string detail,
                 OperationDone::Hint hint = {});
@@ -107,10 +110,11 @@ class UnitAgent {
     runtime::EventLoop& loop_;
     Callbacks callbacks_;
     std::unique_ptr<sd_bus, CloseBus> bus_;
-    std::string problem_;                                      // why there is none
-    std::map<std::string, std::unique_ptr<Watched>> watched_;  // by unit
-    std::map<std::string, std::string> faults_;                // by unit
-    std::multimap<std::string, GroupName> followed_;           // by unit
+    std::string problem_;                                                // why there is none
+    std::map<std::string, std::unique_ptr<Watched>> watched_;            // by unit
+    std::map<std::string, std::string> faults_;                          // by unit
+    std::multimap<std::string, GroupName> followed_;                     // by unit
+    std::map<std::string, std::unique_ptr<PrimaryName>> primary_names_;  // by unit
     std::map<std::uint64_t, std::unique_ptr<Call>> calls_;
     std::vector<OperationDone> finished_;
     runtime::FdEvent readable_;

@@ -31,7 +31,8 @@ constexpr const char* kBusPolicy = R"(<!DOCTYPE busconfig PUBLIC
 <allow receive_sender="*" eavesdrop="true"/></policy></busconfig>)";
 
 // good.service starts and stops; bad.service's jobs fail; slow.service's never end; missing.service
-// is not there; the start of skipped.service is done, and nothing runs. A thread of its own.
+// is not there; the start of skipped.service is done, and nothing runs; alias.service is another
+// name of good.service. A thread of its own.
 class FakeSystemd {
   public:
     explicit FakeSystemd(const std::string& address) {
@@ -68,6 +69,13 @@ class FakeSystemd {
         EXPECT_GE(sd_bus_add_object_vtable(bus_, nullptr, "/org/freedesktop/systemd1/unit/good",
                                            "org.freedesktop.systemd1.Service", service, this),
                   0);
+        static const sd_bus_vtable alias[] = {SD_BUS_VTABLE_START(0),
+                                              SD_BUS_PROPERTY("Id", "s", &FakeSystemd::id, 0, 0),
+                                              SD_BUS_VTABLE_END};
+        EXPECT_GE(sd_bus_add_object_vtable(bus_, nullptr,
+                                           "/org/freedesktop/systemd1/unit/alias_2eservice",
+                                           "org.freedesktop.systemd1.Unit", alias, this),
+                  0);
         EXPECT_GE(sd_bus_request_name(bus_, "org.freedesktop.systemd1", 0), 0);
         thread_ = std::thread([this] {
             while (!end_) {
@@ -87,6 +95,10 @@ class FakeSystemd {
                     good_restarts++;
                     ending_ = nullptr;
                 }
+                if (reloads_.exchange(false))
+                    sd_bus_emit_signal(bus_, kPath, "org.freedesktop.systemd1.Manager",
+                                       "JobRemoved", "uoss", 0, "/org/freedesktop/systemd1/job/0",
+                                       "good.service", "done");
                 sd_bus_wait(bus_, 20000);
             }
         });
@@ -107,6 +119,8 @@ class FakeSystemd {
         while (ending_ != nullptr)
             std::this_thread::yield();
     }
+    // An admin has reloaded it.
+    void reload_good() { reloads_ = true; }
     std::atomic<bool> good_runs = false;
     std::atomic<std::uint32_t> good_restarts = 0;
 
@@ -146,6 +160,10 @@ class FakeSystemd {
         return sd_bus_message_append(
             reply, "s", static_cast<FakeSystemd*>(self)->good_runs ? "active" : "inactive");
     }
+    static int id(sd_bus*, const char*, const char*, const char*, sd_bus_message* reply, void*,
+                  sd_bus_error*) {
+        return sd_bus_message_append(reply, "s", "good.service");
+    }
     static int condition(sd_bus*, const char*, const char*, const char*, sd_bus_message* reply,
                          void*, sd_bus_error*) {
         return sd_bus_message_append(reply, "b", 0);
@@ -165,6 +183,7 @@ class FakeSystemd {
     unsigned jobs_ = 0;
     std::atomic<bool> end_ = false;
     std::atomic<bool> kills_ = false;
+    std::atomic<bool> reloads_ = false;
     std::thread thread_;
 };
 
@@ -349,6 +368,18 @@ TEST_F(UnitAgentTest, PassesOnTheJobsThatAreDoneForAFollowedUnit) {
     agent_->follow_jobs({});
     EXPECT_EQ(call(Operation::kStop, "good.service").outcome, Outcome::kOk);
     EXPECT_THAT(reloaded_, testing::ElementsAre("web"));
+}
+
+TEST_F(UnitAgentTest, KnowsTheJobsOfAUnitThatIsNamedByAnAlias) {
+    agent_->follow_jobs({{"alias.service", "web"}});
+    EXPECT_EQ(call(Operation::kStatus, "alias.service").outcome, Outcome::kNotRunning);
+    EXPECT_EQ(call(Operation::kStop, "skipped.service").outcome, Outcome::kOk);
+    EXPECT_THAT(reloaded_, testing::IsEmpty());
+    systemd_->reload_good();
+    const MonoTime limit = runtime::now() + 30s;
+    while (reloaded_.empty() && runtime::now() < limit)
+        loop_.poll();
+    EXPECT_THAT(reloaded_, testing::UnorderedElementsAre("g", "web"));
 }
 
 // systemd is started again (daemon-reexec), or its bus is.

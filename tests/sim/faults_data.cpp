@@ -72,6 +72,11 @@ void Faults::data(FaultKind kind) {
         world.say("world", "the replication of {} is CUT", data.name());
         data.cut(true);
         undo(lasts * 2, [&data] { data.cut(false); });
+        if (database != nullptr || !world.prng().chance(300)) return;
+        world.say(node.name(), "the address of {} is LOST with the carrier", data.name());
+        SimMirror& mirror = cluster_.mirrors().at(index);
+        mirror.lose_address(node.id(), true);
+        undo(lasts * 2, [&mirror, id = node.id()] { mirror.lose_address(id, false); });
     } else if (kind == FaultKind::kDataSlow) {
         world.say("world", "the replicas, recoveries and checkpoints of {} are SLOW", data.name());
         data.slow_down(true);

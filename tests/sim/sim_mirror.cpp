@@ -170,6 +170,8 @@ void SimMirror::tick() {
     for (const NodeId node : kPair) {
         if (!is_running(node)) continue;
         if (own(node).notices_at && own(node).notices_at <= world.now()) disconnect(node);
+        if (lacks_address_.at(rank(node)) && own(node).link == MirrorLink::kConnecting)
+            own(node).link = MirrorLink::kStandAlone;
         if (own(node).is_frozen && is_awake(node)) ask_handler(node);
     }
     const auto is_connecting = [](const SimDisk& one) {

@@ -49,6 +49,9 @@ class SimMirror final : public SimStore {
     void power_off(NodeId node) override;
     // The connection breaks, although the cable is whole.
     void break_connection();
+    // The node's address goes with the carrier, so DRBD gives up there whenever it tries to
+    // connect.
+    void lose_address(NodeId node, bool is_lost) { lacks_address_.at(rank(node)) = is_lost; }
 
   private:
     using End = resource::DriverDone::End;
@@ -76,8 +79,9 @@ class SimMirror final : public SimStore {
 
     std::array<SimDisk, 2> copies_;
     std::array<std::string, 2> told_;  // the state that the watches last knew
-    bool is_connected_ = false;        // in truth
-    std::optional<NodeId> source_;     // of the resync that is under way
+    std::array<bool, 2> lacks_address_{};
+    bool is_connected_ = false;     // in truth
+    std::optional<NodeId> source_;  // of the resync that is under way
     std::uint64_t acknowledged_ = 0;
 };
 

@@ -80,7 +80,8 @@ bool MirrorRules::must_reconnect() const {
     if (mirror_.link != MirrorLink::kStandAlone || mirror_.disk == DiskState::kDown) return false;
     if (is_peer_rebuilding()) return true;
     const DataReport* const said = facts_.agreeing(peer_);
-    if (!memory_.has_parted || facts_.in_maintenance || said == nullptr || !said->mirror)
+    if (facts_.now < memory_.reconnect_at.value_or(kForever) || facts_.in_maintenance ||
+        said == nullptr || !said->mirror)
         return false;
     const bool has_old_primary =
         (is_primary() && !facts_.is_member()) ||

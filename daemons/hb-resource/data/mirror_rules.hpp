@@ -16,7 +16,7 @@ struct MirrorMemory {
     bool has_been_in_sync = false;  // and has not been down since
     bool is_forced = false;         // an admin has accepted the outdated copy
     bool is_rebuild_asked = false;
-    bool has_parted = true;  // the peer was absent since DRBD was last connected, or tried to
+    std::optional<MonoTime> reconnect_at;  // while the link is StandAlone
     std::optional<MonoTime> link_lost_at;
     std::optional<MonoTime> alone_wanted_since;
 };
@@ -53,8 +53,8 @@ class MirrorRules {
     // D19: this node is to write the first record, or to replace records that were lost.
     [[nodiscard]] bool may_begin() const;
     [[nodiscard]] bool may_repair_records() const;
-    // DRBD gives up when it meets a primary that has been replaced, and has to be told to try
-    // again.
+    // DRBD gives up when its address is gone, as after a lost carrier, or when it meets a primary
+    // that has been replaced. It has to be told to try again.
     [[nodiscard]] bool must_reconnect() const;
 
   private:

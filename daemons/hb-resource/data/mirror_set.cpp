@@ -5,6 +5,7 @@
 #include <bit>
 #include <utility>
 
+#include "common/base/doubling.hpp"
 #include "daemons/hb-resource/data/data_log.hpp"
 #include "daemons/hb-resource/groups/soonest.hpp"
 
@@ -14,6 +15,8 @@ namespace {
 constexpr Duration kPauseWithoutWatch = 1s;
 constexpr Duration kPauseInResync = 2s;  // no event tells the progress
 constexpr Duration kPauseWithWatch = 20s;
+// DRBD gives up again at once while the cause lasts. The first pause lets a `drbdadm down` finish.
+constexpr Doubling kReconnectPauses{2s, 30s};
 
 void log_mirror(const MirrorState& mirror, const DataFacts& facts, DataOutput& out) {
     say_of_data(
@@ -73,8 +76,7 @@ void MirrorSet::take_action(const LocalCopy::Ended& ended, DataOutput& out) {
         failed_promotion_ = {ended.text, before.is_in_sync()};
     if (action.verb == Verb::kBringUp && !ended.ok()) memory_.has_been_up = true;
     if (action.verb == Verb::kBringUp) must_connect_ = !ended.ok();
-    if (action.verb == Verb::kBringUp && before.disk > DiskState::kDiskless)
-        memory_.has_parted = false;
+    if (action.verb == Verb::kBringUp) memory_.reconnect_at.reset();
     if (action.verb == Verb::kOutdate && before.link != MirrorLink::kStandAlone)
         must_connect_ = !ended.ok();
     if (action.verb == Verb::kRejoin) has_rejoined_ = ended.ok();
@@ -93,6 +95,13 @@ void MirrorSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fact
     if (mirror.is_in_sync()) {
         memory_.has_been_in_sync = true;
         weakness_ = copy_.status().weakness;
+        reconnect_pause_ = {};
+    }
+    if (mirror.link != MirrorLink::kStandAlone || mirror.disk == DiskState::kDown) {
+        memory_.reconnect_at.reset();
+    } else if (!memory_.reconnect_at) {
+        reconnect_pause_ = kReconnectPauses.after(reconnect_pause_);
+        memory_.reconnect_at = facts.now + reconnect_pause_;
     }
     if (mirror.is_connected())
         memory_.link_lost_at.reset();
@@ -116,10 +125,6 @@ void MirrorSet::remember(const DataFacts& facts) {
     }
     if (!is_alone || is_primary()) memory_.is_forced = false;
     if (facts.primary() == nullptr) memory_.is_rebuild_asked = false;
-    if (std::ranges::any_of(facts.peers, &DataPeer::is_absent))
-        memory_.has_parted = true;
-    else if (is_fresh() && copy_.status().mirror.is_in_sync())
-        memory_.has_parted = false;
     if (!rules(facts).wants_alone())
         memory_.alone_wanted_since.reset();
     else if (!memory_.alone_wanted_since)
@@ -180,7 +185,7 @@ std::optional<DriverAction> MirrorSet::next_action(const DataFacts& facts) const
     return next_repair(facts);
 }
 
-// A link that an admin has disconnected stays so, and so does a resource that was taken down.
+// A resource that an admin has taken down stays so.
 std::optional<DriverAction> MirrorSet::next_repair(const DataFacts& facts) const {
     const MirrorRules now = rules(facts);
     // DRBD does not outdate a disk while it still believes in the link.
@@ -188,8 +193,8 @@ std::optional<DriverAction> MirrorSet::next_repair(const DataFacts& facts) const
         return DriverAction{.verb = Verb::kOutdate, .is_drastic = now.is_asked_to_outdate()};
     if (memory_.is_rebuild_asked && !has_rejoined_ && (!facts.is_member() || !now.goes_by_record()))
         return DriverAction{Verb::kRejoin};
-    return must_connect_ || now.must_reconnect() ? std::optional(DriverAction{Verb::kBringUp})
-                                                 : std::nullopt;
+    const bool connects = (must_connect_ && !facts.in_maintenance) || now.must_reconnect();
+    return connects ? std::optional(DriverAction{Verb::kBringUp}) : std::nullopt;
 }
 
 void MirrorSet::answer(const DataFacts& facts, DataOutput& out) {
@@ -304,6 +309,7 @@ MonoTime MirrorSet::next_deadline(const config::DataSpec& spec, MonoTime from) c
     next.at(copy_.next_deadline(from));
     next.at(operations_.next_deadline(from));
     if (leaves_until_) next.at(*leaves_until_);
+    if (memory_.reconnect_at) next.at(*memory_.reconnect_at);
     if (memory_.alone_wanted_since) next.at(*memory_.alone_wanted_since + spec.patience);
     return next.get();
 }

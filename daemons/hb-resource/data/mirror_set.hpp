@@ -89,6 +89,7 @@ class MirrorSet final : public DataSet {
     std::optional<FailedPromotion> failed_promotion_;
     std::optional<RecordId> forced_on_;
     std::optional<MonoTime> leaves_until_;  // it waits so long for its yield to take effect
+    Duration reconnect_pause_{};            // the last one since the copies were in sync
     bool is_serving_ = false;               // since a start, or since the primary was found
     bool has_rejoined_ = false;             // for the rebuild that is asked for
     bool must_connect_ = false;             // an action of ours may have left the link StandAlone

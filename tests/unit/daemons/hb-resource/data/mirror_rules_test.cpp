@@ -133,6 +133,20 @@ TEST_F(Mirror, ASplitBrainIsShownAndNotResolved) {
     EXPECT_EQ(in("split-brain-secondary", "split-brain-secondary").state(), CopyState::kGood);
 }
 
+TEST_F(Mirror, ALinkThatWasGivenUpIsConnectedAgainAfterAPause) {
+    said_.role = DataRole::kPrimary;
+    said_.mirror = status_in("split-brain-primary", "split-brain-primary").mirror;
+    memory_.reconnect_at = facts_.now + 2s;
+    // Without its identifiers, this recording shows a standby that has no writes of its own.
+    EXPECT_FALSE(in("split-brain-secondary").must_reconnect());
+    facts_.now += 2s;
+    EXPECT_TRUE(in("split-brain-secondary").must_reconnect());
+    EXPECT_FALSE(in("split-brain-secondary", "split-brain-secondary").must_reconnect());
+    EXPECT_FALSE(in("no-resource").must_reconnect());
+    facts_.in_maintenance = true;
+    EXPECT_FALSE(in("split-brain-secondary").must_reconnect());
+}
+
 TEST_F(Mirror, WithoutARecordAPrimaryGoesOnOnlyIfThePeerHasNone) {
     facts_.entry = {};
     EXPECT_EQ(in("primary-frozen").verdict(), PeerVerdict::kAwaited);

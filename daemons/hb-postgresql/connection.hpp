@@ -18,6 +18,12 @@ using Rows = std::vector<Row>;
 
 [[nodiscard]] std::string connection_string(const Settings& parameters);
 
+// An option for a session, beside statement_timeout. An older server would refuse it.
+[[nodiscard]] inline std::string no_transaction_timeout(int version) {
+    constexpr int kFirstWithIt = 17;
+    return version >= kFirstWithIt ? " -c transaction_timeout=0" : "";
+}
+
 class Connection {
   public:
     // `peer` names the server in messages. The limit holds for connecting, and for each answer.

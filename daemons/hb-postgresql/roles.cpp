@@ -22,6 +22,12 @@ constexpr const char* kForPeers =
 constexpr const char* kForTidiness =
     "SET LOCAL synchronous_commit = off; SET LOCAL lock_timeout = '10ms';";
 
+// A dump of the roles drops the replicas' role and makes it anew. A replica that is connected goes
+// on under the dropped one, where the status does not count it. The name is that of replica_name().
+constexpr const char* kOrphanedReplicas =
+    " FROM pg_stat_replication WHERE usename IS NULL AND application_name ~ "
+    "'^ha_[0-9]+_[0-9a-f]+_'";
+
 struct Role {
     std::string name;
     bool is_right = false;
@@ -128,6 +134,7 @@ void set_up_roles(Connection& session, const Instance& instance, const std::stri
     // This also frees a lock with which an old session has kept its password from being changed.
     if (is_present(sessions_marker)) end_sessions(session);
     remove_file(sessions_marker);
+    if (done) session.ask(std::string("SELECT pg_terminate_backend(pid)") + kOrphanedReplicas);
     if (done && lacks_grants(session)) done = grant_for_rewind(session);
     if (done)
         remove_file(trouble_file(instance));
@@ -141,7 +148,8 @@ bool roles_need_repair(Connection& session, const Instance& instance,
                        const std::string& stream_role, const std::string& password) {
     const auto verifier = verifier_of(instance, password);
     return !changes_to(own_roles(session, verifier), stream_role, verifier).empty() ||
-           lacks_grants(session);
+           lacks_grants(session) ||
+           !session.ask(std::string("SELECT pid") + kOrphanedReplicas).empty();
 }
 
 void end_sessions_of_strangers(Connection& session, const Instance& instance) {

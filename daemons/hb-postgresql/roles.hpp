@@ -9,12 +9,12 @@
 
 namespace hb::postgresql {
 
-// Gives the peers their roles, ends the sessions that logged in with another password, and retires
-// the roles of earlier promotions.
+// Gives the peers their roles, ends the sessions that logged in with another password or as a role
+// that is gone, and retires the roles of earlier promotions.
 void set_up_roles(Connection& session, const Instance& instance, const std::string& stream_role,
                   const std::string& password);
 
-// Would set_up_roles() change the two roles or their grants?
+// Would set_up_roles() change the two roles or their grants, or end a replica's session?
 [[nodiscard]] bool roles_need_repair(Connection& session, const Instance& instance,
                                      const std::string& stream_role, const std::string& password);
 

@@ -472,7 +472,7 @@ Connection Server::connect(Milliseconds limit, const std::string& name, const st
                      {"user", instance_.user},
                      {"dbname", wanted},
                      {"application_name", name},
-                     {"options", kSessionOptions}};
+                     {"options", kSessionOptions + no_transaction_timeout(instance_.version)}};
         all.insert(more.begin(), more.end());
         return Connection(all, "the local server", limit);
     };

@@ -59,11 +59,13 @@ void tend_wal_slot(const Instance& instance, Connection& session, bool is_primar
     const auto is_it = fmt::format("slot_name = '{}'", kPeerRole);
     if (instance.options.copies < 2 || session.value("SHOW max_slot_wal_keep_size") == "-1")
         return drop_slots(session, is_it);
-    // The database may have grown into the room that the limit has counted on.
-    drop_slots(session,
-               fmt::format("{} AND (restart_lsn IS NULL OR {} - restart_lsn > {})", is_it,
-                           is_primary ? "pg_current_wal_lsn()" : "pg_last_wal_replay_lsn()",
-                           free_bytes(instance.data / "pg_wal")));
+    // The database may have grown into the room that the limit has counted on. A slot that is lost
+    // by idle_replication_slot_timeout still shows its restart_lsn.
+    drop_slots(
+        session,
+        fmt::format("{} AND (restart_lsn IS NULL OR wal_status = 'lost' OR {} - restart_lsn > {})",
+                    is_it, is_primary ? "pg_current_wal_lsn()" : "pg_last_wal_replay_lsn()",
+                    free_bytes(instance.data / "pg_wal")));
     const auto replicas = session.row(
         is_primary
             ? fmt::format("SELECT count(DISTINCT application_name), min(flush_lsn) FROM "

@@ -189,7 +189,8 @@ Connection Upstream::connect_for_sql() const {
     auto connection = connect({{"dbname", "postgres"},
                                {"options",
                                 "-c statement_timeout=0 -c idle_session_timeout=0 "
-                                "-c search_path=pg_catalog"}});
+                                "-c search_path=pg_catalog" +
+                                    no_transaction_timeout(version_)}});
     connection.set_limit(kUnlimited);  // for a checkpoint
     return connection;
 }

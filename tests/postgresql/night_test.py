@@ -13,8 +13,8 @@ import subprocess
 import sys
 
 sys.dont_write_bytecode = True
-from hosts import until  # noqa: E402
-from pairs import ROWS, a, add, append, b, case, give_database, has, main, pair, same  # noqa: E402
+from hosts import send, until  # noqa: E402
+from pairs import ROWS, a, add, append, b, case, diverge, give_database, has, main, pair, same  # noqa: E402
 
 SESSIONS = "select string_agg(pid::text, ' ') from pg_stat_activity where application_name = 'ha-suite'"
 
@@ -392,6 +392,58 @@ def roles_and_grants_are_repaired():
         a.do('wait', 'none')
         same(tended(a).get('unfinished'), None)
     add(a, b, 'b_t1', ['full'])
+
+
+@case
+def a_replica_counts_again_after_a_dump_of_the_roles_is_restored():
+    name = 'ha_2_1_t1'
+    give_database(a)
+    a.do('promote', 't1', 'none')
+    add(a, b, name)
+    a.sh('pg_dumpall --clean --roles-only | psql -q', as_postgres=True)
+    same(a.sql('select usename is null from pg_stat_replication'), 't')
+    same(tended(a).get('unfinished'), 'yes')
+    a.do('wait', name)
+    until(lambda: name in a.status().get('replica', ''))
+    a.do('probe')
+    same(tended(a).get('unfinished'), None)
+
+
+@case
+def a_slot_that_has_been_idle_too_long_is_made_anew():
+    if a.version < 18:
+        return
+    state = "select wal_status from pg_replication_slots where slot_name = 'ha_suite'"
+    pair()
+    a.told['COPIES'] = '2'
+    a.do('tend')
+    a.sql("alter system set idle_replication_slot_timeout = '1s'", 'select pg_reload_conf()')
+    until(lambda: a.sql('checkpoint', state) == 'lost')
+    a.sql('alter system reset idle_replication_slot_timeout', 'select pg_reload_conf()')
+    a.do('tend')
+    same(a.sql(state), 'reserved')
+
+
+@case
+def the_drivers_sessions_have_no_transaction_timeout():
+    if a.version < 17:
+        return
+    pair()
+
+    def outlasts_timeout(primary, begin):
+        checkpointer = primary.pid_of('checkpointer')
+        primary.sql("alter system set transaction_timeout = '2s'", 'select pg_reload_conf()')
+        send(checkpointer, signal.SIGSTOP)
+        action = begin()
+        until(lambda: action.poll() is not None or primary.sql(
+            "select 1 from pg_stat_activity where query = 'CHECKPOINT' and xact_start < now() - interval '3 s'"))
+        assert action.poll() is None, action.communicate()[0]
+        send(checkpointer, signal.SIGCONT)
+        same(action.wait(), 0)
+
+    outlasts_timeout(a, lambda: a.begin('prepare'))
+    diverge()
+    outlasts_timeout(b, lambda: a.begin('rejoin', b.address))
 
 
 @case

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <tuple>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -35,6 +36,27 @@ std::string header_text(const std::string& text) {
         word += fmt::format("={:02X}", static_cast<unsigned char>(c));
     }
     return result + fmt::format("=?UTF-8?Q?{}?=", word);
+}
+
+// Slack and Mattermost would take <!channel> in the output of a check for a mention.
+std::string chat_text(std::string_view text) {
+    std::string result;
+    for (const char c : text)
+        result += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : std::string(1, c);
+    return result;
+}
+
+// ntfy makes an attachment of a body of 4096 bytes or more, which most servers refuse. The events,
+// which an empty line ends, go first, from the oldest on. Then the last problems go.
+std::string ntfy_text(std::string_view body) {
+    constexpr std::size_t kMost = 4095;
+    constexpr std::string_view kCut = "This alert is shortened. For more, run 'hactl status'.\n";
+    if (body.size() <= kMost) return std::string(body);
+    const std::size_t room = kMost - kCut.size();
+    while (body.size() > room && !body.starts_with('\n'))
+        std::ignore = take_until(body, '\n');
+    if (body.size() > room) body = body.substr(0, body.rfind('\n', room - 1) + 1);
+    return std::string(kCut).append(body);
 }
 
 // The URL is the secret of a webhook, so curl reads it from a file and not from its command line.
@@ -79,7 +101,7 @@ std::optional<Delivery> delivery(const std::vector<std::string>& words, const Me
             {"subject", subject},
             {"health", kHealth.at(static_cast<std::size_t>(message.health))},
             // Slack, Mattermost and others show this member.
-            {"text", fmt::format("{}\n{}", subject, message.body)}};
+            {"text", chat_text(fmt::format("{}\n{}", subject, message.body))}};
         return post(words[1], {"Content-Type: application/json"},
                     json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
     }
@@ -89,7 +111,7 @@ std::optional<Delivery> delivery(const std::vector<std::string>& words, const Me
             words[1],
             {"Title: " + subject,
              std::string("Priority: ") + kPriority.at(static_cast<std::size_t>(message.health))},
-            message.body);
+            ntfy_text(message.body));
     }
     std::string output = subject;
     std::ranges::replace(output, '|', '/');  // Nagios takes the rest for performance data

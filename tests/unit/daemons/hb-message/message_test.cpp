@@ -455,6 +455,27 @@ TEST(Delivery, ByHttp) {
     EXPECT_THAT(ntfy->argv, testing::Contains("Priority: urgent"));
 }
 
+TEST(Delivery, AChatGetsNoMentionFromTheOutputOfACheck) {
+    const Message message{"node2", "a<b", "<!channel> & more\n", Health::kGood};
+    EXPECT_THAT(delivery({"webhook", "https://example.org/a"}, message, 7)->input,
+                EndsWith(R"("subject":"a<b","health":"good",)"
+                         R"("text":"a&lt;b\n&lt;!channel&gt; &amp; more\n"})"));
+}
+
+TEST(Delivery, NtfyGetsWholeLinesThatFitAndTheStateBeforeTheEvents) {
+    const auto sent = [](const std::string& body) {
+        return delivery({"ntfy", "https://example.org/a"}, {"node2", "s", body, {}}, 7)->input;
+    };
+    const std::string line = std::string(818, 'x') + "\n";
+    const std::string four = line + line + line + line;
+    EXPECT_EQ(sent(line + four), line + four) << "4095 bytes fit";
+    EXPECT_LT(sent("y" + line + four).size(), 4096U);
+    EXPECT_THAT(sent(four + four + "newest\n\nstate\n"), EndsWith(four + "newest\n\nstate\n"));
+    const std::string of_problems = sent("event\n\nstate\n" + four + four);
+    EXPECT_LT(of_problems.size(), 4096U);
+    EXPECT_THAT(of_problems, EndsWith("\n\nstate\n" + four));
+}
+
 TEST(Delivery, ToNagios) {
     const auto how = delivery({"nagios", "pair", "cluster", "/run/nagios.cmd"}, kMessage, 7);
     ASSERT_TRUE(how);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
@@ -91,6 +92,18 @@ class Clients : public testing::Test {
     ClientReset clients_;
     MonoTime now_{};
 };
+
+// The kernel refuses an ordinary user, as it refuses root without CONFIG_INET_DIAG_DESTROY.
+TEST_F(Clients, ARefusalOfTheKernelIsReported) {
+    const Service leaves("::ffff:10.0.0.5", 80);
+    const IpAddress address = *IpAddress::parse("10.0.0.5");
+    ASSERT_EQ(::seteuid(65534), 0);
+    const auto closed = reset_clients({address});
+    ASSERT_EQ(::seteuid(0), 0);
+    EXPECT_EQ(leaves.client_hears(), 0);
+    ASSERT_TRUE(closed.contains(address));
+    EXPECT_EQ(clients_reset_event(address, closed.at(address)).id, "clients-not-reset");
+}
 
 TEST_F(Clients, OnlyClientsOfTheAddressThatLeavesAreTold) {
     if (!kernel_closes_sockets()) GTEST_SKIP() << "this kernel cannot close sockets";

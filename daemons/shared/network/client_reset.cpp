@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <tuple>
 #include <vector>
 
@@ -33,6 +34,13 @@ bool close_connection(const inet_diag_msg& connection, int kernel) {
 }  // namespace
 
 Event clients_reset_event(const IpAddress& address, std::size_t count) {
+    if (count == 0)
+        return {"clients-not-reset",
+                Level::kWarn,
+                fmt::format("The kernel refused to close the TCP connections on {}, probably "
+                            "because it lacks CONFIG_INET_DIAG_DESTROY",
+                            address.to_string()),
+                {{"HB_ADDRESS", address.to_string()}}};
     return {"clients-reset",
             Level::kInfo,
             fmt::format("Closed {} TCP connection{} on {} before releasing the address, so that "
@@ -67,8 +75,12 @@ std::map<IpAddress, std::size_t> ClientReset::reset(const std::set<IpAddress>& l
             has_local_clients = has_local_clients || is_local;
             found.push_back(socket);
         });
-        for (const inet_diag_msg& socket : found)
-            if (close_connection(socket, kernel.get())) ++closed[connection_of(socket).address];
+        for (const inet_diag_msg& socket : found) {
+            if (close_connection(socket, kernel.get()))
+                ++closed[connection_of(socket).address];
+            else if (errno == EOPNOTSUPP || errno == EPERM)
+                closed.try_emplace(connection_of(socket).address, 0);
+        }
     };
     const TcpBlock block(leaving);
     close_all(/*only_local=*/false);

@@ -5,7 +5,7 @@
 //
 // A reset leaves the host only while the address is still here, so no client is let in between the
 // resets and the removal. Asks the kernel (sock_diag) and never waits. Where that cannot close
-// sockets, nothing happens.
+// sockets, the log says so.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +26,7 @@ class ClientReset {
     static constexpr Duration kLookHolds = 10ms;
 
     // Calls `remove` once, which takes the addresses away. Returns how many connections were closed
-    // of each address that had any.
+    // of each address that had any: 0 if the kernel has refused.
     std::map<IpAddress, std::size_t> reset(const std::set<IpAddress>& leaving, MonoTime now,
                                            const std::function<void()>& remove);
 

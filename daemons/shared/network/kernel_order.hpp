@@ -4,12 +4,13 @@
 #include <linux/netlink.h>
 #include <sys/socket.h>
 
+#include <cerrno>
 #include <cstdint>
 #include <cstring>
 
 namespace hb::resource {
 
-// Returns whether the kernel has done it.
+// Returns whether the kernel has done it. If not, errno has the reason.
 template <typename Request>
 bool order_kernel(int socket, std::uint16_t type, const Request& request, std::uint16_t flags = 0) {
     struct {
@@ -24,9 +25,11 @@ bool order_kernel(int socket, std::uint16_t type, const Request& request, std::u
         nlmsghdr header;
         nlmsgerr result;
     } answer{};
-    return ::send(socket, &order, sizeof order, MSG_DONTWAIT) == sizeof order &&
-           ::recv(socket, &answer, sizeof answer, MSG_DONTWAIT) == sizeof answer &&
-           answer.result.error == 0;
+    if (::send(socket, &order, sizeof order, MSG_DONTWAIT) != sizeof order ||
+        ::recv(socket, &answer, sizeof answer, MSG_DONTWAIT) != sizeof answer)
+        return false;
+    errno = -answer.result.error;
+    return answer.result.error == 0;
 }
 
 }  // namespace hb::resource

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/runtime/process_stat.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-agent/filesystem_system.hpp"
 #include "daemons/hb-agent/holders.hpp"
@@ -106,6 +107,17 @@ class Stop {
                                         : fmt::format("it is in use by {}", fmt::join(who, ", ")))};
     }
 
+    // An interactive shell ignores SIGTERM. Only a process with a terminal gets SIGHUP, which would
+    // cut the orderly end of a daemon short, and not before it has had time to obey.
+    [[nodiscard]] std::vector<int> signals_for(const Holder& holder) const {
+        if (runtime::now() >= half_) return settings_.kill_signals;
+        std::vector<int> signals = settings_.term_signals;
+        const auto process = runtime::read_process_stat(holder.pid);
+        if (signalled_.contains({holder.pid, SIGTERM}) && process && process->terminal != 0)
+            signals.push_back(SIGHUP);
+        return signals;
+    }
+
     void signal(const MountEntry& entry, const std::vector<Holder>& holders) {
         if (const std::string text = describe(holders); text != said_) {
             said_ = text;
@@ -114,10 +126,9 @@ class Stop {
                     : fmt::format("{} is in use by {}", entry.target, text));
         }
         if (request_.force == ForceUnmount::kNo) return;
-        const bool kill = runtime::now() >= half_;
         for (const Holder& holder : holders) {
             if (!holder.may_be_ended) continue;
-            for (const int number : kill ? settings_.kill_signals : settings_.term_signals) {
+            for (const int number : signals_for(holder)) {
                 if (signalled_.emplace(holder.pid, number).second)
                     say(fmt::format("sending SIG{} to {}",
                                     ::sigabbrev_np(number) ? ::sigabbrev_np(number) : "?",

@@ -42,6 +42,7 @@ class Holder {
         kDirectory,
         kFile,
         kDeafFile,
+        kShell,
         kMapped,
         kSocket,
         kNamespace,
@@ -55,7 +56,7 @@ class Holder {
         if (pid_ == 0) {
             prctl(PR_SET_PDEATHSIG, SIGKILL);
             prctl(PR_SET_NAME, "busybody");
-            if (way == Way::kDeafFile) signal(SIGTERM, SIG_IGN);
+            if (way == Way::kDeafFile || way == Way::kShell) signal(SIGTERM, SIG_IGN);
             const bool good = hold(way, path);
             if (write(ready[1], good ? "y" : "n", 1) != 1) _exit(1);
             for (;;)
@@ -92,6 +93,12 @@ class Holder {
         switch (way) {
             case Way::kDirectory:
                 return chdir(path.c_str()) == 0;
+            case Way::kShell: {
+                const int terminal = posix_openpt(O_RDWR);
+                return setsid() > 0 && unlockpt(terminal) == 0 &&
+                       ::open(ptsname(terminal), O_RDWR) >= 0 &&
+                       signal(SIGHUP, SIG_DFL) != SIG_ERR && chdir(path.c_str()) == 0;
+            }
             case Way::kNamespace:
                 return enter(MS_PRIVATE);
             case Way::kTold:
@@ -257,6 +264,14 @@ TEST_F(Filesystem, EndsWhoKeepsItBusyFirstPolitely) {
     Holder deaf(Holder::Way::kDeafFile, at("mnt/open"));
     expect("stop", kSuccess, "sending SIGKILL to busybody", "OCF_RESKEY_CRM_meta_timeout=10000");
     EXPECT_EQ(deaf.ended_by(), SIGKILL);
+}
+
+TEST_F(Filesystem, HangsUpOnAnIdleShell) {
+    parameters_["device"] = disk("a");
+    expect("start", kSuccess);
+    Holder idle(Holder::Way::kShell, at("mnt"));
+    expect("stop", kSuccess);
+    EXPECT_EQ(idle.ended_by(), SIGHUP);
 }
 
 TEST_F(Filesystem, NamesWhoKeepsItBusyWhenItMayNotEndThem) {

@@ -41,11 +41,16 @@ def hetzner(path, query, body):
 def aws(form):
     if form['Action'] == 'AssociateAddress':
         assert form['AllocationId'] == 'eipalloc-0123' and form['AllowReassociation'] == 'true'
-        ROUTED.write_text(form['InstanceId'].removeprefix('i-'))
+        # Each instance has two interfaces, so AWS would refuse the id of an instance.
+        assert 'InstanceId' not in form and form['NetworkInterfaceId'].startswith('eni-0-')
+        ROUTED.write_text(form['NetworkInterfaceId'].removeprefix('eni-0-'))
         return '<AssociateAddressResponse><return>true</return></AssociateAddressResponse>'
     name = {'tag:Name': form['Filter.1.Value.1'], 'ip-address': routed()}[form['Filter.1.Name']]
+    interfaces = ''.join(f'<item><networkInterfaceId>eni-{index}-{name}</networkInterfaceId>'
+                         f'<attachment><deviceIndex>{index}</deviceIndex></attachment></item>' for index in (1, 0))
     instance = (f'<item><instancesSet><item><instanceId>i-{name}</instanceId><tagSet><item><key>Name</key>'
-                f'<value>{name}</value></item></tagSet></item></instancesSet></item>' if name else '')
+                f'<value>{name}</value></item></tagSet><networkInterfaceSet>{interfaces}</networkInterfaceSet>'
+                '</item></instancesSet></item>' if name else '')
     return f'<DescribeInstancesResponse><reservationSet>{instance}</reservationSet></DescribeInstancesResponse>'
 
 

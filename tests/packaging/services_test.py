@@ -274,7 +274,7 @@ def play_with_provider(cluster, title):
     for node in first, second:
         for name, line in CLIENTS.items():
             node.write(f'/usr/local/bin/{name}', f'#!/bin/sh\n{line}\n', 0o755)
-        for text, path in re.findall(r'```\n(#!/bin/sh.*\n# (\S+)\n[^`]*)```', recipe.text):
+        for text, path in re.findall(r'```\n(#!/bin/sh.*\n# (\S+)\n(?s:.*?))```', recipe.text):
             node.write(path, text, 0o755)
     create_pair(cluster, recipes.Recipe('Hetzner Cloud', 'docs/guide/providers.md').shows('hactl init'),
                 recipe.shows('node1 nginx') if title == 'AWS' else None)

@@ -456,7 +456,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
          "a program that is already running keeps the old value until it is restarted"),
      .per_node = true,
      .help = "Sets an environment variable for resource scripts and for the programs on `respawn` "
-             "lines. The variable is called HA_ followed by NAME, and is set to VALUE."},
+             "lines. The variable is called HA_ followed by NAME, and is set to VALUE. The suite "
+             "itself reads one variable: with `env address_labels=off`, a floating address gets a "
+             "label such as eth0:0 only if haresources names one."},
 
     // ---- groups and their resources
     {.name = "monitor",

@@ -406,6 +406,11 @@ void HaCfParser::take_env(const Statement& s) {
                          });
     if (!is_name) return broken(s, s.words[0].at, "'env' must be followed by NAME=VALUE");
     const std::string value(s.rest.text.substr(equals + 1));
+    if (name == "address_labels" && !parse_boolean(value))
+        diagnostics_.warning(
+            s.words[0].at,
+            fmt::format("env: address_labels must be on or off, not '{}'; addresses get labels",
+                        printable(value)));
     const bool is_new = out_.settings.env.insert_or_assign(name, value).second;
     if (!is_new)
         diagnostics_.warning(

@@ -1,7 +1,9 @@
 #include "daemons/hb-agent/local_addresses.hpp"
 
+#include <cstdlib>
 #include <exception>
 
+#include "common/config/values.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-agent/agent.hpp"
 
@@ -19,6 +21,9 @@ Result<std::unique_ptr<LocalAddresses>> LocalAddresses::open(MonoTime deadline) 
                       .on_synced = []() noexcept {}});
     if (!service) return std::unexpected(service.error());
     self->service_ = std::move(*service);
+    // A script that the suite runs has this from `env address_labels=off`.
+    if (const char* const labels = std::getenv("HA_address_labels"))
+        self->service_->number_labels(config::parse_boolean(labels).value_or(true));
     if (!self->until([&] { return self->service_->synced(); }, deadline))
         return failure("the kernel did not answer the request for this host's addresses");
     return result;

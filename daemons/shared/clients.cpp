@@ -29,8 +29,6 @@ namespace {
 
 using skeleton::Role;
 
-constexpr char kPath[] = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
 // The way of hb-message tells its lines apart.
 std::string name_of_line(const config::NotifyLine& line) {
     const config::CommandWords command = config::split_command(line.command);
@@ -193,7 +191,7 @@ std::vector<RespawnClient> clients_of(const Options& options, const config::Load
 
 // The options of sanitizers are for tests.
 std::vector<std::string> daemon_environment() {
-    std::vector<std::string> to = {kPath, "LANG=C"};
+    std::vector<std::string> to = {std::string("PATH=") + config::kScriptPath, "LANG=C"};
     for (const char* name : {"TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS", "LSAN_OPTIONS"})
         if (const char* value = ::getenv(name)) to.push_back(fmt::format("{}={}", name, value));
     return to;

@@ -83,6 +83,24 @@ TEST_F(SetUpFiles, init_with_a_peer_only_writes_files) {
     start_cluster();
 }
 
+TEST_F(SetUpFiles, a_new_cluster_labels_no_address_unasked) {
+    shell(1, "rm ha.cf haresources authkeys");
+    hactl(1, {"init", "--peer", "node2", "--address", "10.77.0.100/24"});
+    for (const std::string name : {"ha.cf", "haresources", "authkeys"})
+        node(2).write_file("/etc/ha.d/" + name, node(1).read_file("/etc/ha.d/" + name), 0600);
+    for (const unsigned n : {1U, 2U})
+        shell(n, "ip link add wan up type veth peer name far; ip link set far up");
+    start_cluster();
+    hactl(1, {"status", "--check", "--wait", "--timeout", "60"});
+    shell(1, "echo node1 10.99.0.5/24/wan 10.77.0.101/24/eth0:web >>haresources");
+    hactl(1, {"apply"});
+    cluster().wait("the new group runs", [&] { return node(1).holds("10.77.0.101"); });
+    EXPECT_EQ(shell(1, "ip -o -4 address show label '*:*' | grep -o 'eth0:[a-z0-9]*\\|wan:'"),
+              "eth0:web\n");
+    // Without a label, the only address of an interface must not pass for the host's own.
+    EXPECT_THAT(hactl(1, {"check"}), testing::Not(HasSubstr("10.99.0.5")));
+}
+
 TEST_F(SetUpFiles, a_join_does_not_open_the_file_that_it_replaces) {
     shell(1, "chmod 644 ha.cf");
     shell(2, "echo '# older' >>ha.cf; chgrp haclient ha.cf; chmod 640 ha.cf");

@@ -62,8 +62,9 @@ std::string ha_cf_of(const Groups& groups, const Routers& routers, const Site& s
     for (const Node& node : site.nodes)
         text += " " + node.name;
     for (const std::string& part :
-         {media_lines(groups, site, remarks), timing_lines(groups, remarks), health_lines(groups),
-          role_lines(groups, site), mail_lines(routers, site, remarks)})
+         {media_lines(groups, site, remarks), timing_lines(groups, remarks),
+          std::string(hactl::kNoLabelLines), health_lines(groups), role_lines(groups, site),
+          mail_lines(routers, site, remarks)})
         if (!part.empty()) text += "\n" + part;
     if (site.nodes.size() > 2)
         remarks.note(

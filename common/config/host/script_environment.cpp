@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/config/values.hpp"
 #include "common/runtime/trusted_path.hpp"
 
 namespace hb::config {
@@ -15,6 +16,11 @@ std::string log_of_scripts(const std::string& path) {
 }
 
 }  // namespace
+
+bool labels_addresses(const Settings& settings) {
+    const auto given = settings.env.find("address_labels");
+    return given == settings.env.end() || parse_boolean(given->second).value_or(true);
+}
 
 std::map<std::string, std::string> ha_variables(const Settings& settings) {
     std::map<std::string, std::string> variables;

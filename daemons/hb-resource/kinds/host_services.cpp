@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/config/host/script_environment.hpp"
 #include "daemons/hb-resource/host/own_address.hpp"
 
 namespace hb::resource {
@@ -47,7 +48,13 @@ Result<void> HostServices::open_addresses(AddressService::Callbacks callbacks) {
     auto opened = AddressService::open(loop_, std::move(callbacks));
     if (!opened) return std::unexpected(opened.error());
     addresses_ = std::move(*opened);
+    addresses_->number_labels(config::labels_addresses(settings_));
     return {};
+}
+
+void HostServices::configure(const config::Settings& settings) {
+    settings_ = settings;
+    if (addresses_) addresses_->number_labels(config::labels_addresses(settings_));
 }
 
 Result<void> HostServices::watch_mounts(const HostWatches& wanted) {

@@ -69,7 +69,7 @@ class HostServices {
 
     [[nodiscard]] const config::AgentDirectories& directories() const { return directories_; }
     [[nodiscard]] const config::Settings& settings() const { return settings_; }
-    void configure(const config::Settings& settings) { settings_ = settings; }
+    void configure(const config::Settings& settings);
     [[nodiscard]] bool knows_kernel() const { return addresses_ && addresses_->synced(); }
     // While the self-test is in doubt, looking at a file might stop this whole process.
     [[nodiscard]] bool distrusts_disk() const { return distrusts_disk_; }

@@ -368,6 +368,7 @@ std::string AddressAgent::choose_label(const config::AddressSpec& spec,
         return label.size() < IFNAMSIZ ? std::move(label) : std::string();
     };
     if (!spec.label.empty()) return fitting(placement.interface + ":" + spec.label);
+    if (!numbers_labels_) return {};
     LabelNumbers& numbers = label_numbers_[placement.link];
     if (numbers.version != kernel_.version()) {
         numbers = {kernel_.version(), {}, 0};

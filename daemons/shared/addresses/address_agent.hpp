@@ -82,6 +82,8 @@ class AddressAgent {
     void hold(const config::AddressSpec& spec, MonoTime now, Out& out);
     // It is not held any more: other programs may remove it. It stays as it is.
     void let_be(const config::AddressSpec& spec) { held_.erase(spec.address); }
+    // Whether an address that names no label gets a number as its label when it is added.
+    void number_labels(bool on) { numbers_labels_ = on; }
     void announce(const config::AddressSpec& spec, Out& out);
     [[nodiscard]] std::vector<config::AddressSpec> held_addresses() const;
     // What announce() says; nothing where the address is not, or cannot be announced.
@@ -197,6 +199,7 @@ class AddressAgent {
         unsigned next = 0;  // none below is free
     };
     std::map<int, LabelNumbers> label_numbers_;
+    bool numbers_labels_ = true;
 };
 
 }  // namespace hb::resource

@@ -42,6 +42,7 @@ class AddressService {
     void run(const AddressOperation& operation);
     void hold(const config::AddressSpec& spec);
     void let_be(const config::AddressSpec& spec);
+    void number_labels(bool on) { agent_.number_labels(on); }
     void announce(const config::AddressSpec& spec);
     // Once, although the address is not on that interface.
     void announce_foreign(const PlacedAddress& place);

@@ -216,6 +216,7 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here, cons
                fmt::format(kHaCf, here.name, there.name,
                            links == FirstLinks::kUnicast ? unicast : broadcast + "\n",
                            first_timers(wanted)) +
+               "\n" + kNoLabelLines +
                (witness.empty() ? ""
                                 : fmt::format("\n{}\nwitness {}\n", kWitnessComment, witness)) +
                first_service_lines(wanted, label.empty() ? words.front() : label);

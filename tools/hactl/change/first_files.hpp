@@ -19,6 +19,10 @@ inline constexpr const char* kHeadOfHaresources =
     "# Each line defines one group: PREFERRED-NODE NAME = RESOURCE...\n"
     "# The resources of a group are started from left to right.\n";
 
+inline constexpr const char* kNoLabelLines =
+    "# Addresses get no label such as eth0:0, which dnsmasq would take for another interface.\n"
+    "env address_labels=off\n";
+
 inline constexpr const char* kWitnessComment =
     "# Gives its vote to one of the two nodes when they lose sight of each other.";
 

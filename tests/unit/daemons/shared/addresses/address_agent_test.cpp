@@ -109,6 +109,18 @@ TEST_F(AddressAgentTest, LabelsFillTheGapsAndMustFit) {
     EXPECT_THAT(labels, ElementsAre("eth0:1", "eth0:3", "eth0:mail", ""));
 }
 
+TEST_F(AddressAgentTest, WithoutNumbersOnlyALabelThatIsNamedIsGiven) {
+    agent_.number_labels(false);
+    dump();
+    run(Operation::kStart, spec("10.0.0.11"));
+    config::AddressSpec named = spec("10.0.0.13");
+    named.label = "mail";
+    run(Operation::kStart, named);
+    ASSERT_EQ(requests_.size(), 2U);
+    EXPECT_EQ(requests_[0].address.label, "");
+    EXPECT_EQ(requests_[1].address.label, "eth0:mail");
+}
+
 TEST_F(AddressAgentTest, SaysWhyAnAddressHasNoPlace) {
     const auto start = run(Operation::kStart, spec("172.16.0.1"));
     EXPECT_EQ(outcome(start), "failed");

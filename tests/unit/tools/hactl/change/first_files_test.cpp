@@ -38,6 +38,8 @@ TEST(FirstFiles, EachHostHasItsOwnInterfaces) {
     EXPECT_THAT(files->ha_cf_there,
                 HasSubstr("ucast enp1s0 10.0.0.2  # two\nucast enp2s0 10.1.0.1"));
     EXPECT_THAT(files->haresources, HasSubstr("\none nginx = 10.0.0.5/24 nginx.service\n"));
+    for (const std::string& ha_cf : {files->ha_cf, files->ha_cf_there})
+        EXPECT_THAT(ha_cf, HasSubstr("\nenv address_labels=off\n"));
 }
 
 TEST(FirstFiles, AsWanted) {

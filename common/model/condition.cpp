@@ -68,6 +68,7 @@ constexpr auto kConditionTable = [] {
         {kPortBlocked,   {kWorks}},
         {kNewPath,       {kWorks}},
         {kOtherImage,    {kWorks}},
+        {kUnlikeFiles,   {kWorks}},
         {kUnconfirmed,   {kWorks}},
         {kUnguarded,     {kWorks}},
         {kRestarted,     {kWorks}},

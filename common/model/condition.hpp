@@ -68,8 +68,9 @@ enum class ConditionKind : std::uint8_t {
     kUnguarded,      // the node does not know that these containers are the cluster's
     kDraining,       // the group has left, and its connections finish on the node (K4)
     kNotDrained,     // its last planned move from the node had to do without that
+    kUnlikeFiles,    // a start would replace a running container, though no file has changed
 };
-HB_VALUES(ConditionKind, kUnknown, kNotDrained)
+HB_VALUES(ConditionKind, kUnknown, kUnlikeFiles)
 
 [[nodiscard]] inline bool is_of_provider(ConditionKind kind) {
     return kind == ConditionKind::kProviderFails || kind == ConditionKind::kNotRouted;

@@ -67,6 +67,10 @@ constexpr ConditionWording kConditionWordings[] = {
     {ConditionKind::kOtherImage, "image-differs",
      "pull the same image on {owner} and {node}, and deploy it on {owner}",
      "{group} would run another release on {node}, because {detail}"},
+    {ConditionKind::kUnlikeFiles, "stack-differs",
+     "if a variable of your shell has set them, put it into the stack's .env on all nodes. "
+     "Otherwise run 'docker compose up -d' on {node}",
+     "the next start of {group} would replace a container that runs on {node}, because {detail}"},
     {ConditionKind::kUnguarded, "containers-unguarded",
      "do not start these containers by hand on {node}. Start ha-suite there if it is stopped, and "
      "run 'hactl apply' on the node that has the correct haresources",

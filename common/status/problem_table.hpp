@@ -78,6 +78,8 @@ inline constexpr auto kProblemTable = [] {
         {"port-taken", kNoReserve, "Another program has a port of the group on a spare node."},
         {"no-provider", kNoReserve, "A spare node gets no answer from the provider's API."},
         {"image-differs", kWeakened, "A spare node has another image than the owner runs."},
+        {"stack-differs", kWeakened,
+         "A start would replace a running container, although no file or image has changed."},
         {"no-proof", kNoReserve, "The standby could not prove that a failed owner is off."},
         {"no-takeover", kNoReserve, "An earlier start has failed on a spare node.",
          "health-fails no-carrier"},

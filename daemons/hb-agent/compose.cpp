@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <utility>
@@ -32,6 +33,27 @@ bool has_dependant(const nlohmann::json& services, const std::string& name) {
     });
 }
 
+StackService described_service(const nlohmann::json& services, const std::string& name) {
+    const nlohmann::json& said = services[name];
+    StackService service{json_text(said, "/image"), declared_policy(said),
+                         has_dependant(services, name), json_text(said, "/pull_policy")};
+    if (said.contains("pre_start"))
+        for (const nlohmann::json& hook : said["pre_start"])
+            if (std::string image = json_text(hook, "/image"); !image.empty())
+                service.hook_images.push_back(std::move(image));
+    return service;
+}
+
+// A shell keeps the links in the path that `cd` was given. Compose 2 names the project after PWD,
+// however, and another name would mean other volumes.
+std::string directory_in_shell(const std::string& path, const std::filesystem::path& directory) {
+    std::filesystem::path typed = std::filesystem::path(path).lexically_normal();
+    if (!typed.has_filename()) typed = typed.parent_path();
+    std::error_code none;
+    if (!std::filesystem::is_directory(typed, none)) typed = typed.parent_path();
+    return typed.filename() == directory.filename() ? typed : directory;
+}
+
 }  // namespace
 
 Compose::Compose(const Call& call, std::string engine)
@@ -56,7 +78,17 @@ CommandResult Compose::run(const std::vector<std::string>& words, const Meanwhil
     }
     std::vector<std::string> all = command_;
     all.insert(all.end(), words.begin(), words.end());
+    ::setenv("PWD", directory_in_shell(call_["path"], place_.directory).c_str(), 1);
     return run_command(std::move(all), place_.directory, meanwhile);
+}
+
+const std::string& Compose::json_configuration() {
+    if (!json_configuration_) {
+        const CommandResult said = run({"config", "--format", "json"});
+        // Compose 1.29 refuses the option, but exits with 0.
+        json_configuration_ = said.ok() && said.text().starts_with('{') ? said.text() : "";
+    }
+    return *json_configuration_;
 }
 
 // Compose 1 and podman-compose print only YAML. The library that they use themselves converts it.
@@ -77,10 +109,8 @@ Result<std::string> Compose::converted_configuration() {
 Result<StackServices> Compose::ask_services() {
     // Compose would go on to look in the directories above.
     if (place_.first_file.empty()) return failure("there is no compose file at " + call_["path"]);
-    const CommandResult said = run({"config", "--format", "json"});
-    // Compose 1.29 refuses the option, but exits with 0.
-    const bool is_json = said.ok() && said.text().starts_with('{');
-    const Result<std::string> text = is_json ? said.text() : converted_configuration();
+    const bool is_json = speaks_json();
+    const Result<std::string> text = is_json ? json_configuration() : converted_configuration();
     if (!text) return std::unexpected(text.error());
     configuration_ = nlohmann::json::parse(*text, nullptr, false);
     const nlohmann::json& stack = configuration_;
@@ -101,9 +131,9 @@ Result<StackServices> Compose::ask_services() {
     for (const auto& [name, service] : stack["services"].items()) {
         if (json_text(service, "/scale") == "0" || json_text(service, "/deploy/replicas") == "0")
             continue;
+        if (service.contains("provider")) continue;  // another program runs it, without a container
         if (is_json || !service.contains("profiles") || is_on(name, service["profiles"]))
-            all[name] = {json_text(service, "/image"), declared_policy(service),
-                         has_dependant(stack["services"], name)};
+            all[name] = described_service(stack["services"], name);
     }
     return hashes && !hashes->ok() ? StackServices() : all;
 }
@@ -111,6 +141,39 @@ Result<StackServices> Compose::ask_services() {
 const Result<StackServices>& Compose::services() {
     if (!services_) services_ = ask_services();
     return *services_;
+}
+
+std::string Compose::service_that_always_pulls() {
+    constexpr std::array<std::string_view, 5> kModest = {"", "missing", "if_not_present", "never",
+                                                         "build"};
+    if (const auto& all = services())
+        for (const auto& [name, service] : *all)
+            if (std::ranges::count(kModest, service.pull_policy) == 0) return name;
+    return {};
+}
+
+Containers Compose::would_replace(Containers all) {
+    if (engine_ != "docker" || place_.first_file.empty()) return {};
+    const std::string hashes = "\n" + run({"config", "--hash=*"}).text();
+    std::erase_if(all, [&](const EngineContainer& container) {
+        const std::string service = "\n" + container.service + " ";
+        return !hashes.contains(service) || hashes.contains(service + container.definition);
+    });
+    if (all.empty() || !speaks_json()) return all;
+    // Compose 2 prints other hashes than `up` uses, as for a service in another one's network. Its
+    // dry run knows better, but only fakes the engine, and not the program of a provider.
+    if (!services() || configuration_.contains("models") ||
+        json_configuration().contains("\"provider\": {"))
+        return {};
+    std::string plan;
+    const CommandResult said = run({"--dry-run", "up", "--no-start", "--no-build", "--pull=never"});
+    for (const auto* lines : {&said.lines, &said.complaints})
+        for (const std::string& line : *lines)
+            if (line.contains(" Recreate")) plan += line + "\n";
+    std::erase_if(all, [&](const EngineContainer& container) {
+        return !plan.contains(" " + container.name + " ");
+    });
+    return all;
 }
 
 std::string Compose::project() {

@@ -25,6 +25,12 @@ class Compose {
     [[nodiscard]] const Result<StackServices>& services();
     // All that compose has said in its answer to services().
     [[nodiscard]] const nlohmann::json& configuration() const { return configuration_; }
+    // Only compose 2 and later do.
+    [[nodiscard]] bool speaks_json() { return !json_configuration().empty(); }
+    // Returns a service whose `pull_policy` asks the registry for an image that the host has.
+    [[nodiscard]] std::string service_that_always_pulls();
+    // Returns those of the containers whose settings differ from the ones that `up` would use.
+    [[nodiscard]] Containers would_replace(Containers all);
     // Returns the empty text if compose cannot tell.
     [[nodiscard]] std::string project();
     [[nodiscard]] const config::StackPlace& place() const { return place_; }
@@ -33,6 +39,7 @@ class Compose {
 
   private:
     [[nodiscard]] Result<StackServices> ask_services();
+    [[nodiscard]] const std::string& json_configuration();
     [[nodiscard]] Result<std::string> converted_configuration();
 
     const Call& call_;
@@ -41,6 +48,7 @@ class Compose {
     std::vector<std::string> command_;
     std::optional<Result<StackServices>> services_;
     std::optional<std::string> project_;
+    std::optional<std::string> json_configuration_;
     nlohmann::json configuration_;
 };
 

@@ -26,6 +26,10 @@ using ImageNames = std::map<std::string, std::string>;  // by service; a name ma
 // tagged here, as every build and import does, but not when it was pulled or loaded.
 bool came_from_elsewhere(const nlohmann::json& image) {
     const std::string digest = json_text(image, "/RepoDigests/0");
+    // In the image store of containerd, every tagged image has its id as a digest. Only recent
+    // versions of Docker tell where such an image is from.
+    if (digest.ends_with("@" + json_text(image, "/Id")))
+        return !json_text(image, "/Identity/Pull/0/Repository").empty();
     return (!digest.empty() && !digest.starts_with("localhost/")) ||
            json_text(image, "/Metadata/LastTagTime").starts_with("0001-");
 }
@@ -110,14 +114,18 @@ void note_needs_of_start(Engine& engine, const Call& call, const Containers& own
     leave_findings(call, found);
 }
 
-void note_running_images(const Engine& engine, const Call& call, const Containers& own) {
+void note_what_runs(const Engine& engine, const Call& call, const Containers& own,
+                    const std::string& unlike_files) {
     ImageNames names;
     ContainerFindings found;
+    found.unlike_files = unlike_files;
     // The engine lists the newest container of a service first.
     for (const EngineContainer& container : own)
         if (!container.is_one_off && names.emplace(container.service, container.image).second)
             found.containers += container.image + " ";
-    if (found.containers == read_container_findings(call.instance).containers) return;
+    if (const ContainerFindings last = read_container_findings(call.instance);
+        found.containers == last.containers && unlike_files == last.unlike_files)
+        return;
     found.images = inspect_images(engine, names);
     if (found.images.empty()) found.containers.clear();
     leave_findings(call, found);

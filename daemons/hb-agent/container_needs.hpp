@@ -9,6 +9,7 @@ namespace hb::agent {
 // Where the resource is stopped, and the engine has its images. Nothing is created or pulled.
 void note_needs_of_start(Engine& engine, const Call& call, const Containers& own);
 // Where it runs. The engine is asked only after a container has been replaced.
-void note_running_images(const Engine& engine, const Call& call, const Containers& own);
+void note_what_runs(const Engine& engine, const Call& call, const Containers& own,
+                    const std::string& unlike_files);
 
 }  // namespace hb::agent

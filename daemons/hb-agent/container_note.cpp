@@ -9,10 +9,10 @@
 #include <tuple>
 
 #include "common/base/text.hpp"
-#include "common/base/version.hpp"
 #include "common/config/host/compose_files.hpp"
 #include "common/runtime/state_file.hpp"
 #include "daemons/hb-agent/marker.hpp"
+#include "daemons/shared/container_findings.hpp"
 
 template <>
 struct nlohmann::adl_serializer<hb::MonoTime> {
@@ -28,27 +28,14 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NotedContainer, id, service, pro
                                                 is_needed, policy, started_at, alive_since,
                                                 down_since, ending, is_done, is_left_failed,
                                                 is_overdue, crashing_since, tried_at, retries,
-                                                short_runs)
+                                                short_runs, is_unlike_files)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ContainerNote, containers, deploying_since,
-                                                knows_services, is_starting)
+                                                knows_services, is_starting, compared, compared_at)
 
 namespace {
 
 std::string kept_text(const std::string& path) {
     return runtime::read_state_file(path).value_or("").value_or("");
-}
-
-std::string policies_directory() {
-    return fmt::format("{}/restart-policies", kStateDir);
-}
-
-std::filesystem::path guarded_directory() {
-    return policies_directory() + "/guarded";
-}
-
-std::string file_name_for(std::string name) {
-    std::ranges::replace(name, '/', '_');
-    return name;
 }
 
 GuardedResource read_guarded(const std::string& instance) {
@@ -75,6 +62,11 @@ std::string policy_path(const EngineContainer& container) {
 }
 
 }  // namespace
+
+std::string file_name_for(std::string name) {
+    std::ranges::replace(name, '/', '_');
+    return name;
+}
 
 // Version 0.3.0 has a file without the ending. Each line has an id, and its service if it is
 // wanted.

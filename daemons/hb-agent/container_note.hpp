@@ -21,6 +21,8 @@ void keep_restart_policy(const EngineContainer& container);
 // Whether that has been done for any version of the container's service.
 [[nodiscard]] bool has_kept_policy(const EngineContainer& container);
 
+[[nodiscard]] std::string file_name_for(std::string name);
+
 // What the guard knows of a resource without compose and without haresources. It outlives a boot.
 // systemd/hold-docker reads these files too.
 struct GuardedResource {
@@ -30,7 +32,8 @@ struct GuardedResource {
     std::set<std::string> projects;
 
     [[nodiscard]] bool has(const EngineContainer& other) const {
-        return (!container.empty() && other.name == container) || projects.contains(other.project);
+        return (!container.empty() && other.name == container) ||
+               (other.is_of_compose && projects.contains(other.project));
     }
 };
 [[nodiscard]] GuardedResource kept_as_guarded(const Call& call);  // without projects if it is new

@@ -18,6 +18,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-agent/container_needs.hpp"
 #include "daemons/hb-agent/container_note.hpp"
+#include "daemons/hb-agent/deployed_settings.hpp"
 #include "daemons/hb-agent/docker_store.hpp"
 #include "daemons/hb-agent/engine.hpp"
 #include "daemons/hb-agent/json_text.hpp"
@@ -102,8 +103,10 @@ Result<Containers> take_containers(Engine& engine, const ContainerNote& note) {
 // therefore loses its policy before its first start. That costs another run of compose.
 CommandResult bring_up(Engine& engine, const ContainerNote& note,
                        const std::vector<std::string>& options, const Meanwhile& meanwhile = {}) {
+    const std::string pull = engine.pull_option();
     const auto up = [&](const char* how) {
         std::vector<std::string> words = {"up", how, "--no-build"};
+        if (!pull.empty()) words.push_back(pull);
         words.insert(words.end(), options.begin(), options.end());
         return words;
     };
@@ -200,6 +203,8 @@ Answer start_containers(const Call& call) {
     note.is_starting = false;
     const std::string dead = look();
     if (!started.ok()) return started.answer();
+    for (const std::string& line : started.complaints)
+        if (line.contains("variable is not set")) say(line);
     if (dead.empty()) return {};
     std::ranges::for_each(started.complaints, say);  // podman-compose exits with 0 in any case
     return {Code::kGenericError, dead};
@@ -280,7 +285,9 @@ Answer monitor_containers(const Call& call) {
     // Containers that are down do not wait for this.
     if (plan.start.empty() && plan.bring_up.empty()) {
         prepare_guard(engine, call, *all, true);
-        note_running_images(engine, call, *all);
+        if (!rules.is_deploying) compare_with_files(engine, *all, note, runtime::now());
+        write_container_note(call, note);
+        note_what_runs(engine, call, *all, unlike_its_files(*all, note));
     }
     // A failure would stop the healthy containers too, only to start them here again.
     if (const std::string& fault = plan.failure.empty() ? plan.repaired : plan.failure;
@@ -315,6 +322,23 @@ Answer validate_containers(const Call& call) {
                     fmt::format("with the restart policy '{}', podman-restart.service can start a "
                                 "second copy when the standby boots. Disable that unit",
                                 policy)};
+    Compose* const stack = engine.stack();
+    if (stack == nullptr) return {};
+    if (const std::string service = stack->service_that_always_pulls();
+        !service.empty() && !engine.can_change_policies() && !stack->speaks_json())
+        return {Code::kNotConfigured,
+                fmt::format("podman-compose cannot be told to pull only what is missing, so a "
+                            "failover may need the registry. Remove the pull_policy of {}",
+                            service)};
+    ContainerNote note;
+    note_containers(note, *all);
+    compare_with_files(engine, *all, note, runtime::now());
+    if (const std::string name = unlike_its_files(*all, note); !name.empty())
+        return {Code::kNotConfigured,
+                fmt::format("a start would replace the running container {}, because it has other "
+                            "settings than the stack's files give. If a variable of your shell has "
+                            "set them, put it into {}/.env",
+                            name, stack->place().home)};
     return {};
 }
 

@@ -298,4 +298,11 @@ bool has_failed_unseen(ContainerNote& note, const std::set<std::string>& alive,
     return has_failed;
 }
 
+std::string policy_to_give_back(const std::string& former, const StoredRun& run) {
+    if (run.goes_on) return former;
+    // Under this policy, Docker also revives a container that has failed because it was stopped.
+    if (former.starts_with("on-failure")) return run.has_begun && run.has_failed ? "" : former;
+    return former.empty() || (run.has_begun && !run.was_stopped) ? "" : "unless-stopped";
+}
+
 }  // namespace hb::agent

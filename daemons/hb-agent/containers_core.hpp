@@ -38,9 +38,13 @@ struct EngineContainer {
     std::string project;
     std::string directory;
     std::string definition;   // compose's hash of its settings; otherwise its id
-    bool is_one_off = false;  // of `compose run`
+    bool is_one_off = false;  // of `compose run`, or of a hook
     RunEnding ending{};       // only if lacks_ending() asks for it
     std::string image = {};   // its id
+    std::string image_name = {};
+    std::string created_at = {};
+    // An image that compose has built passes the project and the service on to any container.
+    bool is_of_compose = false;
 
     // A backup may pause a container for a moment.
     [[nodiscard]] bool is_alive() const { return state == "running" || state == "paused"; }
@@ -57,6 +61,8 @@ struct StackService {
     std::string image;  // empty if compose builds it and chooses its name
     std::string restart_policy;
     bool is_needed = false;  // another service depends on it
+    std::string pull_policy = {};
+    std::vector<std::string> hook_images = {};
 };
 using StackServices = std::map<std::string, StackService>;  // those that `compose up` starts
 
@@ -78,9 +84,10 @@ struct NotedContainer {
         false;  // it was down in maintenance, whose end is the end of the admin's work
     // These outlast a run.
     MonoTime crashing_since = kForever;
-    MonoTime tried_at = kNever;  // our latest start
-    unsigned retries = 0;        // under on-failure:N
-    unsigned short_runs = 0;     // in a row
+    MonoTime tried_at = kNever;    // our latest start
+    unsigned retries = 0;          // under on-failure:N
+    unsigned short_runs = 0;       // in a row
+    bool is_unlike_files = false;  // it was deployed with settings that the files do not give
 };
 
 struct ContainerNote {
@@ -88,6 +95,8 @@ struct ContainerNote {
     MonoTime deploying_since = kForever;
     bool knows_services = false;  // compose has answered since the containers last changed
     bool is_starting = false;     // the engine may have a request whose sender was killed
+    std::string compared = {};    // the containers and files that compose has last compared
+    MonoTime compared_at = kNever;
 };
 
 struct CareRules {
@@ -118,5 +127,16 @@ void note_services(ContainerNote& note, const Containers& all, const StackServic
 // For an engine that does not answer. `alive` has the ids of the containers that have processes.
 [[nodiscard]] bool has_failed_unseen(ContainerNote& note, const std::set<std::string>& alive,
                                      const CareRules& rules, MonoTime now);
+
+// What Docker goes by when it starts, and decides whether to revive a container.
+struct StoredRun {
+    bool goes_on = false;
+    bool has_begun = false;
+    bool was_stopped = false;  // by a command
+    bool has_failed = false;
+};
+// Returns the policy that a container gets when it leaves the cluster. It is empty if Docker would
+// start the container under any policy that comes near the former one.
+[[nodiscard]] std::string policy_to_give_back(const std::string& former, const StoredRun& run);
 
 }  // namespace hb::agent

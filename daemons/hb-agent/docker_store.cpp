@@ -79,15 +79,71 @@ bool overwrite_in_place(const std::string& path, std::string text) {
            ::fsync(file.get()) == 0;
 }
 
-Result<void> take_stored_policy(const EngineContainer& container) {
-    keep_restart_policy(container);
+// Returns the number of each dockerd of this host, and its system service if it has one.
+std::map<std::string, std::string> docker_daemons() {
+    std::map<std::string, std::string> all;
+    std::error_code none;
+    const auto own = std::filesystem::read_symlink("/proc/self/ns/pid", none);
+    for (const auto& entry : std::filesystem::directory_iterator("/proc", none)) {
+        std::string name;
+        std::ifstream(entry.path() / "comm") >> name;
+        if (name != "dockerd" ||
+            std::filesystem::read_symlink(entry.path() / "ns/pid", none) != own)
+            continue;
+        std::string& unit = all[entry.path().filename()];
+        const std::string groups = config::script_text(entry.path() / "cgroup");
+        for (const std::string_view line : split(groups, '\n'))
+            if (line.ends_with(".service") && !line.contains("/user.slice/"))
+                unit = line.substr(line.rfind('/') + 1);
+    }
+    return all;
+}
+
+Result<void> store_policy(const EngineContainer& container, std::string_view policy) {
     const std::string path = stored_containers_directory() / container.id / "hostconfig.json";
     nlohmann::json stored = stored_json(path);
     if (!stored.is_object()) return failure(path + " cannot be read");
-    stored["RestartPolicy"] = {{"Name", "no"}, {"MaximumRetryCount", 0}};
+    const std::string name(take_until(policy, ':'));
+    stored["RestartPolicy"] = {{"Name", name},
+                               {"MaximumRetryCount", whole_number<unsigned>(policy).value_or(0)}};
     if (auto replaced = runtime::replace_durably(path, stored.dump());
         !replaced && !overwrite_in_place(path, stored.dump()))
         return replaced;
+    return {};
+}
+
+// After a power failure, the file still says that the container runs.
+StoredRun stored_run(const EngineContainer& container) {
+    const nlohmann::json stored =
+        stored_json(stored_containers_directory() / container.id / "config.v2.json");
+    const auto holds = [&](const char* path) {
+        const nlohmann::json::json_pointer pointer(path);
+        return stored.contains(pointer) && stored[pointer] == true;
+    };
+    const std::string groups = fmt::format("/proc/{}/cgroup", json_text(stored, "/State/Pid"));
+    return {
+        .goes_on = holds("/State/Running") && config::script_text(groups).contains(container.id),
+        .has_begun = !stored.is_object() || holds("/HasBeenStartedBefore"),
+        .was_stopped = holds("/HasBeenManuallyStopped"),
+        .has_failed = holds("/State/Running") || container.exit_code != 0};
+}
+
+// Docker has no command that does this to a container that has ended, and could otherwise never be
+// given its policy back. A running Docker would not notice the change, and undo it later.
+void mark_as_stopped(const EngineContainer& container) {
+    constexpr std::string_view kUnmarked = R"("HasBeenManuallyStopped":false)";
+    const StoredRun run = stored_run(container);
+    if (run.goes_on || !run.has_begun || run.was_stopped || !docker_daemons().empty()) return;
+    const std::string path = stored_containers_directory() / container.id / "config.v2.json";
+    std::string text = noted_in(path);
+    if (const std::size_t at = text.find(kUnmarked); at != std::string::npos)
+        overwrite_in_place(path,
+                           text.replace(at, kUnmarked.size(), R"("HasBeenManuallyStopped":true )"));
+}
+
+Result<void> take_stored_policy(const EngineContainer& container) {
+    keep_restart_policy(container);
+    if (auto stored = store_policy(container, "no"); !stored) return stored;
     say(fmt::format(
         "Docker will not start {} by itself, because it belongs to a group of the cluster",
         container.name));
@@ -96,17 +152,77 @@ Result<void> take_stored_policy(const EngineContainer& container) {
 
 void take_stored_policies_of(const GuardedResource& resource, Containers& all, Answer& answer) {
     for (EngineContainer& container : all) {
-        if (container.restart_policy.empty() || !resource.has(container)) continue;
-        if (const auto taken = take_stored_policy(container); !taken)
-            answer = {Code::kGenericError, taken.error().text};
+        if (!resource.has(container)) continue;
+        if (!container.restart_policy.empty())
+            if (const auto taken = take_stored_policy(container); !taken)
+                answer = {Code::kGenericError, taken.error().text};
         container.restart_policy.clear();
+        if (has_kept_policy(container)) mark_as_stopped(container);
     }
+}
+
+Result<void> update_policy(const EngineContainer& container, const std::string& policy) {
+    const CommandResult said = run_command(
+        {"timeout", "--foreground", "20", "docker", "update", "--restart=" + policy, container.id});
+    if (said.ok()) return {};
+    return failure(said.complaints.empty() ? "Docker does not answer" : said.complaints.back());
+}
+
+struct Departure {
+    bool docker_runs = false;
+    // A container that was started after this time is the admin's, and Docker may revive it.
+    std::string left_at = {};
+};
+
+Result<void> give_back_policy(const EngineContainer& container, const Departure& how) {
+    const std::string former = kept_restart_policy(container);
+    if (former.empty() || !container.restart_policy.empty()) return {};
+    const bool is_admins = !how.left_at.empty() && container.started_at > how.left_at &&
+                           !stored_run(container).was_stopped;
+    if (!is_admins) mark_as_stopped(container);
+    const std::string policy =
+        is_admins ? former : policy_to_give_back(former, stored_run(container));
+    Result<void> given;
+    if (!policy.empty())
+        given =
+            how.docker_runs ? update_policy(container, policy) : store_policy(container, policy);
+    if (given && !policy.empty())
+        say(fmt::format(
+            "the container {} has left the cluster, and has the restart policy '{}' now",
+            container.name, policy));
+    else
+        say(fmt::format(
+            "the container {0} has left the cluster without its restart policy ({1}). "
+            "If it is to run on this host: docker update --restart={2} {0}",
+            container.name, given ? "Docker would start it" : given.error().text, former));
+    return given;
+}
+
+// Docker's directory may not have been mounted yet, and then the resource is left for a later try.
+bool can_give_back() {
+    std::error_code none;
+    return std::filesystem::exists(stored_containers_directory(), none);
+}
+
+// A resource that has only changed its name has the same containers as one that stays.
+Result<void> give_back_policies_of(const GuardedResource& resource,
+                                   const std::vector<GuardedResource>& staying,
+                                   const Departure& how) {
+    Result<void> all;
+    for (const EngineContainer& container : stored_containers()) {
+        const auto has_it = [&](const GuardedResource& other) { return other.has(container); };
+        // Version 0.4.0 has also taken the policy of a container that only has the project's label.
+        if ((has_it(resource) || resource.projects.contains(container.project)) &&
+            std::ranges::none_of(staying, has_it))
+            if (auto given = give_back_policy(container, how); !given) all = std::move(given);
+    }
+    return all;
 }
 
 std::set<std::string> projects_of(const Containers& containers) {
     std::set<std::string> projects;
     for (const EngineContainer& container : containers)
-        if (!container.project.empty()) projects.insert(container.project);
+        if (container.is_of_compose) projects.insert(container.project);
     return projects;
 }
 
@@ -116,7 +232,7 @@ GuardedResource examine_stored(const Call& call, const Containers& all) {
     Engine engine(call);
     if (!engine.can_change_policies()) return {};
     const auto may_be_own = [&](const EngineContainer& container) {
-        return !container.restart_policy.empty() && !container.project.empty() &&
+        return !container.restart_policy.empty() && container.is_of_compose &&
                (resource.projects.empty() || engine.is_made_here(container));
     };
     if (engine.stack() != nullptr && std::ranges::any_of(all, may_be_own)) {
@@ -188,14 +304,31 @@ Answer take_stored_policies(bool may_ask_compose) {
     const auto [named, departing] = cluster_containers();
     Containers all = stored_containers();
     Answer answer;
+    std::vector<GuardedResource> staying;
+    std::vector<std::pair<GuardedResource, Departure>> leaving;
     for (const GuardedResource& resource : all_guarded()) {
         const bool is_named = std::ranges::count(named, resource.instance, &Call::instance) > 0;
         const bool departs = std::ranges::count(departing, resource.instance, &Call::instance) > 0;
         if (is_named || departs) take_stored_policies_of(resource, all, answer);
         // Early in the boot, Docker's directory may not have been mounted yet.
         const bool is_settled = may_ask_compose && answer.reason.empty();
-        if (!is_named && (!departs || is_settled)) forget_as_guarded(resource);
+        // The suite has written this file when it was asked to stop, or has adopted the change.
+        const std::string last_change = state_path(kStateDir, StateFile::kContainers);
+        if (is_named || (departs && !is_settled))
+            staying.push_back(resource);
+        else if (can_give_back())
+            leaving.emplace_back(
+                resource, Departure{.left_at = departs ? "" : time_of_last_change(last_change)});
     }
+    for (const auto& [resource, how] : leaving) {
+        // The new name of a resource may have no record yet.
+        const bool is_renamed = std::ranges::any_of(named, [&](const Call& call) {
+            return call["path"] == resource.path && call["name"] == resource.container;
+        });
+        if (!is_renamed) std::ignore = give_back_policies_of(resource, staying, how);
+        forget_as_guarded(resource);
+    }
+    if (!leaving.empty()) all = stored_containers();
     for (const Call& call : named)
         if (may_ask_compose &&
             !std::ranges::all_of(all, &std::string::empty, &EngineContainer::restart_policy))
@@ -223,26 +356,6 @@ bool has_followed_guard(const std::string& pid) {
     const std::uint64_t started = start_tick_of(whole_number<long>(pid).value_or(0));
     return ran && started >= *ran &&
            started <= *ran + (kSecondsToStart * static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK)));
-}
-
-// Returns the number of each dockerd of this host, and its system service if it has one.
-std::map<std::string, std::string> docker_daemons() {
-    std::map<std::string, std::string> all;
-    std::error_code none;
-    const auto own = std::filesystem::read_symlink("/proc/self/ns/pid", none);
-    for (const auto& entry : std::filesystem::directory_iterator("/proc", none)) {
-        std::string name;
-        std::ifstream(entry.path() / "comm") >> name;
-        if (name != "dockerd" ||
-            std::filesystem::read_symlink(entry.path() / "ns/pid", none) != own)
-            continue;
-        std::string& unit = all[entry.path().filename()];
-        const std::string groups = config::script_text(entry.path() / "cgroup");
-        for (const std::string_view line : split(groups, '\n'))
-            if (line.ends_with(".service") && !line.contains("/user.slice/"))
-                unit = line.substr(line.rfind('/') + 1);
-    }
-    return all;
 }
 
 // A host may have a second Docker that is not the cluster's, so one unit with the guard is enough.
@@ -318,6 +431,24 @@ Answer before_docker_starts() {
 
 Answer guard_at_boot() {
     return guard(false);
+}
+
+Answer give_back_policies(std::vector<std::string> except) {
+    std::ranges::transform(except, except.begin(), file_name_for);
+    std::vector<GuardedResource> staying;
+    std::vector<GuardedResource> leaving;
+    for (const GuardedResource& resource : all_guarded())
+        (std::ranges::count(except, resource.instance) > 0 ? staying : leaving).push_back(resource);
+    if (!can_give_back()) return {};
+    const Departure how{.docker_runs = !docker_daemons().empty()};
+    Answer answer;
+    for (const GuardedResource& resource : leaving) {
+        if (const auto given = give_back_policies_of(resource, staying, how))
+            forget_as_guarded(resource);
+        else
+            answer = {Code::kGenericError, given.error().text};
+    }
+    return answer;
 }
 
 }  // namespace hb::agent

@@ -20,4 +20,8 @@ void report_guard_failure();
 // The same before any service has started, whatever is going to start Docker. It runs no compose.
 [[nodiscard]] Answer guard_at_boot();
 
+// Gives Docker the policies back, except those of the resources with these instance names. Docker
+// will start no container because of that. The guard does the same for what has left the cluster.
+[[nodiscard]] Answer give_back_policies(std::vector<std::string> except);
+
 }  // namespace hb::agent

@@ -1,6 +1,8 @@
 #include "daemons/hb-agent/engine.hpp"
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <chrono>
@@ -56,8 +58,15 @@ EngineContainer inspected_container(const nlohmann::json& said) {
         .project = compose_label(said, "project"),
         .directory = compose_label(said, "project.working_dir"),
         .definition = compose_label(said, "config-hash"),
-        .is_one_off = compose_label(said, "oneoff") == "True",
-        .image = json_text(said, "/Image")};
+        .is_one_off =
+            compose_label(said, "oneoff") == "True" || !compose_label(said, "hook").empty(),
+        .image = json_text(said, "/Image"),
+        .image_name = json_text(said, "/Config/Image"),
+        .created_at = json_text(said, "/Created")};
+    container.is_of_compose =
+        !container.project.empty() &&
+        (!container.definition.empty() || container.is_one_off ||
+         !json_text(said, "/Config/Labels/io.podman.compose.config-hash").empty());
     if (said.contains("Mounts"))
         for (const nlohmann::json& mount : said["Mounts"])
             if (mount.contains("RW") && mount["RW"] == true) container.has_data = true;
@@ -69,6 +78,15 @@ EngineContainer inspected_container(const nlohmann::json& said) {
         container.restart_policy == "on-failure" && most != "0")
         container.restart_policy += ":" + most;
     return container;
+}
+
+std::string time_of_last_change(const std::string& path) {
+    struct stat file{};
+    std::tm time{};
+    if (::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode) ||
+        ::gmtime_r(&file.st_ctim.tv_sec, &time) == nullptr)
+        return {};
+    return fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:09}Z", time, file.st_ctim.tv_nsec);
 }
 
 Engine::Engine(const Call& call) : call_(call), program_(call["engine"]) {
@@ -128,7 +146,7 @@ Result<Containers> Engine::candidates() const {
 
 bool Engine::is_made_here(const EngineContainer& container) const {
     std::error_code none;
-    return stack_ && !container.project.empty() &&
+    return stack_ && container.is_of_compose &&
            std::filesystem::weakly_canonical(container.directory, none) == stack_->place().home;
 }
 
@@ -169,8 +187,7 @@ Result<Containers> Engine::containers(const ContainerNote& note) {
 }
 
 Containers Engine::own_among(Containers all, const ContainerNote& note) {
-    if (stack_)
-        std::erase_if(all, [](const EngineContainer& each) { return each.project.empty(); });
+    if (stack_) std::erase_if(all, [](const EngineContainer& each) { return !each.is_of_compose; });
     const auto projects = stack_ ? own_projects(all, note) : std::set<std::string>();
     std::erase_if(all, [&](const EngineContainer& container) {
         return container.name != call_["name"] && !projects.contains(container.project);
@@ -210,6 +227,18 @@ bool Engine::lacks(const std::string& kind, const std::string& name) const {
     return !said.ok() && !said.complaints.empty();  // otherwise the engine is only slow
 }
 
+// The option overrides the policy of every service, also of one whose image must not be pulled.
+std::string Engine::pull_option() {
+    if (!stack_->speaks_json() || stack_->service_that_always_pulls().empty() ||
+        !stack_->run({"up", "--help"}).text().contains("--pull "))
+        return {};
+    for (const auto& [name, service] : *stack_->services())
+        if ((service.pull_policy == "never" || service.pull_policy == "build") &&
+            !service.image.empty() && lacks("image", service.image))
+            return "--pull=never";
+    return "--pull=missing";
+}
+
 std::string Engine::what_is_missing(const Containers& all) {
     if (!stack_)
         return all.empty() ? fmt::format("the container {} does not exist (see '{} create')",
@@ -221,11 +250,11 @@ std::string Engine::what_is_missing(const Containers& all) {
         return !image.contains('$') && this->lacks("image", image);
     };
     for (const auto& [name, service] : *services) {
-        if (!service.image.empty()) {
-            if (!lacks(service.image)) continue;
-            return fmt::format("the image {0} is missing (run '{1} pull {0}')", service.image,
-                               program_);
-        }
+        std::vector<std::string> images = service.hook_images;
+        if (!service.image.empty()) images.push_back(service.image);
+        if (const auto image = std::ranges::find_if(images, lacks); image != images.end())
+            return fmt::format("the image {0} is missing (run '{1} pull {0}')", *image, program_);
+        if (!service.image.empty()) continue;
         std::string project = stack_->project();
         if (project.empty()) {  // podman-compose does not tell
             project =

@@ -15,6 +15,8 @@
 namespace hb::agent {
 
 [[nodiscard]] EngineContainer inspected_container(const nlohmann::json& said);
+// Returns it in the form of Docker's times, which sort as texts. Only a regular file has one.
+[[nodiscard]] std::string time_of_last_change(const std::string& path);
 
 class Engine {
   public:
@@ -30,6 +32,8 @@ class Engine {
     [[nodiscard]] RunEnding ending_of(const EngineContainer& container) const;
     // The kind is "image", "network" or "volume".
     [[nodiscard]] bool lacks(const std::string& kind, const std::string& name) const;
+    // Returns the option with which `compose up` pulls only what is missing, if it needs one.
+    [[nodiscard]] std::string pull_option();
     // Returns what a start would lack on this host, or the empty text.
     [[nodiscard]] std::string what_is_missing(const Containers& all);
     // Podman has no daemon that would apply them at boot, and version 4 cannot change them.

@@ -1,6 +1,7 @@
 // hb-agent: the agents whose system calls may hang, as OCF agents. `hb-agent TYPE ACTION`, or by a
 // link that is named like the type: `TYPE ACTION`. docker.service runs `hb-agent --before-docker`,
-// and ha-suite-containers.service runs `hb-agent --at-boot`.
+// and ha-suite-containers.service runs `hb-agent --at-boot`. hb-resource and the removal of the
+// package run `hb-agent --give-back [INSTANCE]...`, with the resources that stay in the cluster.
 #include <cstdio>
 #include <cstdlib>
 #include <string>
@@ -57,13 +58,15 @@ int hb::agent_main(int argc, char** argv) {
     if (is_named) words.insert(words.begin(), program);
     const bool is_for_docker = words.size() == 1 && words[0] == "--before-docker";
     const bool is_for_boot = words.size() == 1 && words[0] == "--at-boot";
-    if (words.size() != 2 && !is_for_docker && !is_for_boot) {
+    const bool gives_back = !words.empty() && words[0] == "--give-back";
+    if (words.size() != 2 && !is_for_docker && !is_for_boot && !gives_back) {
         std::fputs(help(program, is_named).c_str(), stderr);
         return static_cast<int>(Code::kWrongArguments);
     }
     const Answer answer = is_for_docker ? before_docker_starts()
                           : is_for_boot ? guard_at_boot()
+                          : gives_back  ? give_back_policies({words.begin() + 1, words.end()})
                                         : answer_to(words[0], words[1]);
-    if (!answer.reason.empty()) say("ocf-exit-reason:" + answer.reason);
+    if (!answer.reason.empty() && !gives_back) say("ocf-exit-reason:" + answer.reason);
     return static_cast<int>(answer.code);
 }

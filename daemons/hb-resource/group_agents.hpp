@@ -46,7 +46,7 @@ class GroupAgents {
     virtual void regroup(const config::Settings& settings, const config::Regrouping& change);
     void complete(const GroupName& group);
     // It was retired, and nothing of it is here: its addresses live nowhere any more.
-    void release(const GroupName& group);
+    virtual void release(const GroupName& group);
     // The configuration was read again: times, counts and the environment of what there is.
     virtual void configure(const config::Settings& settings, bool other_ping_nodes);
 

@@ -74,6 +74,11 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
       routes_timer_(loop, [this]() noexcept { look_at_routes(); }) {
     if (spec_.has_core) bgp_.configure(settings);
     begin(settings, spec.retired);
+    if (spec_.has_core && !spec_.state_dir.empty())
+        policies_.emplace(loop, spec_.directories.hb_agent, [this](std::string_view line) {
+            sink_(Event{"policy-returned", Level::kNotice, std::string(line), {}});
+        });
+    tell_containers();
     const auto found = [this](HostNews news) {
         if (const auto* tested = std::get_if<HostTested>(std::get_if<OwnershipInput>(&news)))
             host_.distrust_disk(tested->state.ailment >= Ailment::kLate);
@@ -136,8 +141,24 @@ RunnerSettings HostAgents::runner_settings(const config::Settings& settings,
 
 void HostAgents::regroup(const config::Settings& settings, const config::Regrouping& change) {
     GroupAgents::regroup(settings, change);
+    tell_containers();
     if (auto done = watch_host(); !done)
         sink_(Event{"mounts-unwatched", Level::kError, done.error().text, {}});
+}
+
+void HostAgents::release(const GroupName& group) {
+    GroupAgents::release(group);
+    tell_containers();
+}
+
+void HostAgents::tell_containers() {
+    if (!policies_) return;
+    std::set<std::string> instances;
+    for (const auto& [name, group] : groups_)
+        for (const auto& resource : group.resources)
+            if (config::runs_containers(resource->written()) && !is_released(name))
+                instances.insert(config::instance_of(group.line, resource->written()));
+    policies_->keep_only(std::move(instances));
 }
 
 void HostAgents::configure(const config::Settings& settings, bool other_ping_nodes) {
@@ -200,7 +221,7 @@ std::optional<HostTrouble> HostAgents::trouble() const {
     for (const auto& [name, group] : groups_)
         for (const auto& resource : group.resources)
             if (!found) found = resource->trouble();
-    return found;
+    return found || !policies_ ? found : policies_->trouble();
 }
 
 void HostAgents::leave_alone(const GroupName& group, bool on) {

@@ -17,6 +17,7 @@
 #include "daemons/hb-resource/group_agents.hpp"
 #include "daemons/hb-resource/host/connections_link.hpp"
 #include "daemons/hb-resource/host/drain_link.hpp"
+#include "daemons/hb-resource/host/policy_return.hpp"
 #include "daemons/hb-resource/kinds/resource_kind.hpp"
 #include "daemons/hb-resource/observers/bgp_watch.hpp"
 #include "daemons/hb-resource/observers/host_tests.hpp"
@@ -43,6 +44,7 @@ class HostAgents final : public GroupAgents {
                                                                   const Spec& spec, Sink sink);
 
     void regroup(const config::Settings& settings, const config::Regrouping& change) override;
+    void release(const GroupName& group) override;
     void configure(const config::Settings& settings, bool other_ping_nodes) override;
     void call_driver(const DriverCall& call, const std::string& password) override {
         host_.call_driver(call, password);
@@ -78,6 +80,7 @@ class HostAgents final : public GroupAgents {
     [[nodiscard]] bool can_kill(const GroupName& group, std::size_t resource) override;
     void kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) override;
 
+    void tell_containers();
     void call_ended(OperationDone done) noexcept;
     void find_processes(const GroupName& name);
     [[nodiscard]] GroupCgroups cgroups_of(const GroupName& name);
@@ -103,6 +106,7 @@ class HostAgents final : public GroupAgents {
     BgpWatch bgp_;
     ConnectionsLink connections_;
     DrainLink drains_;
+    std::optional<PolicyReturn> policies_;
     std::optional<HostTests> tests_;
     std::optional<std::uint32_t> default_routes_;  // as told
     std::map<std::uint64_t, std::string> kills_;   // by call, the control group

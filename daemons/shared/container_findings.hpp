@@ -2,11 +2,13 @@
 // for hb-resource, because the answer of an OCF agent is only a code and a sentence.
 #pragma once
 
+#include <filesystem>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
+#include "common/base/version.hpp"
 #include "common/runtime/state_file.hpp"
 
 namespace hb {
@@ -22,14 +24,25 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FoundImage, name, architecture, layers, is_pu
 struct ContainerFindings {
     std::map<std::string, FoundImage> images;  // by service
     std::string containers;                    // that run these images; empty after a probe
+    std::string unlike_files;                  // a running container that a start would replace
     // Only a probe looks for the following.
     std::vector<std::string> missing_objects;  // "the network proxy"
     std::vector<std::string> missing_paths;
     std::vector<std::string> new_paths;  // they are missing too, but may well begin empty
     std::vector<unsigned> taken_ports;
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ContainerFindings, images, containers, missing_objects,
-                                   missing_paths, new_paths, taken_ports)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ContainerFindings, images, containers, unlike_files,
+                                                missing_objects, missing_paths, new_paths,
+                                                taken_ports)
+
+[[nodiscard]] inline std::string policies_directory() {
+    return std::string(kStateDir) + "/restart-policies";
+}
+
+// It has a file for each resource whose containers may have lost their restart policies.
+[[nodiscard]] inline std::filesystem::path guarded_directory() {
+    return policies_directory() + "/guarded";
+}
 
 [[nodiscard]] inline std::string container_findings_path(const std::string& instance) {
     return "/run/resource-agents/findings-" + instance;

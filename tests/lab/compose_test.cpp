@@ -112,6 +112,70 @@ TEST_F(ComposeStack, says_that_the_standby_has_another_image) {
     nothing_moved();
 }
 
+TEST_F(ComposeStack, an_image_in_the_store_of_containerd_differs_only_if_it_was_pulled) {
+    const auto store = [&](unsigned n, const char* layer, const char* identity) {
+        put(n, "image",
+            fmt::format(R"([{{"Id": "sha256:1", "RepoDigests": ["web@sha256:1"],
+                                          "Identity": {}, "RootFS": {{"Layers": ["{}"]}}}}])",
+                        identity, layer));
+    };
+    const auto differs = [&] {
+        return cluster().hactl(1, {"status", "--json"}).out.contains("image web");
+    };
+    store(1, "one", "{}");
+    store(2, "two", R"({"Pull": [{"Repository": "web"}]})");
+    cluster().wait("the status names the difference", differs);
+    store(2, "two", "{}");
+    cluster().wait("the difference is gone", [&] { return !differs(); });
+}
+
+TEST_F(ComposeStack, needs_the_image_of_a_hook_but_none_for_a_provider) {
+    put(2, "no-migration", "");
+    put(2, "no-app-cloud", "");
+    put(2, "no-app_cloud", "");
+    put(2, "config", R"({"name": "app", "services": {"cloud": {"provider": {"type": "some"}},
+                         "web": {"image": "web", "pre_start": [{"image": "migration"}]}}})");
+    wait_problem(1, "unit-missing");
+    node(2).run({"rm", "/usr/local/bin/no-migration"});
+    cluster().wait("the problem is gone", [&] { return lacks_problem(1, "unit-missing"); });
+}
+
+TEST_F(ComposeStack, pulls_only_what_is_missing_and_may_be_pulled) {
+    const auto started = [&](unsigned n) { return node(n).read_file("/usr/local/bin/started"); };
+    EXPECT_FALSE(started(1).contains("--pull"));
+    for (const unsigned n : {1U, 2U})
+        put(n, "config", R"({"name": "app", "services": {
+                               "app": {"image": "web", "pull_policy": "always"},
+                               "own": {"image": "own", "pull_policy": "never"}}})");
+    hactl(1, {"move", "app", "node2"});
+    EXPECT_TRUE(started(2).contains("--pull=missing"));
+    put(1, "no-own", "");
+    EXPECT_EQ(cluster().stop(2), 0);
+    cluster().wait("node1 starts the stack", [&] { return started(1).contains("--pull=never"); });
+}
+
+TEST_F(ComposeStack, says_that_a_start_would_replace_a_container_unless_a_file_has_changed) {
+    const auto edit = [&] { node(1).write_file("/etc/app/compose.yaml", "env_file: app.env"); };
+    const auto check = [&] { return cluster().hactl(1, {"check", "--json"}).out; };
+    put(1, "made", "2000-01-01T00:00:00Z");
+    put(1, "hashes", "app second\n");
+    put(1, "plan", " Container app Recreate\n");
+    edit();
+    EXPECT_FALSE(check().contains("/etc/app/.env"));
+    node(1).run({"sh", "-c", "sleep 0.1; date -u +%FT%T.%NZ >/usr/local/bin/made; sleep 0.1"});
+    EXPECT_TRUE(check().contains("/etc/app/.env"));
+    node(1).write_file("/etc/app/app.env", "");
+    EXPECT_FALSE(check().contains("/etc/app/.env"));
+
+    put(1, "made", "2999-01-01T00:00:00Z");
+    edit();
+    wait_problem(2, "stack-differs");
+    put(1, "plan", " Container app Running\n");  // the hash alone proves nothing
+    edit();
+    cluster().wait("the problem is gone", [&] { return lacks_problem(2, "stack-differs"); });
+    nothing_moved();
+}
+
 // Docker keeps its files in an unusual place, and has a new container that still has its policy.
 class DockerGuard : public ComposeStack {
   protected:
@@ -126,7 +190,8 @@ class DockerGuard : public ComposeStack {
                        [&] { return node(n).has_file("/var/lib/ha-suite/restart-policies/root"); });
         node(n).run({"mkdir", "-p", "/usr/local/bin/data/containers/new"});
         put(n, "data/containers/new/config.v2.json",
-            R"({"Name": "/app", "Config": {"Labels": {"com.docker.compose.project": "app"}}})");
+            R"({"Name": "/app", "Config": {"Labels": {"com.docker.compose.project": "app",
+                                                      "com.docker.compose.config-hash": "1"}}})");
     }
     void run_guard(unsigned n, const char* option) {
         node(n).run({"env", "PATH=/usr/local/bin:/usr/bin", "/media/libexec/hb-agent", option});
@@ -179,6 +244,36 @@ TEST_F(DockerGuard, lets_go_of_a_stack_that_is_taken_out_while_the_suite_is_stop
     EXPECT_TRUE(takes_it_with(2, "no-such-node\n"));
     EXPECT_TRUE(takes_it_with(2, "node1 app = 10.77.0.100/24/eth0 Compse::/etc/app\n"));
     EXPECT_FALSE(takes_it_with(2, kWithoutStack));
+}
+
+TEST_F(DockerGuard, leaves_a_container_alone_that_has_only_the_labels_of_its_image) {
+    start_dockerd(2);
+    put(2, "data/containers/new/config.v2.json",
+        R"({"Name": "/other", "Config": {"Labels": {"com.docker.compose.project": "app"}}})");
+    EXPECT_FALSE(guard_takes_policy(2));
+}
+
+TEST_F(DockerGuard, the_standby_gives_the_policy_back_as_soon_as_docker_takes_it) {
+    start_dockerd(2);
+    ASSERT_TRUE(guard_takes_policy(2));
+    put(2, "no-update", "");
+    node(1).write_file("/etc/ha.d/haresources", kWithoutStack);
+    hactl(1, {"apply", "--yes"});
+    cluster().wait("the status names the failure", [&] {
+        return cluster().hactl(1, {"status", "--json"}).out.contains("--give-back");
+    });
+    node(2).run({"rm", "/usr/local/bin/no-update"});
+    cluster().wait("the problem is gone", [&] { return lacks_problem(1, "program-fails"); });
+    EXPECT_EQ(node(2).read_file("/usr/local/bin/updates"), "update --restart=unless-stopped new\n");
+}
+
+TEST_F(DockerGuard, gives_the_policy_back_if_the_stack_has_left_while_the_suite_was_stopped) {
+    start_dockerd(2);
+    ASSERT_TRUE(guard_takes_policy(2));
+    EXPECT_EQ(cluster().stop(2), 0);
+    node(2).write_file("/etc/ha.d/haresources", kWithoutStack);
+    run_guard(2, "--at-boot");
+    EXPECT_TRUE(node(2).read_file(kStored).contains("unless-stopped"));
 }
 
 TEST_F(DockerGuard, is_missed_and_a_new_container_then_loses_its_policy_before_its_start) {

@@ -51,6 +51,7 @@ struct StartNeeds {
     std::string taken_port = {};    // for people
     std::string missing_path = {};  // for people
     std::string new_path = {};      // for people
+    std::string unlike_files = {};  // a container that runs here, and that a start would replace
     bool operator==(const StartNeeds&) const = default;
 };
 

@@ -7,9 +7,11 @@
 #include <utility>
 
 #include "common/base/fingerprint.hpp"
+#include "common/config/call_times.hpp"
 #include "common/config/host/compose_files.hpp"
 #include "common/config/instance_names.hpp"
 #include "common/config/ocf_call.hpp"
+#include "common/config/resolved.hpp"
 #include "common/model/docker_guard.hpp"
 #include "common/runtime/state_file.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
@@ -42,6 +44,10 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
         RunnerResource result = Service::describe(settings, group);
         result.monitor.is_service = true;
         result.copies = Copies::kAsked;
+        // Compose waits for the health checks that the stack declares, and ends that wait itself.
+        if (config::role_of(written_) == config::ResourceRole::kStack)
+            result.start_timeout =
+                config::call_times(settings, written_, {.start = kStartOfStack}).start;
         // Somebody has to apply the restart policies even with `monitor off`.
         if (result.monitor.interval == Duration{}) {
             result.monitor.interval = kUnmonitoredInterval;
@@ -67,8 +73,9 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
                 else
                     self->take_status(done, repairs, line);
             });
-        } else if (events_) {
-            events_->set_needed(false);
+        } else {
+            if (events_) events_->set_needed(false);
+            if (!std::exchange(needs_.unlike_files, "").empty()) host_.suspect_agent();
         }
         Service::run(id, operation, line);
     }
@@ -90,6 +97,7 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
         return fault.empty() && is_probed_in_earnest() ? lacks_ : fault;
     }
     void add_needs(StartNeeds& needs) const override {
+        if (needs.unlike_files.empty()) needs.unlike_files = needs_.unlike_files;
         if (!is_probed_in_earnest()) return;
         needs.images.insert(needs_.images.begin(), needs_.images.end());
         if (needs.taken_port.empty()) needs.taken_port = needs_.taken_port;
@@ -102,6 +110,7 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     static constexpr Duration kBetweenLooks = 500ms;
     static constexpr Duration kBetweenProbes = 10s;  // the events may be those of another stack
     static constexpr Duration kForRepair = 60s;
+    static constexpr Duration kStartOfStack = 10min;  // as long as its stop
 
     [[nodiscard]] bool is_monitored() const {
         return monitor_interval(host_.settings().monitoring, written_) > Duration{};
@@ -121,7 +130,10 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     void take_status(OperationDone& done, bool was_repairing, const GroupName& line) {
         using enum OperationDone::Outcome;
         // Compose has pulled what was missing, or the admin has seen to it.
-        if (done.outcome == kRunning) note({}, {.images = images_in(findings_of(line))});
+        if (done.outcome == kRunning) {
+            const ContainerFindings found = findings_of(line);
+            note({}, {.images = images_in(found), .unlike_files = found.unlike_files});
+        }
         if (!is_monitored()) {
             done.outcome = kRunning;
         } else if (done.outcome == kTimeout || done.ocf_code == config::kOcfNotInstalled ||

@@ -40,6 +40,10 @@ Conditions NodeConditions::own_faults(const Group& g) const {
     add(kConflict, g.addresses.conflict);
     add(g.status().provider_trouble_kind, g.status().provider_trouble);
     if (g.state() == GroupState::kStopped) add_unmet_needs(g, all);
+    if (const std::string& name = g.addresses.needs.unlike_files;
+        !name.empty() && g.state() == GroupState::kRunning)
+        add(kUnlikeFiles,
+            fmt::format("the container {} has other settings than the stack's files give", name));
     if (g.status().is_unconfirmed)
         add(kUnconfirmed, "a status check has given no answer, so the group may or may not run");
 

@@ -55,6 +55,23 @@ TEST_F(ContainerCare, AWorkerMayEndAsOftenAsItLikes) {
         ASSERT_EQ(ends(12, 60s), "start");
 }
 
+TEST(PolicyToGiveBack, NeverLetsDockerStartAStoppedContainer) {
+    const StoredRun running{.goes_on = true, .has_begun = true};
+    const StoredRun stopped{.has_begun = true, .was_stopped = true, .has_failed = true};
+    const StoredRun finished{.has_begun = true};
+    const StoredRun created{};
+    for (const char* policy : {"always", "unless-stopped", "on-failure:3", ""})
+        EXPECT_EQ(policy_to_give_back(policy, running), policy);
+    for (const char* policy : {"always", "unless-stopped"}) {
+        EXPECT_EQ(policy_to_give_back(policy, stopped), "unless-stopped");
+        EXPECT_EQ(policy_to_give_back(policy, created), "unless-stopped");
+        EXPECT_EQ(policy_to_give_back(policy, finished), "");
+    }
+    EXPECT_EQ(policy_to_give_back("on-failure:3", stopped), "");
+    EXPECT_EQ(policy_to_give_back("on-failure:3", finished), "on-failure:3");
+    EXPECT_EQ(policy_to_give_back("", stopped), "");
+}
+
 TEST_F(ContainerCare, ShortRunsGetPauses) {
     begin("always");
     for (int i = 0; i < 6; i++)

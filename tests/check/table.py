@@ -73,7 +73,7 @@ JOBS = [
     Row('year', 15, "a year of a PostgreSQL admin, with the manual's commands", HOSTS, [on_hosts('year_test')]),
     *(Row(f'mariadb-{suite}', 10, "the manual's recipe for Galera", HOSTS, [on_hosts('mariadb_test', suite)])
       for suite in ('bookworm', 'trixie')),
-    Row('services', 15, 'the recipes for containers and providers', HOSTS, [on_hosts('services_test')]),
+    Row('services', 20, 'the recipes for containers and providers', HOSTS, [on_hosts('services_test')]),
     Row('no-harm', 20, 'an ordinary year of a web pair, beside a host without the suite', HOSTS,
         [on_hosts('no_harm_test')]),
     Row('no-harm-on-both', 15, 'the same year with nginx on both hosts', HOSTS, [on_hosts('on_both_test')]),

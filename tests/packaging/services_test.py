@@ -36,6 +36,25 @@ services:
     command: /busybox sleep 1000000
     stop_signal: SIGKILL
 '''
+# No registry has the image. The worker waits for longer than the minute that other agents have for a start.
+SHELL_STACK = '''services:
+  web:
+    image: localhost/web
+    pull_policy: always
+    command: /busybox httpd -f -p 80 -h /site
+    environment: {RELEASE: "${RELEASE:-1}"}
+    volumes: ["$PWD/site:/site"]
+    healthcheck: {test: [CMD, /busybox, test, "!", -e, /site/slow], start_period: 5m, interval: 2s}
+    ports: ["80:80"]
+    stop_signal: SIGKILL
+    restart: always
+  worker:
+    image: localhost/web
+    command: /busybox sleep 1000000
+    depends_on: {web: {condition: service_healthy}}
+    stop_signal: SIGKILL
+    restart: on-failure
+'''
 WRAPPING_UNIT = '''[Service]
 Type=oneshot
 RemainAfterExit=yes
@@ -192,7 +211,7 @@ def only_the_container_that_has_ended_is_started_again(cluster):
     first = cluster.nodes['node1']
 
     def inspect(service, what):
-        return shell(first, f"docker inspect -f '{{{{{what}}}}}' $(docker ps -aqf name={service})").strip()
+        return inspect_service(first, service, what)
 
     web = inspect('web', '.State.StartedAt')
     first.write('/srv/app/docker-compose.yml', STACK.replace('sleep 1000000', 'sleep 2\n    restart: always'))
@@ -246,6 +265,111 @@ def the_stack_survives_what_happens_to_docker(cluster):
     first.run('systemctl', 'kill', '--kill-who=main', '--signal=CONT', 'docker')
     wait_well(cluster)
     stop_and_remove(cluster, 'docker')
+
+
+def inspect_service(node, service, what):
+    return shell(node, f"docker inspect -f '{{{{{what}}}}}' $(docker ps -aqf name=app.{service})").strip()
+
+
+def a_stack_starts_as_in_the_shell_of_its_admin(cluster):
+    first, second = cluster.nodes.values()
+    for node in first, second:
+        node.write('/srv/app/docker-compose.yml', SHELL_STACK)
+        node.write('/srv/app/site/name', node.name)
+    shell(first, 'cd /srv/app; RELEASE=2 docker-compose up -d')
+    check('/srv/app/.env' in first.run('sh', '-c', f'hactl init --dry-run --address {c.ADDRESS}/24 --peer node2 '
+                                                   'Compose::/srv/app 2>&1'), 'hactl init does not warn')
+    create_pair(cluster, containers_recipe('hactl init'))
+    wait_served(cluster, first)
+    first.run('hactl', 'move', 'app', 'node2')
+    wait_served(cluster, second)
+
+
+def a_slow_stack_is_not_stopped_halfway(cluster):
+    first, second = cluster.nodes.values()
+    first.run('hactl', 'move', 'app', 'node1')
+    second.write('/srv/app/site/slow', '')
+    second.run('systemd-run', '--on-active=75', '--timer-property=AccuracySec=1', 'rm', '/srv/app/site/slow')
+    first.call('hactl', 'move', 'app', 'node2')
+    wait_served(cluster, second)
+    started = inspect_service(second, 'web', '.State.StartedAt')
+    wait(cluster, 'the worker runs', lambda: running(second, 'docker') == 2, 75 + 2 * c.PATIENCE)
+    wait_well(cluster)
+    check(inspect_service(second, 'web', '.State.StartedAt') == started, 'the slow start was cut short')
+
+
+def the_status_says_that_a_start_would_replace_a_container(cluster):
+    first, second = cluster.nodes.values()
+    for owner, spare, options in (second, first, '--pull never'), (first, second, ''):
+        shell(owner, f'cd /srv/app; RELEASE=3 docker-compose up -d {options}')
+        wait(cluster, 'the status says so', lambda spare=spare: 'stack-differs' in problems(spare))
+        owner.write('/srv/app/.env', 'RELEASE=3\n')
+        wait_well(cluster)
+        owner.write('/srv/app/.env', 'RELEASE=1\n')
+        owner.run('sleep', '8')
+        check('stack-differs' not in problems(spare), 'an edit counts as a problem')
+        owner.run('hactl', 'move', 'app', spare.name)
+
+
+def a_container_from_the_image_of_a_stack_is_left_alone(cluster):
+    labels = '-l com.docker.compose.project=app -l com.docker.compose.service=web'
+    for node in cluster.nodes.values():
+        shell(node, f'docker run -d --name staging {labels} --restart always --stop-signal KILL localhost/web '
+                    f'/busybox sleep 1000; docker run --name once {labels} localhost/web /busybox sleep 3')
+    cluster.nodes['node1'].run('systemctl', 'restart', 'docker')
+    for node in cluster.nodes.values():
+        said = shell(node, "sleep 10; docker inspect -f '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' staging;"
+                           'docker events --since 1 --until 0s -f container=once -f event=start | wc -l;'
+                           'docker rm -f staging once').split()
+        check(said[:2] == ['running', 'always'] and int(said[2]) <= 1, f'{node.name}: {said}')
+    wait_well(cluster)
+
+
+def policy_of_web(node):
+    return inspect_service(node, 'web', '.HostConfig.RestartPolicy.Name')
+
+
+def check_nothing_is_revived(cluster, node):
+    node.run('systemctl', 'restart', 'docker')
+    check(running(node, 'docker') == 0, f'a restart of Docker has started a container on {node.name}')
+    node.power_off()
+    cluster.boot(node.name)
+    check(running(node, 'docker') == 0, f'a boot has started a container on {node.name}')
+
+
+def a_stack_that_leaves_while_its_former_owner_is_off_gets_its_policies_back(cluster):
+    first, second = cluster.nodes.values()
+    wait_served(cluster, second)
+    second.power_off()
+    wait_served(cluster, first)
+    wait(cluster, 'the start is over',
+         lambda: json.loads(first.run('hactl', 'status', '--json'))['groups'][0]['state'] == 'running')
+    shell(first, "sed -i 's/ Compose::[^ ]*//' /etc/ha.d/haresources; hactl reload")
+    wait(cluster, 'the owner has the policy back', lambda: policy_of_web(first) == 'unless-stopped')
+    shell(first, 'cd /srv/app; docker-compose up -d')
+    cluster.boot('node2')
+    wait(cluster, 'both nodes have the new file', lambda: first.call('hactl', 'apply', '--yes')[0] == 0)
+    wait(cluster, 'the former owner has the policy back', lambda: policy_of_web(second) == 'unless-stopped')
+    check_nothing_is_revived(cluster, second)
+    first.run('systemctl', 'restart', 'docker')
+    check(inspect_service(first, 'web', '.State.Status') == 'running', 'Docker does not bring the stack back')
+
+
+def the_removal_of_the_package_gives_the_policies_back(cluster):
+    first, second = cluster.nodes.values()
+    for node in first, second:
+        shell(node, 'cd /srv/app; docker-compose down')
+    create_pair(cluster, containers_recipe('hactl init'))
+    first.run('hactl', 'move', 'app', 'node2')
+    first.run('hactl', 'maintenance', 'on')
+    check('--restart=on-failure' in shell(first, 'dpkg --purge ha-suite 2>&1'), 'the worker is not named')
+    shell(second, 'dpkg --purge ha-suite')
+    check((policy_of_web(first), policy_of_web(second)) == ('unless-stopped', 'always'), 'a policy is wrong')
+    check_nothing_is_revived(cluster, first)
+    shell(second, f'ip address flush to {c.ADDRESS}; rm -rf /run/ha-suite')  # maintenance has left them
+    for node in first, second:
+        shell(node, f'cd /srv/app; docker-compose down; apt install --no-install-recommends {PACKAGES}/ha-suite_*.deb')
+        node.write('/srv/app/docker-compose.yml', STACK)
 
 
 def a_stack_runs_with_podman(cluster):
@@ -309,7 +433,11 @@ def the_recipe_for_aws_works(cluster):
 
 CASES = [the_programs_are_installed, a_unit_that_wraps_compose_is_recognized, a_stack_runs_with_docker,
          only_the_container_that_has_ended_is_started_again,
-         the_stack_survives_the_work_of_its_admin, the_stack_survives_what_happens_to_docker, a_stack_runs_with_podman,
+         the_stack_survives_the_work_of_its_admin, the_stack_survives_what_happens_to_docker,
+         a_stack_starts_as_in_the_shell_of_its_admin, a_slow_stack_is_not_stopped_halfway,
+         the_status_says_that_a_start_would_replace_a_container, a_container_from_the_image_of_a_stack_is_left_alone,
+         a_stack_that_leaves_while_its_former_owner_is_off_gets_its_policies_back,
+         the_removal_of_the_package_gives_the_policies_back, a_stack_runs_with_podman,
          a_single_container_runs_with_either_engine, the_recipe_for_hetzner_works, the_recipe_for_aws_works]
 
 

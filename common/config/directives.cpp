@@ -646,7 +646,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kFencesAnew,
      .help = "How long a fence agent may run. When the time is up, the agent is killed and the "
              "attempt is treated as failed. It must be longer than a device needs to cut the "
-             "power, because two nodes that may fence each other take turns by it. This directive "
+             "power, because a node that waits for its peer's attempt counts on it. This directive "
              "is new in ha-suite."},
     {.name = "fence_check",
      .syntax = "TIME|off",
@@ -666,7 +666,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .help =
          "In a cluster that does not use quorum, two nodes that lose contact could fence each "
          "other at the same time. To prevent this, the node that is listed later in ha.cf "
-         "waits at least this long before it fences its peer. This directive is new in ha-suite."},
+         "waits at least this long before it fences its peer. Without a witness, set it above the "
+         "time that a device needs to cut the power, or both hosts can go off when all links are "
+         "cut. This directive is new in ha-suite."},
 });
 
 constexpr auto kDirectives = complete(kInEffect, kIdle);

@@ -26,11 +26,7 @@ struct FenceWish {
     Duration delay{};              // before the first try
     std::string why;               // for people
     Duration patience{};           // as `delay`, but it ends when a device says "off" (G15, G16)
-    bool is_rival = false;  // the peer may be trying to fence this node, and goes first (G16)
-    bool is_shown = false;  // its suite answers on the service network
-    MonoTime late_from = kNever;  // later orders take turns by the time of day (G16)
-    HB_FIELDS(FenceWish, HB_F(peer), HB_F(generation), HB_F(delay), HB_F(why), HB_F(patience),
-              HB_F(is_rival), HB_F(is_shown), HB_F(late_from, OrNever{}))
+    HB_FIELDS(FenceWish, HB_F(peer), HB_F(generation), HB_F(delay), HB_F(why), HB_F(patience))
 };
 struct HeardNode {
     NodeId peer{};
@@ -42,9 +38,10 @@ struct FenceWishes {
     std::vector<FenceWish> wishes;
     std::vector<HeardNode> heard = {};              // their devices have to say "on" (G14)
     std::vector<std::uint64_t> false_devices = {};  // by Fencing::mark_of(); they are not used
+    bool has_arbiter = false;  // ha.cf has a witness or quorum; a reload can change that (G16)
     HB_MESSAGE(FenceWishes, fence_wishes, HB_F(wishes, Most{limits::kNodes}),
                HB_F(heard, Most{limits::kNodes}),
-               HB_F(false_devices, Most{limits::kFenceDevices * limits::kNodes}))
+               HB_F(false_devices, Most{limits::kFenceDevices * limits::kNodes}), HB_F(has_arbiter))
 };
 inline std::string_view fault(const FenceWishes& all) {
     for (std::size_t i = 1; i < all.wishes.size(); ++i)
@@ -96,7 +93,7 @@ struct FenceState {
 // What is wrong with the devices themselves, for people; empty: all that were asked answered.
 struct FenceDeviceTrouble {
     std::string text;
-    bool is_only_slow = false;  // all answer, but one has exceeded `fence_timeout` (G16)
+    bool is_only_slow = false;  // all answer, but one is too slow for G16
     HB_MESSAGE(FenceDeviceTrouble, fence_device_trouble, HB_F(text), HB_F(is_only_slow))
 };
 

@@ -160,11 +160,12 @@ class NodeSearch {
         }
         if (node_.has_slow_device) {
             out_.add("fence-slow",
-                     fmt::format("a fence device that {} uses is slower than fence_timeout, so two "
-                                 "nodes could switch each other off: {}",
+                     fmt::format("a fence device that {} uses is so slow that two nodes "
+                                 "could switch each other off: {}",
                                  node_.name, node_.fence_trouble),
-                     fmt::format("raise fence_timeout above that time with 'hactl edit ha.cf'. If "
-                                 "you have repaired the device instead, run {} on {}",
+                     fmt::format("use 'hactl edit ha.cf' to set fence_timeout above that time, and "
+                                 "in a pair without a witness also fence_delay. If you have "
+                                 "repaired the device instead, run {} on {}",
                                  fmt::join(tests, " or "), node_.name));
             return;
         }

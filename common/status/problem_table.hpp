@@ -136,7 +136,9 @@ inline constexpr auto kProblemTable = [] {
         {"health-never-passed", kWeakened, "A health check has never passed."},
         {"health-port-gone", kWeakened, "A service runs without the port that its check asks."},
         {"fence-trouble", kWeakened, "A fence device does not answer."},
-        {"fence-slow", kWeakened, "A fence device has needed longer than `fence_timeout`."},
+        {"fence-slow", kWeakened,
+         "A fence device has needed longer than `fence_timeout`, or than `fence_delay` in a pair "
+         "without a witness."},
         {"fence-false", kNoReserve, "A fence device has called a running node \"off\"."},
         // A host
         {.id = "host-sick",

@@ -18,10 +18,15 @@ namespace hb::fence {
                                       const config::FenceTarget* target,
                                       const std::string& node_name);
 
-// Exit code 0 is success. A status that says off ends with 2 *and* prints "Status: OFF": 2 alone
-// is also what an interpreter that cannot start says.
-[[nodiscard]] Outcome judge(AgentAction action, const runtime::ExitStatus& status,
-                            const std::vector<std::string>& lines);
+// Only the exit code counts: 0 is success, and a status that ends with 2 says "off".
+[[nodiscard]] Outcome judge(AgentAction action, const runtime::ExitStatus& status);
+
+// Whether the agent has printed "Status: OFF", as Debian's agents do.
+[[nodiscard]] bool spells_out_off(const std::vector<std::string>& lines);
+
+// Adds a line of output, within a bound. Of a long output, this keeps the beginning, the last line,
+// and every line that the other functions look for. `node` is the one that the call is about.
+void keep_line(std::vector<std::string>& lines, std::string line, std::string_view node);
 
 // The number of the outlet that is called as the node is, in what `list` prints. Upper and lower
 // case are the same, as they were for Heartbeat's plugins.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <signal.h>
 
+#include <limits>
 #include <utility>
 
 #include "common/config/fence_types.hpp"
@@ -51,26 +52,26 @@ void FenceAgents::start(const RunAgent& run, Done done, const std::string& outle
     const bool lists = target && outlet.empty() && wants_number(device, *target);
     if (!outlet.empty()) target->plug = outlet;
     const std::string program = config::find_fence_agent(device.agent);
+    const std::string node = run.target ? node_names_.at(rank(*run.target)) : std::string();
     runtime::ChildSpec spec;
     spec.argv = {program.empty() ? device.agent : program};
     spec.environment = agent_environment();
-    spec.input = lists
-                     ? agent_input(device, AgentAction::kList, nullptr, {})
-                     : agent_input(device, run.action, target ? &*target : nullptr,
-                                   run.target ? node_names_.at(rank(*run.target)) : std::string());
+    spec.input = lists ? agent_input(device, AgentAction::kList, nullptr, {})
+                       : agent_input(device, run.action, target ? &*target : nullptr, node);
     spec.death_signal = SIGKILL;
     spec.timeout = fencing_.timeout;
     spec.grace = kGrace;
-    spec.most_lines = 50;
+    spec.most_lines = std::numeric_limits<std::size_t>::max();  // keep_line() has the bound
     const std::uint64_t call = run.call;
     auto process = runtime::ChildProcess::start(
         process_.loop(), spec,
         {.on_line =
-             [this, call](std::string_view line) noexcept {
+             [this, call, node](std::string_view line) noexcept {
                  const auto at = agents_.find(call);
                  if (at == agents_.end()) return;
-                 at->second.lines.push_back(
-                     without_secrets(line, fencing_.devices.at(at->second.what.device)));
+                 Agent& agent = at->second;
+                 keep_line(agent.lines,
+                           without_secrets(line, fencing_.devices.at(agent.what.device)), node);
              },
          .on_exit = [this,
                      call](const runtime::ExitStatus& status) noexcept { ended(call, status); }});
@@ -83,7 +84,7 @@ void FenceAgents::ended(std::uint64_t call, const runtime::ExitStatus& status) {
     if (node.empty()) return;
     Agent& agent = node.mapped();
     const AgentAction asked = agent.lists ? AgentAction::kList : agent.what.action;
-    const Outcome outcome = judge(asked, status, agent.lines);
+    const Outcome outcome = judge(asked, status);
     const bool quiet = outcome != Outcome::kFailed && (agent.what.action == AgentAction::kStatus ||
                                                        agent.what.action == AgentAction::kMonitor);
     for (const std::string& line : agent.lines) {
@@ -101,7 +102,7 @@ void FenceAgents::ended(std::uint64_t call, const runtime::ExitStatus& status) {
         if (outlet) return start(agent.what, std::move(agent.done), *outlet);
         return agent.done({call, Outcome::kFailed, outlet.error().text});
     }
-    agent.done({call, outcome, complaint(status, agent.lines)});
+    agent.done({call, outcome, complaint(status, agent.lines), !spells_out_off(agent.lines)});
 }
 
 }  // namespace hb::fence

@@ -65,11 +65,8 @@ void FenceCore::notice_pause(MonoTime now) {
 MonoTime FenceCore::next_deadline() const {
     MonoTime t = watches_for_pauses() ? ran_at_ + settings_.deadtime / 4 : kForever;
     for (const auto& [node, job] : jobs_) {
-        if (job.stage == Stage::kOff && next_turn(job, ran_at_) > ran_at_)
-            t = std::min(t, next_turn(job, ran_at_));
         if (job.stage != Stage::kPause) continue;
-        if (!awaits_answer(job))
-            t = std::min(t, job.waits_for_turn ? next_turn(job, ran_at_) : due(job));
+        t = std::min(t, due(job));
         if (const auto d = device_to_ask(job, job.asks_at); d && !devices_[*d].call)
             t = std::min(t, job.asks_at);
     }
@@ -95,9 +92,6 @@ ipc::FenceState FenceCore::state_of(const Job& job) const {
         state.text =
             fmt::format("waiting for an admin to switch the node off and run 'hactl lost {}'",
                         name_of(job.wish.peer));
-    if (job.waits_for_turn)
-        state.text += fmt::format("{}this node waits for its turn by the time of day",
-                                  state.text.empty() ? "" : "; ");
     if (job.stage == Stage::kPause) state.phase = ipc::FencePhase::kWaiting;
     if (job.stage == Stage::kConfirmed) {
         state.phase = ipc::FencePhase::kConfirmed;
@@ -123,6 +117,7 @@ void FenceCore::on(const ipc::FenceWishes& in, MonoTime now, Out& out) {
         }
         it = goes_on ? std::next(it) : jobs_.erase(it);
     }
+    if (std::exchange(has_arbiter_, in.has_arbiter) != in.has_arbiter) tell_trouble(out);
     take_heard(in.heard, now);
     take_false_devices(in.false_devices, now, out);
     for (const ipc::FenceWish& wish : in.wishes)
@@ -134,9 +129,6 @@ void FenceCore::take_wish(const ipc::FenceWish& wish, MonoTime now, Out& out) {
     const auto [at, is_new] = jobs_.try_emplace(wish.peer);
     Job& job = at->second;
     if (is_new) job.wished_at = job.asks_at = now;
-    // A rival may have begun its own wait only now.
-    if (is_new || (wish.is_rival && (!job.wish.is_rival || (wish.is_shown && !job.wish.is_shown))))
-        job.patient_from = std::max(job.patient_from, now);
     job.wish = wish;
     Duration delay = wish.delay;
     for (std::size_t d = 0; d < devices_.size(); d++)
@@ -145,7 +137,7 @@ void FenceCore::take_wish(const ipc::FenceWish& wish, MonoTime now, Out& out) {
     // Where only a human can fence, the time that the human needs is patience enough.
     if (wish.patience > Duration::zero() && !device_to_ask(job, kNever)) job.is_spared = true;
     if (is_new) {
-        delay = next_turn(job, due(job)) - now;
+        delay = due(job) - now;
         out.emplace_back(
             event(Level::kWarn, "fencing-wanted", name_of(wish.peer),
                   fmt::format("{} has to be fenced{}: {}", name_of(wish.peer),
@@ -187,36 +179,11 @@ void FenceCore::abandon(Job& job, Out& out) {
 // ---- before a try
 
 bool FenceCore::is_patient(const Job& job, MonoTime at) {
-    return !job.is_spared && job.wish.patience > Duration::zero() &&
-           at < job.patient_from + job.wish.patience;
-}
-
-// The answer may show that the devices are away, and the patience then begins again.
-bool FenceCore::awaits_answer(const Job& job) {
-    return job.call && job.wish.is_rival && is_patient(job, job.asks_at);
+    return !job.is_spared && at < job.wished_at + job.wish.patience;
 }
 
 MonoTime FenceCore::due(const Job& job) {
-    return is_patient(job, job.until) ? job.patient_from + job.wish.patience : job.until;
-}
-
-// G16: two late nodes have nothing in common but the time of day. Each gives orders only at the
-// beginning of its turn. The rest of the turn is for the device, and for clocks that differ.
-MonoTime FenceCore::next_turn(const Job& job, MonoTime from) const {
-    const bool is_late = job.wish.late_from != kNever && from >= job.wish.late_from;
-    if (!is_late || job.was_called_off || devices_to_ask(job.wish.peer).empty()) return from;
-    const Duration margin = settings_.fencing.timeout / 4;
-    const Duration turn = settings_.fencing.timeout + 2 * margin;
-    const bool is_second = rank(job.wish.peer) < rank(settings_.self);
-    const Duration passed = (from - epoch_ + (is_second ? turn : Duration::zero())) % (2 * turn);
-    return passed < margin ? from : from + 2 * turn - passed;
-}
-
-// Returns whether an order may be given now. hb-resource learns when that changes.
-bool FenceCore::take_turn(Job& job, MonoTime now, Out& out) {
-    const bool waits = next_turn(job, now) > now;
-    if (std::exchange(job.waits_for_turn, waits) != waits) out.emplace_back(state_of(job));
-    return !waits;
+    return is_patient(job, job.until) ? job.wished_at + job.wish.patience : job.until;
 }
 
 // Any device will do, because its "off" only ends the wait. The lowest level comes first.
@@ -231,15 +198,14 @@ std::vector<std::size_t> FenceCore::devices_to_ask(NodeId node) const {
 
 // A device may have lost its power with the host, so the next one is asked after a failure.
 std::optional<std::size_t> FenceCore::device_to_ask(const Job& job, MonoTime at) const {
-    if (!is_patient(job, at) && !job.waits_for_turn) return std::nullopt;
+    if (!is_patient(job, at)) return std::nullopt;
     const std::vector<std::size_t> all = devices_to_ask(job.wish.peer);
     if (all.empty()) return std::nullopt;
     return all[job.passed_over % all.size()];
 }
 
 void FenceCore::pause(Job& job, MonoTime now, Out& out) {
-    if (now < due(job)) job.waits_for_turn = false;
-    if (now >= due(job) && !awaits_answer(job) && take_turn(job, now, out)) {
+    if (now >= due(job)) {
         abandon(job, out);
         return begin_try(job, now, out);
     }
@@ -251,24 +217,10 @@ void FenceCore::pause(Job& job, MonoTime now, Out& out) {
 void FenceCore::call_of_pause(Job& job, const Call& call, const CallDone& done, MonoTime now,
                               Out& out) {
     job.asks_at = now + settings_.first_pause;
-    job.is_spared = job.was_called_off = done.outcome == Outcome::kOff;
-    if (done.outcome != Outcome::kFailed) {
-        job.unanswered = 0;
-        job.was_answered = true;
-        return;
-    }
+    job.is_spared = done.outcome == Outcome::kOff;
+    if (done.outcome != Outcome::kFailed) return;
     job.passed_over++;
     job.problem = fmt::format("fence device {} failed ({})", device(call.device).type, done.text);
-    // G16: if no device answers, the rival's may be away too, and the rival then pauses between its
-    // tries. One lost answer is forgiven, or a device that loses a few would put the turn off for
-    // ever.
-    const std::size_t outage = devices_to_ask(job.wish.peer).size() + (job.was_answered ? 1 : 0);
-    if (++job.unanswered >= outage && job.wish.is_rival) {
-        job.patient_from = now + settings_.longest_pause;
-        for (const config::FenceDevice& d : settings_.fencing.devices)
-            if (d.is_human() && d.serves(settings_.self, job.wish.peer)) ask_human(job, out);
-        if (now >= job.until) return try_failed(job, now, out);
-    }
     out.emplace_back(state_of(job));
 }
 
@@ -331,10 +283,8 @@ void FenceCore::try_failed(Job& job, MonoTime now, Out& out) {
     const Duration pause =
         Doubling{settings_.first_pause, settings_.longest_pause}.doubled(job.failed);
     job.failed++;
-    job.was_called_off = job.waits_for_turn = false;
     job.stage = Stage::kPause;
     job.until = now + pause;
-    if (job.wish.is_rival) job.patient_from = now + settings_.longest_pause;
     job.devices.clear();
     if (job.problem.empty() && !job.human_asked)
         job.problem = "no fence device is configured for the node";
@@ -360,13 +310,16 @@ void FenceCore::call_of_job(Job& job, const Call& call, const CallDone& done, Mo
     if (job.stage == Stage::kOff) {
         // It may be off all the same: the status decides.
         job.off_said = done.outcome == Outcome::kDone ? std::string() : done.text;
+        job.has_off_failed = done.outcome != Outcome::kDone;
         job.stage = Stage::kStatus;
         job.off_ended_at = now;
         return;
     }
     const std::string& type = device(call.device).type;
-    if (done.outcome == Outcome::kFailed) job.ordered_at.erase(call.device);
-    if (done.outcome == Outcome::kOff) {
+    // An interpreter that cannot start the agent exits with 2 as well, but its `off` fails.
+    const bool is_off = done.outcome == Outcome::kOff && !(done.is_code_only && job.has_off_failed);
+    if (!is_off && done.outcome != Outcome::kDone) job.ordered_at.erase(call.device);
+    if (is_off) {
         note_duration(call.device, job.wish.peer, job.off_ended_at - job.ordered_at.at(call.device),
                       out);
         job.ordered_at.erase(call.device);
@@ -480,8 +433,7 @@ void FenceCore::step(MonoTime now, Out& out) {
         if ((job.stage != Stage::kOff && job.stage != Stage::kStatus) || job.call) continue;
         const std::size_t d = job.devices.front();
         const bool off = job.stage == Stage::kOff;
-        if ((off && (now < no_off_until_ || !take_turn(job, now, out))) || !is_free(d, out))
-            continue;
+        if ((off && now < no_off_until_) || !is_free(d, out)) continue;
         if (off) {
             job.ordered_at.try_emplace(d, now);
             out.emplace_back(

@@ -4,15 +4,15 @@
 // more is left alone, also in the middle of a try: a node that returns must not be shot for being
 // late. For each node: wait its delay; then level by level, the lowest first: every device of the
 // level is told `off` and then asked for its `status`. Only "off" as the answer to status is a
-// confirmation, whatever `off` itself said (rule G5). One device that does not confirm ends its
-// level; when the last level is through, a pause, and all again, without end: a pause of 5 s first,
-// doubled up to a minute. A level with a human in it waits for `hactl fence confirm` meanwhile.
+// confirmation (rule G5), and after a failed `off` the agent has to say it in words too. One device
+// that does not confirm ends its level; when the last level is through, a pause, and all again,
+// without end: a pause of 5 s first, doubled up to a minute. A level with a human in it waits for
+// `hactl fence confirm` meanwhile.
 //
 // A wish may ask for patience first (G15, G16). Meanwhile a device is only asked for the status,
 // and "off" ends the wait. Every status goes to hb-resource, which finds the lies (G14). A level
-// with a device that has lied is skipped. A device that needs longer than `fence_timeout` to switch
-// a node off is reported until it is quicker. A late order waits for this node's turn by the time
-// of day (G16), and a device is asked meanwhile too.
+// with a device that has lied is skipped. A device that is too slow for G16 is reported until it is
+// quicker.
 //
 // It owns no process and no clock. A device is used by one call at a time. What it believes of a
 // node is forgotten with the wish: a new wish asks the device again.
@@ -54,7 +54,8 @@ enum class Outcome : std::uint8_t {
 struct CallDone {  // the answer to every RunAgent, also to one that was killed
     std::uint64_t call = 0;
     Outcome outcome{};
-    std::string text;  // what it said last
+    std::string text;           // what it said last
+    bool is_code_only = false;  // of kOff: it has not printed "Status: OFF"
 };
 
 using FenceInput = std::variant<ipc::FenceWishes, ipc::FenceRequest, CallDone>;
@@ -84,8 +85,6 @@ class FenceCore {
 
     void handle(const FenceInput& input, MonoTime now, std::vector<FenceOutput>& out);
     void on_deadline(MonoTime now, std::vector<FenceOutput>& out);
-    // The time of day counts from `epoch`. It can jump, so the shell tells it before each input.
-    void set_epoch(MonoTime epoch) { epoch_ = epoch; }
     [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
     // A new hb-resource: is told everything that is known.
     void greet(std::vector<FenceOutput>& out) const;
@@ -98,15 +97,10 @@ class FenceCore {
         ipc::FenceWish wish;
         Stage stage = Stage::kPause;
         MonoTime wished_at{};
-        MonoTime until{};  // end of the pause
-        MonoTime patient_from{};
-        MonoTime asks_at{};      // the next status of that time
-        bool is_spared = false;  // that time
-        std::size_t passed_over = 0;  // questions of that time that have failed
-        std::size_t unanswered = 0;   // of these, since the last answer
-        bool was_answered = false;
-        bool was_called_off = false;  // since the last try has failed
-        bool waits_for_turn = false;
+        MonoTime until{};                            // end of the pause
+        MonoTime asks_at{};                          // the next status in the time of patience
+        bool is_spared = false;                      // that time
+        std::size_t passed_over = 0;                 // questions of that time that have failed
         std::map<std::size_t, MonoTime> ordered_at;  // by device: its first `off`
         MonoTime off_ended_at{};
         std::uint32_t failed = 0;
@@ -115,6 +109,7 @@ class FenceCore {
         std::optional<std::uint64_t> call;
         std::string problem;   // newest, of this try or the one before
         std::string off_said;  // when `off` failed: why
+        bool has_off_failed = false;
         bool human_asked = false;
         std::string confirmed_by;
         std::vector<std::uint64_t> witnesses;  // the devices that have confirmed
@@ -123,7 +118,8 @@ class FenceCore {
         std::optional<std::uint64_t> call;  // it is busy with
         MonoTime check_at = kForever;
         std::string trouble;  // it did not answer its newest check
-        std::string slowness;  // its newest `off` has exceeded the time limit
+        Duration took{};      // its newest `off`
+        NodeId switched_off{};
         bool checked = false;
         std::vector<NodeId> unchecked;  // the targets that the present check has yet to ask for
         bool has_said_off = false;      // in that check
@@ -165,12 +161,9 @@ class FenceCore {
     void take_false_devices(const std::vector<std::uint64_t>& marks, MonoTime now, Out& out);
     void take_heard(const std::vector<ipc::HeardNode>& heard, MonoTime now);
     [[nodiscard]] static bool is_patient(const Job& job, MonoTime at);
-    [[nodiscard]] static bool awaits_answer(const Job& job);
     [[nodiscard]] static MonoTime due(const Job& job);
-    [[nodiscard]] MonoTime next_turn(const Job& job, MonoTime from) const;
     [[nodiscard]] std::vector<std::size_t> devices_to_ask(NodeId node) const;
     [[nodiscard]] std::optional<std::size_t> device_to_ask(const Job& job, MonoTime at) const;
-    [[nodiscard]] bool take_turn(Job& job, MonoTime now, Out& out);
     void pause(Job& job, MonoTime now, Out& out);
     void call_of_pause(Job& job, const Call& call, const CallDone& done, MonoTime now, Out& out);
     void begin_check(std::size_t device, Out& out);
@@ -190,6 +183,8 @@ class FenceCore {
     void confirmed(Job& job, std::string by, MonoTime now, Out& out);
     void call_of_test(const Call& call, const CallDone& done, Out& out);
     void call_of_check(const Call& call, const CallDone& done, MonoTime now, Out& out);
+    [[nodiscard]] bool may_race_with(NodeId peer) const;
+    [[nodiscard]] std::string slowness_of(std::size_t device) const;
     void note_duration(std::size_t device, NodeId target, Duration took, Out& out);
     void tell_trouble(Out& out);
     void abandon(Job& job, Out& out);
@@ -209,6 +204,7 @@ class FenceCore {
     std::map<NodeId, Job> jobs_;
     std::map<NodeId, std::uint64_t> heard_;  // the generation of each
     std::set<std::uint64_t> false_devices_;
+    bool has_arbiter_ = false;
     std::vector<Device> devices_;
     std::map<std::uint64_t, Call> calls_;
     std::deque<Test> tests_;
@@ -217,7 +213,6 @@ class FenceCore {
     ipc::FenceDeviceTrouble trouble_;
     std::uint64_t next_call_ = 1;
     MonoTime ran_at_{};
-    MonoTime epoch_{};
     MonoTime no_off_until_ = kNever;
 };
 

@@ -1,5 +1,6 @@
 // FenceCore: what admins ask, checks of devices, history.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -82,6 +83,8 @@ void FenceCore::call_of_test(const Call& call, const CallDone& done, Out& out) {
     const bool is_lie = is_off && heard != heard_.end() && heard->second == call.generation;
     test->ok = test->ok && done.outcome != Outcome::kFailed && !is_lie;
     std::string said = done.outcome == Outcome::kFailed ? done.text : is_off ? "off" : "on";
+    // The agent may not have run at all, and its last words then show why.
+    if (is_off && done.is_code_only) said += fmt::format(" ({})", done.text);
     if (is_lie)
         said += fmt::format(
             ", although {} is sending heartbeats. Does its line in ha.cf name "
@@ -90,7 +93,7 @@ void FenceCore::call_of_test(const Call& call, const CallDone& done, Out& out) {
     test->text +=
         fmt::format("{}{}: {}", test->text.empty() ? "" : "; ", device(call.device).type, said);
     // The admin's word that the device was repaired, since only a real fencing could show it.
-    if (done.outcome == Outcome::kDone) devices_[call.device].slowness.clear();
+    if (done.outcome == Outcome::kDone) devices_[call.device].took = {};
     tell_trouble(out);
     test->devices.erase(test->devices.begin());
     test->under_way = false;
@@ -171,21 +174,38 @@ void FenceCore::call_of_check(const Call& call, const CallDone& done, MonoTime n
     tell_trouble(out);
 }
 
-// G16: a peer that waits for its turn counts on `fence_timeout`.
+bool FenceCore::may_race_with(NodeId peer) const {
+    return !has_arbiter_ &&
+           std::ranges::any_of(settings_.fencing.devices, [&](const config::FenceDevice& d) {
+               return d.serves(peer, settings_.self) && !d.is_human();
+           });
+}
+
+// G16: a node gives a silent peer `fence_delay`, and counts on `fence_timeout` for one that
+// answers.
+std::string FenceCore::slowness_of(std::size_t index) const {
+    const Device& d = devices_[index];
+    std::vector<std::string_view> exceeded;
+    if (d.took >= settings_.fencing.timeout) exceeded.emplace_back("fence_timeout");
+    if (d.took > settings_.fencing.delay && may_race_with(d.switched_off))
+        exceeded.emplace_back("fence_delay");
+    if (exceeded.empty()) return {};
+    return fmt::format("{} needed about {} to switch {} off, which is longer than {}",
+                       device(index).type,
+                       hb::to_string(std::chrono::ceil<std::chrono::seconds>(d.took)),
+                       name_of(d.switched_off), fmt::join(exceeded, " and "));
+}
+
 void FenceCore::note_duration(std::size_t d, NodeId target, Duration took, Out& out) {
-    std::string& slowness = devices_[d].slowness;
-    slowness.clear();
-    if (took >= settings_.fencing.timeout) {
-        slowness = fmt::format("{} needed about {} to switch {} off", device(d).type,
-                               hb::to_string(std::chrono::ceil<std::chrono::seconds>(took)),
-                               name_of(target));
-        out.emplace_back(Event{"device-slow",
-                               Level::kWarn,
-                               fmt::format("fence device {}, which is longer than fence_timeout. "
-                                           "Raise that, or two nodes could switch each other off",
-                                           slowness),
-                               {{"HB_NODE", name_of(target)}}});
-    }
+    devices_[d].took = took;
+    devices_[d].switched_off = target;
+    if (const std::string slowness = slowness_of(d); !slowness.empty())
+        out.emplace_back(Event{
+            "device-slow",
+            Level::kWarn,
+            fmt::format("fence device {}. Raise that, or two nodes could switch each other off",
+                        slowness),
+            {{"HB_NODE", name_of(target)}}});
     tell_trouble(out);
 }
 
@@ -197,8 +217,8 @@ void FenceCore::tell_trouble(Out& out) {
     for (const Device& d : devices_)
         add(d.trouble);
     const bool all_answer = all.text.empty();
-    for (const Device& d : devices_)
-        add(d.slowness);
+    for (std::size_t d = 0; d < devices_.size(); d++)
+        add(slowness_of(d));
     all.is_only_slow = all_answer && !all.text.empty();
     if (all == trouble_) return;
     trouble_ = std::move(all);

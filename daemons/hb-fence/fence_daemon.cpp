@@ -30,22 +30,13 @@ void FenceDaemon::on_neighbour(ipc::Program) noexcept {
 }
 
 void FenceDaemon::on_message(ipc::Program, ipc::Message message) noexcept {
-    tell_time_of_day();
     handle(std::get<ipc::ResourceToFence>(std::move(message)));
-}
-
-void FenceDaemon::tell_time_of_day() {
-    const runtime::WallTime wall = host_.clock().wall_time();
-    core_.set_epoch(host_.now() - std::chrono::seconds(wall.seconds) -
-                    std::chrono::nanoseconds(wall.nanoseconds));
 }
 
 void FenceDaemon::carry_out(FenceOutput& action) {
     std::visit(Overloaded{[this](RunAgent& run) {
-                              agents_->start(run, [this](CallDone done) {
-                                  tell_time_of_day();
-                                  handle(std::move(done));
-                              });
+                              agents_->start(run,
+                                             [this](CallDone done) { handle(std::move(done)); });
                           },
                           [this](KillAgent& kill) { agents_->kill(kill.call); },
                           [this](Event& event) { host_.log(event); },

@@ -21,8 +21,6 @@ class FenceDaemon final : public skeleton::Shell<FenceCore, FenceInput, FenceOut
 
   private:
     void carry_out(FenceOutput& action) override;
-    void before_deadline() override { tell_time_of_day(); }
-    void tell_time_of_day();
 
     std::unique_ptr<Agents> agents_;
 };

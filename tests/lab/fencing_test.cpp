@@ -141,15 +141,15 @@ TEST_F(Fencing, a_race_of_two_has_one_survivor) {
     EXPECT_FALSE(one.was_told_off());
 }
 
-// G16. The BMC of node2 takes its time, and nothing shows node2 that node1 is alive.
-TEST_F(Fencing, a_slow_bmc_and_a_silent_rival_leave_one_survivor) {
+// G16. The BMC of node2 takes its time, and node1 still answers on the service network.
+TEST_F(Fencing, a_slow_bmc_leaves_one_survivor_while_the_first_node_answers) {
     ClusterConfig config;
     config.groups = {{1, "10.77.0.100/24/eth0"}, {2, "10.77.0.101/24/eth0"}};
-    config.more = {"fence_delay 100ms"};
+    config.more = {"fence_delay 1s"};
     run_with({ipmi(1, at_bmc(1)), ipmi(2, at_bmc(2))}, config);
     Bmc one(lab(), 1);
     Bmc two(lab(), 2);
-    lab().split({1}, {2});
+    node(1).block_heartbeats(Direction::kBoth);
     wait_told_off(two);
     EXPECT_TRUE(stays([&] { return !one.was_told_off(); }, 3s));
     unsaid({"Resetting node node1"});
@@ -161,6 +161,33 @@ TEST_F(Fencing, a_slow_bmc_and_a_silent_rival_leave_one_survivor) {
         },
         kAgentPatience);
     EXPECT_FALSE(one.was_told_off());
+    wait_problem(1, "fence-slow");
+}
+
+// The agent says "on" until it is used, as for a host that hangs. It prints much, but no status.
+TEST_F(Fencing, a_silent_first_node_is_fenced_after_the_delay_by_exit_codes_alone) {
+    ClusterConfig config;
+    config.groups = {{1, "10.77.0.100/24/eth0"}, {2, "10.77.0.101/24/eth0"}};
+    config.more = {"fence_delay 1s", "fence_timeout 1000s",
+                   "stonith_host * /run/switch nodes=node1:1,node2:2"};
+    prepare_cluster(config);
+    cluster().write_script("/run/switch",
+                           "#!/bin/sh\nseq 5000\n! grep -qx action=off || exec touch /tmp/off\n"
+                           "[ ! -e /tmp/off ] || exit 2\n");
+    start_cluster();
+    node(1).power_off();
+    cluster().wait("node2 takes over", [&] { return node(2).holds(kVip); }, kAgentPatience);
+    EXPECT_TRUE(node(2).has_file("/tmp/off"));
+}
+
+// The shell ends every call with 2, which of a status would mean "off".
+TEST_F(Fencing, an_agent_that_cannot_run_confirms_nothing) {
+    prepare_cluster({.more = {"fence_check off", "stonith_host node2 /run/switch nodes=node1"}});
+    cluster().write_script("/run/switch", "#!/bin/sh\nif then\n");
+    start_cluster();
+    node(1).power_off();
+    cluster().wait_log(2, "STONITH of node1 failed.");
+    EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
 }
 
 // The BMC of node1 has no power either, and the power switch behind it says "on".

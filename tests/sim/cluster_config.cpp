@@ -84,8 +84,7 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
         s.health.back().groups = {c.groups[0].name};
         s.health.back().on_owner = true;
     }
-    // As configuration.md advises: longer than it takes to switch a node off.
-    s.fencing.delay = c.deadtime / 2 + c.fence.longest() * 2;
+    s.fencing.delay = c.fence_delay();
     s.fencing.timeout = c.fence.longest() + c.fence_lag;
     // Two levels: what the first cannot do, the second tries.
     for (const unsigned level : {1U, 2U})

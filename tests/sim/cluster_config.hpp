@@ -32,7 +32,7 @@ struct GroupSpec {
     IpAddress address;
     // Replicated data stands in front of the resources, with these options.
     std::optional<std::vector<std::string>> data = {};
-    bool is_routed = false;  // without `has_address`: BGP announces resource 0
+    bool is_routed = false;                // without `has_address`: BGP announces resource 0
     std::optional<std::size_t> disk = {};  // the resource that mounts a shared disk
     [[nodiscard]] std::size_t first_service() const { return has_address ? 1 : 0; }
     // As haresources names that resource.
@@ -135,7 +135,8 @@ struct ClusterConfig {
     Delay respawn{2ms, 30ms, 0ns, 0};     // from the death of a daemon until its successor can run
     Delay fence{50ms, 400ms, 0ns, 0};     // one call of an agent
     Duration fence_lag{};  // from the command until the power is gone; it cannot be taken back
-    Duration clock_lead{1s};  // of a node's time of day, over that of the node before it
+    // As the manual advises: longer than it takes to switch a node off, unless a device lags.
+    [[nodiscard]] Duration fence_delay() const { return deadtime / 2 + fence.longest() * 2; }
     unsigned fence_fails_per_mille = 0;
     LinkQuality link;
     ServiceQuality service;

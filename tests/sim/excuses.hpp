@@ -28,6 +28,7 @@ enum class Excuse : std::uint8_t {
     kNoFitNode,
     kDisturbedRest,
     kHiddenFault,
+    kSlowDevice,
 };
 
 // In the order of the enumerators.
@@ -35,8 +36,8 @@ inline constexpr auto kExcuseNames = std::to_array<std::string_view>(
     {"restored-data", "force-behind-cut", "no-arbiter", "paused-node", "kept-in-maintenance",
      "slow-release", "disturbed-thaw", "disturbed-handover", "old-files", "forgotten-stop",
      "unwarned-lost-node", "unnoticed-death", "unknown-reach", "no-fit-node", "disturbed-rest",
-     "hidden-fault"});
-static_assert(kExcuseNames.size() == static_cast<std::size_t>(Excuse::kHiddenFault) + 1);
+     "hidden-fault", "slow-device"});
+static_assert(kExcuseNames.size() == static_cast<std::size_t>(Excuse::kSlowDevice) + 1);
 
 using Excuses = std::bitset<kExcuseNames.size()>;
 

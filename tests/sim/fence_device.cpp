@@ -21,6 +21,20 @@ bool in_touch(Cluster& cluster, NodeId a, NodeId b) {
     return false;
 }
 
+// G16 accepts the race of a pair without a witness, whose links are all cut and whose device is
+// slower than `fence_delay`.
+bool is_race_accepted(Cluster& cluster, NodeId a, NodeId b) {
+    const ClusterConfig& config = cluster.config();
+    if (config.nodes != 2 || config.witness || config.fence_lag <= config.fence_delay())
+        return false;
+    if (cluster.service().connected(a) && cluster.service().connected(b)) return false;
+    for (std::size_t l = 0; l < config.links; l++)
+        if (cluster.network().passes(a, b, link_id(l)) ||
+            cluster.network().passes(b, a, link_id(l)))
+            return false;
+    return true;
+}
+
 }  // namespace
 
 // Nobody has a healthy member switched off, unless a stop failed on it.
@@ -56,12 +70,14 @@ void FenceDevice::switch_off(NodeId by, NodeId victim) {
         return;
     }
     const auto cut_power = [this, by, &node = cluster_.node(victim),
-                            ordered = cluster_.world().now()] {
+                            ordered = cluster_.world().now(),
+                            is_accepted = is_race_accepted(cluster_, by, victim)] {
         if (!node.powered()) return;
         if (const auto cut = cut_at_.find({node.id(), by});
             cut != cut_at_.end() && cut->second > ordered)
             cluster_.violated("G fencing hits the right host",
-                              "the nodes have switched each other off");
+                              "the nodes have switched each other off",
+                              excuse_if(is_accepted, Excuse::kSlowDevice));
         cut_at_[{by, node.id()}] = cluster_.world().now();
         cluster_.world().say("fence device", "{} is off", node.name());
         node.power_off();

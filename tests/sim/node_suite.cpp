@@ -24,9 +24,8 @@ constexpr std::uint64_t kEpoch = 1'700'000'000;  // any day
 std::uint64_t Node::unix_time() const {
     // In ms, so that a node that lost its disk and boots within a second has a newer generation, as
     // real machines have. Wall clocks of hosts differ by a few seconds.
-    const Duration lead = cluster_.config().clock_lead * static_cast<int>(rank(id_) % 3);
-    const auto ms = std::chrono::floor<std::chrono::milliseconds>(world_.now() + lead).count();
-    return kEpoch + static_cast<std::uint64_t>(ms);
+    const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(world_.now()).count();
+    return kEpoch + static_cast<std::uint64_t>(ms) + rank(id_) % 3 * 1000;
 }
 
 void Node::start_suite() {

@@ -46,19 +46,17 @@ void reboot(Node& node) {
 Profile slow_controllers(DataScript script) {
     return shared_disk(Arbiter::kFencing, script, [](ClusterConfig& c) {
         c.fence_lag = 6 * c.deadtime;
-        c.clock_lead = c.fence_lag / 4;  // nearly all that G16 allows
         c.groups.push_back(
             {.name = "second", .preferred = kStandby, .address = IpAddress::v4(0x0a000065)});
     });
 }
 
-// An attempt takes as long as a peer gets to boot, as it does with the defaults.
-Profile turns_like_boots(DataScript script) {
+// The devices need half of `fence_delay`.
+Profile timely_controllers(DataScript script) {
     Profile p = slow_controllers(script);
     p.adjust = [before = p.adjust](ClusterConfig& c) {
         before(c);
-        c.fence_lag = 5 * c.deadtime;
-        c.clock_lead = -c.fence_lag / 4;
+        c.fence_lag = c.fence_delay() / 2;
     };
     return p;
 }
@@ -73,7 +71,7 @@ void give_standby_a_group(Cluster& cluster) {
     pass(cluster, 5);
 }
 
-// Two attempts at fencing and the wait for a turn fit into this time.
+// Two attempts at fencing fit into this time.
 void expect_one_survivor(Cluster& cluster) {
     pass(cluster, 100);
     expect_power(cluster, cluster.node(kOwner).powered() != cluster.node(kStandby).powered(),
@@ -185,110 +183,53 @@ Profile controllers_are_slow() {
     });
 }
 
+// Both hosts may go off, but they never write at once, and they recover when they are switched on.
 Profile slow_rivals_are_silent() {
     return slow_controllers([](Cluster& cluster) {
         give_standby_a_group(cluster);
         cut_off(cluster, kOwner);
+        pass(cluster, 30);
+    });
+}
+
+Profile timely_rivals_are_silent() {
+    return timely_controllers([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cut_off(cluster, kOwner);
         expect_one_survivor(cluster);
     });
 }
 
-// The second node recovers unattended although the first one's device says "on".
+// The first node's device says "on". Its attempt would take four times the lag of a device.
 Profile first_rival_hangs() {
     return slow_controllers([](Cluster& cluster) {
+        const ClusterConfig& c = cluster.config();
         give_standby_a_group(cluster);
+        cluster.wish(kOwner, ipc::RequestKind::kTakeover, ipc::Scope::kGroup,
+                     c.groups.front().name);
+        pass(cluster, 5);
         cluster.node(kOwner).freeze(Freeze::kMachine);
+        World& world = cluster.world();
+        world.run_until(world.now() + c.fence_delay() + 2 * c.fence_lag);
+        if (cluster.node(kOwner).powered())
+            cluster.violated("H the fit node serves", "the hung node has not been fenced yet");
         expect_owner(cluster, kStandby);
     });
 }
 
-// The first node may not fence until it has a carrier again, at any time of the second one's wait.
-Profile first_rival_is_late() {
-    return slow_controllers([](Cluster& cluster) {
-        give_standby_a_group(cluster);
-        cut_off(cluster, kOwner);
-        cluster.node(kOwner).set_carrier(false);
-        pass(cluster, static_cast<int>(cluster.world().prng().below(40)));
-        if (cluster.node(kOwner).powered()) cluster.node(kOwner).set_carrier(true);
-        expect_one_survivor(cluster);
-    });
-}
-
-// The second node does not wait, because it cannot learn that the first has stopped a group.
-Profile first_rival_ran_everything() {
-    return slow_controllers([](Cluster& cluster) {
-        cluster.wish(kOwner, ipc::RequestKind::kTakeover);
-        pass(cluster, 5);
-        cut_off(cluster, kOwner);
-        cluster.wish(kOwner, ipc::RequestKind::kStandby);
-        expect_one_survivor(cluster);
-    });
-}
-
-// The devices with which the first node fences return at any time of the second one's wait.
-Profile device_of_first_rival_is_late() {
-    return slow_controllers([](Cluster& cluster) {
-        give_standby_a_group(cluster);
-        cluster.fence().set_dead_for(kStandby);
-        cut_off(cluster, kOwner);
-        pass(cluster, static_cast<int>(cluster.world().prng().below(40)));
-        cluster.fence().set_dead_for(std::nullopt);
-        expect_one_survivor(cluster);
-    });
-}
-
-// Its time to boot ends about when the second node has its turn.
-Profile first_rival_reboots() {
-    return turns_like_boots([](Cluster& cluster) {
-        give_standby_a_group(cluster);
-        cut_off(cluster, kStandby);
-        reboot(cluster.node(kOwner));
-        expect_one_survivor(cluster);
-    });
-}
-
-// The first node lets the second go first, which has forgotten that it need not wait.
-Profile second_rival_reboots() {
-    return turns_like_boots([](Cluster& cluster) {
-        give_standby_a_group(cluster);
-        cluster.wish(kOwner, ipc::RequestKind::kTakeover);
-        pass(cluster, 5);
-        cut_off(cluster, kOwner);
-        reboot(cluster.node(kStandby));
-        cluster.wish(kOwner, ipc::RequestKind::kStandby);
-        expect_one_survivor(cluster);
-    });
-}
-
-// Each node counts its wait from its own start, and the first one starts at any later time.
+// Both nodes start in the same moment behind a cut, and so their peers' time to boot ends together.
 Profile both_rivals_reboot() {
-    return turns_like_boots([](Cluster& cluster) {
+    return timely_controllers([](Cluster& cluster) {
         give_standby_a_group(cluster);
         for (const NodeId node : {kOwner, kStandby}) {
             cluster.node(node).power_off();
             cluster.node(node).boot_without_suite();
         }
         cut_off(cluster, kOwner);
-        cluster.node(kStandby).start_suite();
-        pass(cluster, static_cast<int>(cluster.world().prng().below(40)));
-        cluster.node(kOwner).start_suite();
+        for (const NodeId node : {kOwner, kStandby})
+            cluster.node(node).start_suite();
         pass(cluster, 1);
         cluster.node(kOwner).set_carrier(true);  // the cut is behind the switch
-        expect_one_survivor(cluster);
-    });
-}
-
-// The devices of the second node return first, and those of the first at any later time.
-Profile devices_of_both_rivals_are_late() {
-    return slow_controllers([](Cluster& cluster) {
-        give_standby_a_group(cluster);
-        cluster.fence().set_dead(true);
-        cut_off(cluster, kOwner);
-        pass(cluster, 60);
-        cluster.fence().set_dead(false);
-        cluster.fence().set_dead_for(kStandby);
-        pass(cluster, static_cast<int>(cluster.world().prng().below(60)));
-        cluster.fence().set_dead_for(std::nullopt);
         expect_one_survivor(cluster);
     });
 }

@@ -14,14 +14,9 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile standby_boots_behind_firewall();
 [[nodiscard]] Profile controllers_are_slow();
 [[nodiscard]] Profile slow_rivals_are_silent();
+[[nodiscard]] Profile timely_rivals_are_silent();
 [[nodiscard]] Profile first_rival_hangs();
-[[nodiscard]] Profile first_rival_is_late();
-[[nodiscard]] Profile first_rival_ran_everything();
-[[nodiscard]] Profile device_of_first_rival_is_late();
-[[nodiscard]] Profile first_rival_reboots();
 [[nodiscard]] Profile both_rivals_reboot();
-[[nodiscard]] Profile devices_of_both_rivals_are_late();
-[[nodiscard]] Profile second_rival_reboots();
 [[nodiscard]] Profile rival_returns_too_late();
 [[nodiscard]] Profile stops_fail_on_both_rivals();
 [[nodiscard]] Profile path_to_disk_hangs();

@@ -168,8 +168,7 @@ constexpr NamedProfile kRegressions[] = {
     {"dead-member-looks-better", dead_member_looks_better},
     {"lost-winner-boots", lost_winner_boots_behind_a_cut},
     {"path-hangs-after-reset", path_hangs_after_reset},
-    {"first-rival-hangs", first_rival_hangs},
-    {"second-rival-reboots", second_rival_reboots},
+    {"slow-rivals-are-silent", slow_rivals_are_silent},
 };
 
 }  // namespace

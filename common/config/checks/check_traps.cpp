@@ -140,40 +140,7 @@ void check_unfenced_disks(const Settings& settings, Diagnostics& to) {
                                    printable(disk.name), kHowToProtectDisks));
 }
 
-namespace {
-
-// A device of the second node, if two nodes can fence each other and nothing decides between them.
-const FenceDevice* device_of_rivals(const Settings& settings) {
-    if (settings.nodes.size() != 2 || settings.witness || settings.has_quorum()) return nullptr;
-    const auto device = [&](NodeId by, NodeId target) -> const FenceDevice* {
-        const auto found = std::ranges::find_if(settings.fencing.devices, [&](const auto& d) {
-            return d.serves(by, target) && !d.is_human();
-        });
-        return found == settings.fencing.devices.end() ? nullptr : &*found;
-    };
-    return device(node_id(0), node_id(1)) != nullptr ? device(node_id(1), node_id(0)) : nullptr;
-}
-
-// G16. An admin who has been warned once and has no third host is only reminded.
-void check_rivals(const Settings& settings, const Settings& before, Diagnostics& to) {
-    const FenceDevice* const device = device_of_rivals(settings);
-    if (device == nullptr) return;
-    std::string text = fmt::format(
-        "without a witness, the two nodes take turns at fencing. If the first node hangs, the "
-        "failover may wait for more than {} (twice fence_timeout). Later turns go by the "
-        "time of day, so keep the clocks of the hosts within {} of each other. To avoid both, add "
-        "a witness with 'hactl witness add HOST'",
-        hb::to_string(2 * settings.fencing.timeout), hb::to_string(settings.fencing.timeout / 4));
-    if (device_of_rivals(before) != nullptr)
-        to.note(device->position, std::move(text));
-    else
-        to.warning(device->position, std::move(text));
-}
-
-}  // namespace
-
 void check_fence_traps(const Settings& settings, const Settings& before, Diagnostics& to) {
-    check_rivals(settings, before, to);
     for (const FenceDevice& device : settings.fencing.devices) {
         const std::string_view why = why_agent_cannot_work(device.agent);
         if (why.empty()) continue;

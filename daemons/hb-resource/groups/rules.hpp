@@ -45,9 +45,8 @@ struct TestOnlyRulesDropped {
     bool g14_life = false;           // a suite that answers on the network counts as off
     bool g15_address = false;        // a node that has just started fences a peer that serves
     bool g16_race = false;           // the later node waits only for `fence_delay`
-    bool g16_silent = false;         // and for longer only while its peer shows itself
-    bool g16_late = false;           // a node that is late takes its usual turn
-    bool g16_clock = false;          // late orders do not take turns by the time of day
+    bool g16_delay = false;          // it does not wait for `fence_delay`
+    bool g16_silent = false;         // it waits out the attempt of a silent peer too
     bool g16_stuck = false;          // two members whose stops have failed do not take turns
     bool h9_read = false;            // an owner is fenced although no peer has read its disk
     bool l4 = false;                 // takers wait T for who has to let go

@@ -87,18 +87,15 @@ void Fencing::choose_waits(NodeId peer, MonoTime now) {
     const config::Settings& config = known_.s.config;
     Peer& p = peers_.at(peer);
     p.turn = {};
-    p.is_shown = now < p.seen_at + config.deadtime;
     if (p.asked_by) return;
-    // This is decided again within a deadtime.
-    const bool tries_again = p.wanted && p.state && p.state->failed > 0;
-    p.turn = race_.turn_against(peer, p.wanted_since,
-                                tries_again ? now + config.deadtime : p.wanted_since);
-    if (known_.s.dropped.g16_silent && !p.is_shown) p.turn = {.delay = p.turn.delay};
+    const bool does_answer = now < p.seen_at + config.deadtime || known_.peers.at(peer).is_heard();
+    p.turn = race_.turn_against(peer, does_answer);
     if (!is_unmet(peer)) return;
-    // The peer may have lost this node just before its start, and still wait for its turn.
-    const Duration round = known_.s.dropped.g16_late ? Duration::zero() : race_.first_round(peer);
-    p.turn.patience +=
-        std::max(round, std::min(kInitdeadsToBoot * config.initdead, kLongestBootWait));
+    // Hosts that were switched on together end their waits together, so the second keeps its
+    // distance from a first one that can fence it.
+    const Duration distance = std::min(p.turn.delay, race_.longest_attempt(peer, known_.s.self));
+    p.turn.patience = std::max(p.turn.patience, distance) +
+                      std::min(kInitdeadsToBoot * config.initdead, kLongestBootWait);
 }
 
 // T13: a stop failed on a member that is heard. One node of the view has it switched off, so that
@@ -147,7 +144,7 @@ bool Fencing::lingers(NodeId peer, MonoTime now) const {
 }
 
 void Fencing::decide(const Report& own, MonoTime now) {
-    race_.watch(own, now);
+    race_.watch(own);
     for (auto& [id, p] : peers_) {
         const bool ours = covers(id) && !known_.departure.is_asked();
         // Without hb-membership nothing new is known: what goes on goes on.
@@ -158,7 +155,6 @@ void Fencing::decide(const Report& own, MonoTime now) {
             continue;
         }
         p.last_wanted = now;
-        if (!p.wanted) p.wanted_since = now;
         choose_waits(id, now);
         if (std::exchange(p.wanted, true)) continue;
         p.state.reset();
@@ -179,13 +175,11 @@ void Fencing::tell_fence() {
                                      .generation = facts.known_generation,
                                      .delay = p.turn.delay,
                                      .why = p.why,
-                                     .patience = p.turn.patience,
-                                     .is_rival = p.turn.is_rival,
-                                     .is_shown = p.is_shown,
-                                     .late_from = p.turn.late_from});
+                                     .patience = p.turn.patience});
         if (covers(id) && facts.is_heard()) wishes.heard.push_back({id, facts.known_generation});
     }
     wishes.false_devices.assign(trust_.false_devices().begin(), trust_.false_devices().end());
+    wishes.has_arbiter = known_.s.config.witness || known_.s.config.has_quorum();
     if (!there_ || told_ == wishes) return;
     outbox_.after_publish(wishes);
     told_ = std::move(wishes);
@@ -200,7 +194,7 @@ std::string Fencing::progress(NodeId peer) const {
         : is_unmet(peer)
             ? "it gets time to boot, unless its device says that it is off"
             : fmt::format(
-                  "it may be fencing this node, and gets {} for that, unless "
+                  "it may be fencing this node, and gets up to {} for that, unless "
                   "its device says that it is off",
                   hb::to_string(std::chrono::ceil<std::chrono::seconds>(p.turn.patience)));
     if (!p.state) return p.turn.delay + p.turn.patience > Duration::zero() ? wait : "";

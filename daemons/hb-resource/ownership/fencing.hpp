@@ -81,12 +81,10 @@ class Fencing {
   private:
     struct Peer {
         bool wanted = false;
-        MonoTime wanted_since{};
         MonoTime last_wanted{};
         std::string why;
         FenceRace::Turn turn;
         MonoTime seen_at = kNever;  // its suite, on the service network
-        bool is_shown = false;      // within the last deadtime
         MonoTime state_at{};
         std::optional<MonoTime> order_ends;  // until then, an unconfirmed order may take effect
         std::vector<std::uint64_t> confirmed_by;  // the devices

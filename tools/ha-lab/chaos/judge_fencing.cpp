@@ -52,6 +52,26 @@ bool is_by_newcomer(const Record& record, const Outage& outage) {
     return false;
 }
 
+// No witness counted, the earlier order went to a device that is slower than `fence_delay`, and all
+// links were cut before the later order. The nodes may notice a repair a deadtime late.
+std::string_view limit_of_race(const Record& record, const Outage& one, const Outage& other) {
+    const Outage& earlier = one.asked < other.asked ? one : other;
+    const Time later = std::max(one.asked, other.asked);
+    const Circumstances so_far(record, later);
+    if (so_far.round().witness_counts && !so_far.has(kLosesWitness)) return {};
+    bool is_slow = false;
+    Effects cuts = 0;
+    for (const Act* act : so_far.acts()) {
+        const Kind& kind = *act->step.kind;
+        is_slow = is_slow || (kind.name == "device-slow" && act->step.node == earlier.node &&
+                              act->span.meets({earlier.asked, earlier.at}));
+        if (!kind.has(kFreezes) && act->span.meets({later - kDeadtime, later}))
+            cuts |= kind.effects;
+    }
+    const Effects all_links = kCutsHeartbeats | kHidesAddress;
+    return is_slow && (cuts & all_links) == all_links ? limit::kSlowDevice : "";
+}
+
 }  // namespace
 
 std::string_view limit_of_proof(const Record& record, unsigned owner, Time at) {
@@ -101,7 +121,10 @@ Violations judge_races(const Record& record) {
             // The lab may read an order only after its sender has lost power.
             if (first.by == second.node && second.by == first.node && first.at < second.at &&
                 second.asked < first.at + kDeadtime)
-                found.push_back({second.at, "the two hosts have switched each other off"});
+                found.push_back({second.at,
+                                 "the two hosts have switched each other off",
+                                 {},
+                                 limit_of_race(record, first, second)});
     return found;
 }
 

@@ -91,7 +91,7 @@ struct Tally {
 [[nodiscard]] Violations judge_writers(const Record& record);
 // Each acknowledged write is on the shared disk.
 [[nodiscard]] Violations judge_writes(const Record& record);
-// Two hosts never switch each other off.
+// Two hosts do not switch each other off.
 [[nodiscard]] Violations judge_races(const Record& record);
 // No host is switched off or reset without a cause, and no serving one by a newcomer.
 [[nodiscard]] Violations judge_outages(const Record& record);

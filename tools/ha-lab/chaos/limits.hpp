@@ -19,6 +19,7 @@ inline constexpr std::string_view kPairWaits = "writes wait: pair without a witn
 inline constexpr std::string_view kFullVolume = "writes fail: full volume of the primary";
 inline constexpr std::string_view kHiddenLie = "two owners: lie that nothing could reveal";
 inline constexpr std::string_view kPausedWatchdog = "two owners: paused guest and watchdog";
+inline constexpr std::string_view kSlowDevice = "both off: slow device and all links cut";
 inline constexpr std::string_view kBrokenByFault = "connections: a fault or a stop";
 inline constexpr std::string_view kMovedAgain = "connections: the group moved again";
 inline constexpr std::string_view kNodeCameOrWent = "connections: another node joined or left";

@@ -81,13 +81,6 @@ Plan faulty_devices(std::string_view kind, std::string_view choice, Time cut) {
                                    scripted("firewall", 2, cut, cut + 25s, kBothWays)}});
 }
 
-// They also see nothing of each other on the service network, and both reach the devices.
-Plan slow_devices_apart() {
-    return plan_of(kWithDevices,
-                   {{scripted("device-slow", 1, 0s, 26s, "4"),
-                     scripted("device-slow", 2, 0s, 26s, "4"), scripted("split", 2, 1s, 26s)}});
-}
-
 // The standby waits longer than a peer may take to boot, and has to leave the owner alone.
 Plan boot_behind_firewall() {
     return plan_of(kWithDevices, {{scripted("power-off", 2, 0s, 8s),
@@ -120,7 +113,6 @@ const std::vector<Script>& scripts() {
         {"full-volumes", "942283ed", "no way out",
          strain("table-fills-volume", "all nodes", {scripted("drop-table", 1, 5s, 5s)})},
         {"slow-devices", "942283ed", "both off", faulty_devices("device-slow", "4", 1s)},
-        {"slow-devices-apart", "942283ed", "both off", slow_devices_apart()},
         {"false-devices", "942283ed", "two writers", faulty_devices("device-says-off", {}, 14s)},
         {"pretending-devices", "942283ed", "two writers",
          faulty_devices("device-plays-along", {}, 1s)},

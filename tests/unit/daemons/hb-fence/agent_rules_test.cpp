@@ -6,8 +6,6 @@
 namespace hb::fence {
 namespace {
 
-using runtime::ExitStatus;
-
 config::FenceDevice ipmi() {
     config::FenceDevice d;
     d.type = d.agent = "fence_ipmilan";
@@ -27,22 +25,37 @@ TEST(AgentRules, parameters_come_as_lines) {
               "ip=10.0.0.2\nusername=admin\npassword=s3cret\naction=monitor\n");
 }
 
-TEST(AgentRules, off_is_what_the_status_says_in_words_and_by_its_code) {
-    const auto of = [](AgentAction action, ExitStatus status, std::vector<std::string> lines) {
-        return judge(action, status, lines);
-    };
-    EXPECT_EQ(of(AgentAction::kStatus, {.code = 2}, {"Status: OFF"}), Outcome::kOff);
-    EXPECT_EQ(of(AgentAction::kStatus, {.code = 0}, {"Status: ON"}), Outcome::kDone);
-    // An interpreter that does not find its script ends with 2 as well.
-    EXPECT_EQ(of(AgentAction::kStatus, {.code = 2}, {"python3: can't open file"}),
-              Outcome::kFailed);
-    EXPECT_EQ(of(AgentAction::kStatus, {.code = 1}, {"Status: OFF"}), Outcome::kFailed);
-    EXPECT_EQ(of(AgentAction::kStatus, {.code = 2, .timed_out = true}, {"Status: OFF"}),
-              Outcome::kFailed);
-    EXPECT_EQ(of(AgentAction::kStatus, {.signalled = true, .code = 2}, {"Status: OFF"}),
-              Outcome::kFailed);
-    EXPECT_EQ(of(AgentAction::kOff, {.code = 2}, {"Status: OFF"}), Outcome::kFailed);
-    EXPECT_EQ(of(AgentAction::kOff, {.code = 0}, {"Success: Powered OFF"}), Outcome::kDone);
+TEST(AgentRules, off_is_what_the_status_says_by_its_code) {
+    EXPECT_EQ(judge(AgentAction::kStatus, {.code = 2}), Outcome::kOff);
+    EXPECT_EQ(judge(AgentAction::kStatus, {.code = 0}), Outcome::kDone);
+    EXPECT_EQ(judge(AgentAction::kStatus, {.code = 1}), Outcome::kFailed);
+    EXPECT_EQ(judge(AgentAction::kStatus, {.code = 2, .timed_out = true}), Outcome::kFailed);
+    EXPECT_EQ(judge(AgentAction::kStatus, {.signalled = true, .code = 2}), Outcome::kFailed);
+    EXPECT_EQ(judge(AgentAction::kOff, {.code = 2}), Outcome::kFailed);
+    EXPECT_EQ(judge(AgentAction::kOff, {.code = 0}), Outcome::kDone);
+}
+
+// What is kept if each of these lines comes after a thousand others.
+std::vector<std::string> kept_of_verbose(const std::vector<std::string>& lines) {
+    std::vector<std::string> kept;
+    for (const std::string& line : lines) {
+        for (int n = 0; n < 1000; n++)
+            keep_line(kept, "2026-11-27 06:40:56,992 DEBUG: chatter", "node2");
+        keep_line(kept, line, "node2");
+        keep_line(kept, "", "node2");
+    }
+    return kept;
+}
+
+TEST(AgentRules, a_long_output_loses_nothing_that_is_looked_for) {
+    EXPECT_TRUE(spells_out_off(kept_of_verbose({"Status: OFF", "logged out"})));
+    EXPECT_FALSE(spells_out_off(kept_of_verbose({"python3: can't open file"})));
+    EXPECT_EQ(outlet_of("node2", kept_of_verbose({"7,node2", "8,node3"})), "7");
+    EXPECT_FALSE(outlet_of("node2", kept_of_verbose({"7,node2", "8,node2", "9,node3"})));
+    EXPECT_EQ(complaint({.code = 1}, kept_of_verbose({"1 ERROR: first", "2 ERROR: second"})),
+              "first");
+    EXPECT_EQ(complaint({.code = 1}, kept_of_verbose({"earlier", "last"})), "last");
+    EXPECT_LE(kept_of_verbose(std::vector<std::string>(120, "Status: OFF")).size(), 100U);
 }
 
 TEST(AgentRules, the_complaint_is_the_first_error) {

@@ -61,13 +61,13 @@ class Scene {
         now_ = end;
     }
     // The call that runs: its device says.
-    void answers(Outcome outcome, const std::string& text = "", std::size_t which = 0) {
+    void answers(Outcome outcome, const std::string& text = "", bool is_code_only = false) {
         collect();
         seen_.clear();
-        ASSERT_GT(running_.size(), which);
-        const std::uint64_t call = running_.at(which);
-        running_.erase(running_.begin() + static_cast<std::ptrdiff_t>(which));
-        core_.handle(CallDone{call, outcome, text}, now_, out_);
+        ASSERT_FALSE(running_.empty());
+        const std::uint64_t call = running_.front();
+        running_.erase(running_.begin());
+        core_.handle(CallDone{call, outcome, text, is_code_only}, now_, out_);
     }
     // "ipmi off b", "kill", of all since the last question.
     std::vector<std::string> calls() {
@@ -156,6 +156,17 @@ TEST(FenceCore, a_failed_off_is_confirmed_all_the_same_when_the_status_says_off)
     s.answers(Outcome::kFailed, "Connection timed out");
     s.answers(Outcome::kOff);
     EXPECT_EQ(s.state()->phase, FencePhase::kConfirmed);
+}
+
+TEST(FenceCore, the_exit_code_alone_confirms_only_after_a_successful_off) {
+    for (const Outcome off : {Outcome::kDone, Outcome::kFailed}) {
+        Scene s(settings({device("own", {kB})}));
+        s.wish({kB});
+        s.answers(off);
+        s.answers(Outcome::kOff, "", /*is_code_only=*/true);
+        EXPECT_EQ(s.state().value().phase,
+                  off == Outcome::kDone ? FencePhase::kConfirmed : FencePhase::kWaiting);
+    }
 }
 
 TEST(FenceCore, still_on_after_off_is_a_failure) {
@@ -431,28 +442,26 @@ TEST(FenceCore, an_admin_ends_the_patience) {
     EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
 }
 
-TEST(FenceCore, beside_a_rival_the_patience_begins_again_when_the_device_fails) {
+TEST(FenceCore, patience_counts_from_the_wish_whatever_fails_meanwhile) {
     Scene s(settings({device("ipmi", {kB})}));
-    s.tell({.wishes = {{kB, 7, {}, "why", 3s, true}}});
-    s.run(10s);
+    s.wish({kB}, 5s);
+    s.run(2s);
+    s.tell({.wishes = {{kB, 7, 5s, "why", 8s}}});
     s.answers(Outcome::kFailed);
     s.run(5s);
-    EXPECT_THAT(s.calls(), ElementsAre("ipmi status b"));
-}
-
-TEST(FenceCore, beside_a_rival_one_lost_answer_does_not_put_the_turn_off) {
-    Scene s(settings({device("ipmi", {kB})}));
-    s.tell({.wishes = {{kB, 7, {}, "why", 12s, true}}});
-    for (const Outcome status : {Outcome::kDone, Outcome::kFailed, Outcome::kDone}) {
-        s.answers(status);
-        s.run(5s);
-    }
+    s.answers(Outcome::kFailed);
+    EXPECT_THAT(s.calls(), IsEmpty());
+    s.run(1s);
+    EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
+    s.answers(Outcome::kFailed);
+    s.answers(Outcome::kFailed);
+    s.run(5s);
     EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
 }
 
-TEST(FenceCore, beside_a_rival_a_dead_device_gives_way_to_the_next_level) {
+TEST(FenceCore, during_the_patience_a_dead_device_gives_way_to_the_next_level) {
     Scene s(settings({device("pdu", {kB}, 2), device("ipmi", {kB})}));
-    s.tell({.wishes = {{kB, 7, {}, "why", 8s, true}}});
+    s.tell({.wishes = {{kB, 7, {}, "why", 8s}}});
     EXPECT_THAT(s.calls(), ElementsAre("ipmi status b"));
     s.answers(Outcome::kFailed);
     s.run(5s);
@@ -462,12 +471,23 @@ TEST(FenceCore, beside_a_rival_a_dead_device_gives_way_to_the_next_level) {
     EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
 }
 
-TEST(FenceCore, beside_a_rival_a_human_is_asked_when_no_device_answers) {
-    Scene s(settings({device("ipmi", {kB}), device("meatware", {kB}, 2)}));
-    s.tell({.wishes = {{kB, 7, {}, "why", 2min, true}}});
-    s.answers(Outcome::kFailed, "no route");
-    EXPECT_EQ(s.state().value().failed, 1U);
-    EXPECT_THAT(s.events(), testing::Contains(HasSubstr("operator-needed")));
+TEST(FenceCore, a_device_is_compared_with_the_delay_only_where_two_nodes_may_race) {
+    const auto trouble = [](std::vector<NodeId> targets, bool has_arbiter, Duration took) {
+        FenceSettings with = settings({device("ipmi", std::move(targets))});
+        with.fencing.delay = 5s;
+        Scene s(with);
+        s.wish({kB});
+        s.run(took);
+        s.answers(Outcome::kDone);
+        s.answers(Outcome::kOff);
+        s.tell({.wishes = {}, .has_arbiter = has_arbiter});
+        return s.trouble();
+    };
+    EXPECT_THAT(trouble({kA, kB}, false, 12s), HasSubstr("fence_delay"));
+    EXPECT_EQ(trouble({kA, kB}, false, 4s), "");
+    EXPECT_EQ(trouble({kA, kB}, true, 12s), "");
+    EXPECT_EQ(trouble({kB}, false, 12s), "");
+    EXPECT_THAT(trouble({kA, kB}, true, 60s), HasSubstr("fence_timeout"));
 }
 
 TEST(FenceCore, a_device_that_exceeds_the_time_limit_is_reported_until_it_is_quicker) {
@@ -527,58 +547,6 @@ TEST(FenceCore, a_new_hb_resource_is_told_everything) {
     s.core().greet(out);
     ASSERT_EQ(out.size(), 2U);
     EXPECT_EQ(std::get<ipc::FenceState>(out[0]).peer, kB);
-}
-
-// G16. With the default `fence_timeout`, a turn takes 90 s, and orders are given in its first 15 s.
-// The scenes begin at the start of the first node's turn.
-ipc::FenceWishes late_wish(NodeId peer, MonoTime late_from) {
-    return {.wishes = {{.peer = peer, .generation = 7, .why = "g", .late_from = late_from}}};
-}
-
-TEST(FenceCore, ALateOrderWaitsForTheTurnOfItsNode) {
-    for (const NodeId self : {kA, kB}) {
-        FenceSettings both = settings({device("ipmi", {kA, kB})});
-        both.self = self;
-        const std::string peer = self == kA ? "b" : "a";
-        Scene s(both);
-        s.run(15s);
-        s.tell(late_wish(self == kA ? kB : kA, s.now()));
-        EXPECT_THAT(s.calls(), ElementsAre("ipmi status " + peer));
-        EXPECT_EQ(s.state()->phase, FencePhase::kWaiting);
-        s.run(self == kA ? 164s : 74s);
-        EXPECT_THAT(s.calls(), IsEmpty());
-        s.run(1s);
-        EXPECT_THAT(s.calls(), ElementsAre("kill"));
-        s.answers(Outcome::kFailed);
-        EXPECT_THAT(s.calls(), ElementsAre("ipmi off " + peer));
-    }
-}
-
-TEST(FenceCore, AnOrderInTimeOrAgainstAHostThatIsOffNeedsNoTurn) {
-    Scene in_time(settings({device("ipmi", {kB})}));
-    in_time.run(30s);
-    in_time.tell(late_wish(kB, in_time.now() + 1s));
-    EXPECT_THAT(in_time.calls(), ElementsAre("ipmi off b"));
-
-    Scene late(settings({device("ipmi", {kB})}));
-    late.run(30s);
-    late.tell(late_wish(kB, late.now()));
-    late.answers(Outcome::kOff);
-    EXPECT_THAT(late.calls(), ElementsAre("ipmi off b"));
-}
-
-TEST(FenceCore, TheNextLevelWaitsIfTheTurnIsOverAndFollowsAClockThatIsSet) {
-    Scene s(settings({device("ipmi", {kB}), device("pdu", {kB}, 2)}));
-    s.tell(late_wish(kB, s.now()));
-    EXPECT_THAT(s.calls(), ElementsAre("ipmi off b"));
-    s.run(60s);
-    s.answers(Outcome::kFailed);
-    s.answers(Outcome::kFailed);
-    s.core().set_epoch(MonoTime(10s));
-    s.run(129s);
-    EXPECT_THAT(s.calls(), IsEmpty());
-    s.run(1s);
-    EXPECT_THAT(s.calls(), ElementsAre("pdu off b"));
 }
 
 }  // namespace

@@ -96,27 +96,6 @@ TEST_F(Traps, AFenceAgentThatCannotWork) {
     EXPECT_EQ(with("fence_pve", "fence_scsi"), "");
 }
 
-TEST_F(Traps, TwoNodesThatFenceEachOtherWithoutAWitness) {
-    const auto with = [](const Settings& fresh, const Settings& before) {
-        Diagnostics all;
-        check_fence_traps(fresh, before, all);
-        std::vector<Severity> found;
-        for (const Diagnostic& finding : all.sorted())
-            found.push_back(finding.severity);
-        return found;
-    };
-    const Settings plain = files("").settings;
-    Settings rivals = files("stonith_host * fence_pve nodes=a:1,b:2").settings;
-    EXPECT_EQ(with(rivals, plain), std::vector{Severity::kWarning});
-    EXPECT_EQ(with(rivals, rivals), std::vector{Severity::kNote});
-    for (const char* harmless :
-         {"stonith_host * fence_pve nodes=b:2", "stonith_host * meatware a,b",
-          "node c\nstonith_host * fence_pve nodes=a:1,b:2,c:3"})
-        EXPECT_TRUE(with(files(harmless).settings, plain).empty()) << harmless;
-    rivals.witness.emplace();
-    EXPECT_TRUE(with(rivals, plain).empty());
-}
-
 TEST_F(Traps, ANewResourceBeforeARunningService) {
     const auto with = [](const std::string& resources) {
         return found_by(check_start_order, files("", resources).settings,

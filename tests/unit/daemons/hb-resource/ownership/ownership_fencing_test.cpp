@@ -87,6 +87,7 @@ TEST(OwnershipFencing, TheSecondOfTwoWaitsUnlessTheOtherHasEverything) {
 
 // G16. An attempt takes a deadtime and two calls.
 constexpr Duration kAttempt = 121s;
+const MacAddress kMacOfPeer = MacAddress::parse("52:54:00:00:00:02").value();
 
 Scene rival(NodeId self) {
     OwnershipSettings s = fenced(self);
@@ -96,45 +97,53 @@ Scene rival(NodeId self) {
     return scene;
 }
 
-TEST(OwnershipFencing, TheSecondWaitsOutTheAttemptOfASilentFirst) {
+TEST(OwnershipFencing, TheSecondWaitsOutTheAttemptOfTheFirstOnlyWhileThatAnswers) {
+    for (const NodeId self : {kA, kB}) {
+        Scene s = rival(self);
+        s.both_up();
+        s.peer_reports(GroupState::kStopped, 1, [](Report& r) { r.macs = {kMacOfPeer}; });
+        lose(s);
+        ASSERT_EQ(wishes(s).size(), 1U);
+        EXPECT_EQ(wishes(s)[0].delay, self == kB ? 5s : 0s);
+        EXPECT_EQ(wishes(s)[0].patience, 0s);
+        s.tell(ipc::SuiteSeen{kMacOfPeer, s.now()});
+        s.run(500ms);
+        EXPECT_EQ(wishes(s)[0].patience, self == kB ? kAttempt : 0s);
+        s.run(500ms);
+        EXPECT_EQ(wishes(s)[0].patience, 0s);
+    }
+}
+
+// A firewall drops only what is sent to the first node, which may therefore be fencing this one.
+TEST(OwnershipFencing, TheHeartbeatsOfADeafFirstCountAsAnAnswer) {
+    Scene b = rival(kB);
+    b.both_up();
+    b.peer_reports(GroupState::kStopped, 1);
+    lose(b);
+    b.tell(ipc::PeerStatus{.peer = kA,
+                           .hearing = ipc::Hearing::kHeard,
+                           .judged = true,
+                           .deaf = true,
+                           .accepted = b.view_of(2, kA, {kA}),
+                           .generation = 7});
+    b.run(2s);
+    ASSERT_EQ(wishes(b).size(), 1U);
+    EXPECT_EQ(wishes(b)[0].patience, kAttempt);
+}
+
+TEST(OwnershipFencing, AWishThatComesLateWaitsNoLonger) {
     for (const NodeId self : {kA, kB}) {
         Scene s = rival(self);
         s.both_up();
         s.peer_reports(GroupState::kStopped, 1);
-        lose(s);
+        s.tell(ipc::ProbeStatuses{{ipc::ProbeStatus{.where = kVip, .carrier = false}}});
+        s.peer_is(ipc::Hearing::kSilent);
+        s.enter(s.view_of(2, self, {self}));
+        s.run(100s);
+        s.address_quiet();
         ASSERT_EQ(wishes(s).size(), 1U);
-        EXPECT_EQ(wishes(s)[0].patience, self == kB ? kAttempt : 0s);
-        EXPECT_EQ(wishes(s)[0].is_rival, self == kB);
-        EXPECT_EQ(wishes(s)[0].late_from, s.now() - 1s + wishes(s)[0].patience + 60s);
+        EXPECT_EQ(wishes(s)[0].patience, 0s);
     }
-}
-
-TEST(OwnershipFencing, AFirstThatIsLateLetsTheSecondGoFirst) {
-    for (const Duration late : {30s, 100s, 300s}) {
-        Scene a = rival(kA);
-        a.both_up();
-        a.peer_reports(GroupState::kStopped, 1);
-        a.tell(ipc::ProbeStatuses{{ipc::ProbeStatus{.where = kVip, .carrier = false}}});
-        a.peer_is(ipc::Hearing::kSilent);
-        a.enter(a.view_of(2, kA, {kA}));
-        a.run(late);
-        a.address_quiet();
-        ASSERT_EQ(wishes(a).size(), 1U);
-        EXPECT_EQ(wishes(a)[0].patience, late == 100s ? 2 * kAttempt - late : 0s);
-    }
-}
-
-TEST(OwnershipFencing, ASecondThatIsLateWaitsForALateFirst) {
-    Scene b = rival(kB);
-    b.peer_runs();
-    b.ask({.kind = ipc::RequestKind::kStandby, .scope = ipc::Scope::kAll, .stay = true});
-    b.peer_is(ipc::Hearing::kSilent);
-    b.enter(b.view_of(2, kB, {kB}));
-    b.run(100s);
-    b.ask(ipc::RequestKind::kActive);
-    b.address_quiet();
-    ASSERT_EQ(wishes(b).size(), 1U);
-    EXPECT_EQ(wishes(b)[0].patience, 3 * kAttempt - 100s);
 }
 
 TEST(OwnershipFencing, WhoReturnsIsLeftAlone) {

@@ -594,18 +594,24 @@ TEST(ChaosJudges, an_acknowledged_write_has_to_be_on_the_shared_disk) {
     EXPECT_EQ(c.verdict(), "lost write");
 }
 
-TEST(ChaosJudges, two_hosts_never_switch_each_other_off) {
-    const auto verdict = [](const char* cut, bool is_slow, Time second_order) {
+TEST(ChaosJudges, both_hosts_go_off_only_with_a_slow_device_and_all_links_cut) {
+    const auto verdict = [](const char* cut, unsigned slow, Time second_order = 16s,
+                            bool has_witness = false) {
         Case c(kFencedPair);
-        if (is_slow) c.did("device-slow", 2, {11s, 30s});
+        c.record.rounds[1].witness_counts = has_witness;
+        if (slow != 0) c.did("device-slow", slow, {11s, 30s});
         c.did(cut, 1, {12s, 30s});
         c.record.outages = {{2, 1, 14s, 18s}, {1, 2, second_order, second_order + 4s}};
-        return c.verdict();
+        return limits_met(c.record).contains(std::string(limit::kSlowDevice)) ? "limit"
+                                                                              : c.verdict();
     };
-    EXPECT_EQ(verdict("firewall", true, 16s), "both off");
-    EXPECT_EQ(verdict("split", false, 16s), "both off");
-    EXPECT_EQ(verdict("split", true, 16s), "both off");
-    EXPECT_EQ(verdict("firewall", true, 25s), "");
+    EXPECT_EQ(verdict("split", 2), "limit");
+    EXPECT_EQ(verdict("split", 2, 16s, true), "both off");
+    EXPECT_EQ(verdict("split", 1), "both off");
+    EXPECT_EQ(verdict("split", 0), "both off");
+    for (const char* partly : {"firewall", "service-cable", "pause"})
+        EXPECT_EQ(verdict(partly, 2), "both off") << partly;
+    EXPECT_EQ(verdict("firewall", 2, 25s), "");
 }
 
 TEST(ChaosJudges, no_host_loses_power_without_a_cause_or_to_a_newcomer) {

@@ -58,9 +58,10 @@ class OnBoth(Nginx):
         super().disturb(work_and_move_back)
 
     def add_worker(self):
+        self.hosts.on_both('systemctl start worker')
+        shell(self.owner, "echo 'health nginx interval=200ms service worker.service' >>/etc/ha.d/ha.cf; hactl apply")
         for node, peer in (self.owner, self.standby), (self.standby, self.owner):
             node.run('hactl', 'init', '--on-both', 'worker.service', '--peer', peer.name)
-        shell(self.owner, "echo 'health nginx interval=200ms service worker.service' >>/etc/ha.d/ha.cf; hactl apply")
 
     def remove_worker(self):
         shell(self.owner, "sed -i '/worker.service/d' /etc/ha.d/ha.cf; hactl apply")

@@ -25,6 +25,12 @@ namespace {
 constexpr const char* kIsCommitting =
     "EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep' OR "
     "wait_event_type IN ('IO', 'LWLock') AND wait_event ILIKE 'wal%')";
+// The driver is a superuser, and so gets a connection that an application would be refused.
+constexpr const char* kIsFull =
+    "(SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'client backend') >= "
+    "current_setting('max_connections')::int - "
+    "current_setting('superuser_reserved_connections')::int - "
+    "coalesce(current_setting('reserved_connections', true)::int, 0)";
 
 // The answers of a server that takes connections.
 struct ServerView {
@@ -35,6 +41,7 @@ struct ServerView {
     std::string idle_slot;     // on a replica
     bool has_tls = false;
     bool is_committing = false;
+    bool is_full = false;  // a primary
     bool lacks_database = false;
     Rows replicas;
     std::optional<Lsn> confirmed;  // on a primary: no commit before this waits any longer
@@ -108,13 +115,14 @@ Result<ServerView> ask_server(const Server& server, StatusSession& lasting,
                 "pg_is_in_recovery() AND slot_name !~ '^{}' AND {}), current_setting('ssl'), "
                 "pg_last_wal_replay_lsn(), greatest(pg_last_wal_receive_lsn() - "
                 "pg_last_wal_replay_lsn(), 0), CASE WHEN pg_is_in_recovery() THEN "
-                "pg_is_wal_replay_paused() END, {}",
+                "pg_is_wal_replay_paused() END, {}, {}",
                 token.empty() ? kIsReceiving : "false", may_be_empty ? objects : "true", kPeerRole,
                 session.major_version() >= 17 ? "NOT failover" : "true",
-                token.empty() ? "false" : kIsCommitting),
-            10);
+                token.empty() ? "false" : kIsCommitting, token.empty() ? "false" : kIsFull),
+            11);
         ServerView view{row[0], row[1] == "t", row[2] == "t", row[3], row[4], row[5] == "on"};
         view.is_committing = row[9] == "t";
+        view.is_full = row[10] == "t";
         view.lacks_database = session.database() != "postgres";
         if (!row[8].empty())
             view.replay = {row[6], whole_number<std::uint64_t>(row[7]).value_or(0), row[8] == "t"};
@@ -147,6 +155,10 @@ std::string awaited_name(const Instance& instance, const std::optional<ServerNot
 
 Words problems_of(const Instance& instance, const std::optional<ServerView>& view) {
     Words problems;
+    if (view && view->is_full)
+        problems.emplace_back(
+            "the server refuses new clients, because all connections for ordinary roles are in "
+            "use. Look at pg_stat_activity, and end idle sessions or raise max_connections");
     if (view && view->lacks_database)
         problems.emplace_back(
             "the database postgres is missing, so no replica can be rewound or copied. Run 'CREATE "

@@ -442,6 +442,18 @@ def a_copy_that_was_used_without_the_suite_is_kept():
 
 
 @case
+def a_primary_without_a_connection_for_ordinary_roles_is_reported():
+    pair()
+    a.shows(role='primary', problem=None)
+    # Of twelve connections, three are reserved, and the driver's own takes a fourth.
+    a.sh('for i in $(seq 8); do psql -c "select pg_sleep(600)" >/dev/null 2>&1 & done', as_postgres=True)
+    until(lambda: 'max_connections' in a.status().get('problem', ''))
+    a.shows(role='primary', unready=None)
+    a.sql("select count(pg_terminate_backend(pid)) from pg_stat_activity where wait_event = 'PgSleep'")
+    until(lambda: 'problem' not in a.status())
+
+
+@case
 def limits_may_be_raised_and_lowered():
     """A hot standby needs the max_connections of its primary, and every start is that of a standby."""
     pair()

@@ -34,6 +34,12 @@ std::optional<GroupRoles::Role> GroupRoles::role_in(const ClusterStatus& status,
         return Role{"unfit", why->detail.empty() ? "the node " + in_words(*why) : why->detail};
     if (here.standby) return Role{"unfit", "the node is on standby"};
     if (here.isolated) return Role{"unfit", "the node is isolated"};
+    // These are the other reasons for which the status says that the node cannot take over.
+    Conditions obstacles = spare_conditions(status, group, status.self);
+    obstacles.remove(ConditionKind::kAway);  // a node that is starting keeps its role
+    const Condition* const bar = obstacles.first(Outlook::kDefective);
+    if (const Condition* const why = bar != nullptr ? bar : obstacles.find(ConditionKind::kNoPing))
+        return Role{"unfit", "the node " + in_words(*why)};
     return Role{"standby", {}};
 }
 

@@ -68,6 +68,16 @@ TEST_F(GroupRolesTest, ANodeIsUnfitForAReason) {
     EXPECT_EQ(told(GroupState::kStopped), "") << "unfit, as before";
 }
 
+TEST_F(GroupRolesTest, ANodeThatTheVerdictRulesOutIsUnfit) {
+    using enum ConditionKind;
+    for (const ConditionKind kind : {kFailedTest, kNoUnit, kNoData, kNoFiles, kUnready, kNoPing}) {
+        group().conditions[status_.self] = {{kind, "so it is"}};
+        EXPECT_TRUE(told(GroupState::kStopped).starts_with("unfit: "));
+        group().conditions[status_.self] = {{kGivesAway}, {kPortTaken}, {kOldFiles}, {kUnchecked}};
+        EXPECT_EQ(told(GroupState::kStopped), "standby");
+    }
+}
+
 TEST_F(GroupRolesTest, AtTheEndItIsStopped) {
     EXPECT_EQ(words(roles_.end()), "") << "nothing is known";
     EXPECT_EQ(told(GroupState::kRunning), "owner");

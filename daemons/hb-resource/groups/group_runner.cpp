@@ -233,8 +233,7 @@ void GroupRunner::handle(const OperationDone& done, MonoTime now, std::vector<Ru
         guard_.statuses.emplace_back(asked.mapped(), done);
         return;
     }
-    if (missing_.start && missing_.start->first == done.id)
-        return missing_unit_tried(done, now, out);
+    if (missing_unit_tried(done, now, out)) return;
     if (early_.calls.erase(done.id) > 0) {
         if (std::exchange(early_.holds_wave, false)) wave_ended(now, out);
         return call_early_stops(out);
@@ -330,7 +329,7 @@ void GroupRunner::start_wave_ended(MonoTime now, std::vector<RunnerAction>& out)
     if (change_.is_starting) return call_next_fresh(step_.wave + 1, now, out);
     if (restart_.resource && restart_.alone) return finish(GroupAnswer::kRunning, false, now, out);
     step_.wave++;
-    while (step_.wave < waves_.size() && missing_.up_since.contains(waves_[step_.wave].begin))
+    while (step_.wave < waves_.size() && missing_.contains(waves_[step_.wave].begin))
         step_.wave++;
     if (step_.wave == waves_.size())
         return finish(GroupAnswer::kRunning, !restart_.resource, now, out);
@@ -391,7 +390,12 @@ void GroupRunner::ask_wave_ended(MonoTime now, std::vector<RunnerAction>& out) {
 
 void GroupRunner::begin_restart(std::size_t resource, MonoTime now,
                                 std::vector<RunnerAction>& out) {
+    // The restart leaves the missing units out, because their starts may hang.
+    std::map<std::size_t, Missing> missing;
+    for (const auto& [index, unit] : missing_)
+        missing[index] = {.trouble = unit.trouble, .try_at = unit.trouble.empty() ? kForever : now};
     end_monitoring(out);
+    missing_ = std::move(missing);
     problem_.clear();
     stop_problem_.clear();
     step_.failed.clear();
@@ -424,7 +428,7 @@ std::size_t GroupRunner::wave_of(std::size_t resource) const {
 }
 
 void GroupRunner::on_deadline(MonoTime now, std::vector<RunnerAction>& out) {
-    if (monitor_.active() && now >= missing_.try_at) try_missing_unit(now, out);
+    if (now >= next_try()) try_missing_units(now, out);
     ask_for_health(now, out);
     if (!step_.retry_at || now < *step_.retry_at) return;
     const MonoTime due = *std::exchange(step_.retry_at, std::nullopt);
@@ -442,8 +446,7 @@ void GroupRunner::on_deadline(MonoTime now, std::vector<RunnerAction>& out) {
 }
 
 MonoTime GroupRunner::next_deadline() const {
-    return std::min({step_.retry_at.value_or(kForever), monitor_.next_deadline(),
-                     monitor_.active() ? missing_.try_at : kForever});
+    return std::min({step_.retry_at.value_or(kForever), monitor_.next_deadline(), next_try()});
 }
 
 void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
@@ -471,7 +474,8 @@ void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
     run_ = Run{now, asked};
     if (answer == GroupAnswer::kRunning) has_failed_start_ = false;
     if (answer == GroupAnswer::kRunning) monitor_.begin(now, asked);
-    if (!missing_.up_since.empty()) tell_remaining_trouble(out);
+    if (answer != GroupAnswer::kRunning) missing_.clear();
+    if (!missing_.empty()) tell_remaining_trouble(out);
     if (std::exchange(wanted_.ask, false)) begin_ask(now, out);
 }
 

@@ -268,12 +268,14 @@ class GroupRunner {
     void start_without(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
     void do_without(std::size_t resource, const std::string& problem, MonoTime now,
                     std::vector<RunnerAction>& out);
-    void try_missing_unit(MonoTime now, std::vector<RunnerAction>& out);
-    void missing_unit_tried(const OperationDone& done, MonoTime now,
-                            std::vector<RunnerAction>& out);
+    void try_missing_units(MonoTime now, std::vector<RunnerAction>& out);
+    // Returns whether the answer was that of such a try.
+    [[nodiscard]] bool missing_unit_tried(const OperationDone& done, MonoTime now,
+                                          std::vector<RunnerAction>& out);
     void missing_unit_failed(std::size_t resource, MonoTime now);
     void missing_unit_runs(std::size_t resource, bool has_crashed, MonoTime now,
                            std::vector<RunnerAction>& out);
+    [[nodiscard]] MonoTime next_try() const;
     [[nodiscard]] const std::string& word(std::size_t resource) const {
         return settings_.resources[resource].word;
     }
@@ -318,11 +320,11 @@ class GroupRunner {
         std::deque<std::pair<std::size_t, OperationDone>> statuses;  // that came meanwhile
         std::optional<std::string> failed_check;                     // the same
     };
-    struct Missing {  // the last units that the group runs without
-        std::map<std::size_t, std::optional<MonoTime>> up_since;  // by resource; none: it is down
-        std::string trouble;
+    struct Missing {                            // a last unit that the group runs without
+        std::string trouble = {};               // empty: it only waits for an earlier one
+        std::optional<MonoTime> up_since = {};  // none: it is down
         MonoTime try_at = kForever;
-        std::optional<std::pair<std::uint64_t, std::size_t>> start;  // call id and resource
+        std::optional<std::uint64_t> start = {};  // the call that is out
     };
     struct Change {                   // by a reload, of a group that runs
         bool waits = false;           // for complete()
@@ -340,7 +342,7 @@ class GroupRunner {
     std::optional<MonoTime> stop_began_;
     Restart restart_;
     Guard guard_;
-    Missing missing_;
+    std::map<std::size_t, Missing> missing_;  // by resource
     Change change_;
     std::uint64_t next_id_ = 1;
     GroupMonitor monitor_;

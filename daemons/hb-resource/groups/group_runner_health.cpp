@@ -65,8 +65,8 @@ void GroupRunner::end_monitoring(std::vector<RunnerAction>& out) {
     guard_.failing_since.clear();
     for (const auto& [id, resource] : std::exchange(statuses_, {}))
         out.emplace_back(CancelOperation{id, settings_.group});
-    const Missing missing = std::exchange(missing_, {});
-    if (missing.start) out.emplace_back(CancelOperation{missing.start->first, settings_.group});
+    for (const auto& [resource, unit] : std::exchange(missing_, {}))
+        if (unit.start) out.emplace_back(CancelOperation{*unit.start, settings_.group});
     monitor_.end();
 }
 
@@ -74,8 +74,9 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
                          std::vector<RunnerAction>& out) {
     const std::string problem = done.detail.empty() ? to_string(done.outcome) : done.detail;
     const GroupMonitor::Verdict verdict = monitor_.answered(resource, health_of(done), now);
-    if (missing_.up_since.contains(resource)) {
-        if (verdict == GroupMonitor::Verdict::kFine)
+    if (missing_.contains(resource)) {
+        // A start that hangs counts as running, too.
+        if (verdict == GroupMonitor::Verdict::kFine && done.hint != OperationDone::Hint::kChanging)
             missing_unit_runs(resource, done.restarted > 0, now, out);
         if (verdict == GroupMonitor::Verdict::kFailed ||
             verdict == GroupMonitor::Verdict::kStartFailed)
@@ -164,15 +165,17 @@ bool GroupRunner::restarts_too_often(std::size_t resource, const OperationDone& 
                            Level::kWarn,
                            how,
                            {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
-    if (!too_often && ill_.empty() && missing_.up_since.empty())
+    if (!too_often && ill_.empty() && missing_.empty())
         out.emplace_back(GroupTrouble{settings_.group, how, ConditionKind::kRestarted});
     return too_often;
 }
 
 void GroupRunner::crashed(std::size_t resource, const std::string& problem, MonoTime now,
                           std::vector<RunnerAction>& out) {
-    if (monitor_.has_restart_left(resource, now)) return failed(resource, problem, now, out);
-    if (may_do_without(resource)) return do_without(resource, problem, now, out);
+    const bool has_restart = monitor_.has_restart_left(resource, now);
+    if (may_do_without(resource) && (!has_restart || !missing_.empty()))
+        return do_without(resource, problem, now, out);
+    if (has_restart) return failed(resource, problem, now, out);
     const bool is_database = settings_.resources[resource].is_database;
     if (has_fit_peer_ || !is_database) {
         would_start_ = is_database || is_last_unit(resource);
@@ -261,7 +264,7 @@ void GroupRunner::check_failed(MonoTime run, const std::string& why, MonoTime no
                                std::vector<RunnerAction>& out) {
     const std::optional<Run> present = checked_run();
     if (!present || present->began != run || settings_.resources.empty() || holds_restarts_) return;
-    if (!missing_.up_since.empty()) return;  // the check may need that unit
+    if (!missing_.empty()) return;  // the check may need that unit
     if (phase_ == Phase::kPuttingBack)
         guard_.failed_check = why;
     else
@@ -366,9 +369,10 @@ void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& ou
 }
 
 void GroupRunner::tell_remaining_trouble(std::vector<RunnerAction>& out) const {
-    if (!missing_.up_since.empty()) {
+    const auto has_trouble = [](const auto& unit) { return !unit.second.trouble.empty(); };
+    if (const auto first = std::ranges::find_if(missing_, has_trouble); first != missing_.end()) {
         out.emplace_back(
-            GroupTrouble{settings_.group, missing_.trouble, ConditionKind::kRestarting});
+            GroupTrouble{settings_.group, first->second.trouble, ConditionKind::kRestarting});
         return;
     }
     out.emplace_back(

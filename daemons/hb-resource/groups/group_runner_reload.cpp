@@ -15,7 +15,7 @@ void GroupRunner::change(RunnerSettings settings, const std::vector<bool>& fresh
     HB_ASSERT(fresh.size() == settings.resources.size());
     const bool it_runs = monitor_.active() || change_.waits;
     // If a missing unit stays in the group, the monitor finds its failure again.
-    if (!missing_.up_since.empty()) out.emplace_back(GroupTrouble{settings_.group, ""});
+    if (!missing_.empty()) out.emplace_back(GroupTrouble{settings_.group, ""});
     end_monitoring(out);
     settings_ = std::move(settings);
     find_waves();
@@ -56,7 +56,7 @@ void GroupRunner::call_next_fresh(std::size_t from_wave, MonoTime now,
         step_.failed.clear();
         bool any = false;
         for (std::size_t i = waves_[step_.wave].begin; i < waves_[step_.wave].end; i++) {
-            if (!change_.fresh.contains(i) || missing_.up_since.contains(i)) continue;
+            if (!change_.fresh.contains(i) || missing_.contains(i)) continue;
             call(i, Operation::kStart, out);
             any = true;
         }

@@ -9,6 +9,15 @@
 
 namespace hb::resource {
 
+namespace {
+
+std::string trouble_of(const std::string& unit, const std::string& problem) {
+    return fmt::format("it runs without {}, which is tried again every {} ({})", unit,
+                       hb::to_string(GroupRunner::kTryAgain), problem);
+}
+
+}  // namespace
+
 // Such a unit has a service before it that is of use by itself, and only units and addresses after
 // it. A routed address would draw clients to a host that cannot serve them.
 bool GroupRunner::is_last_unit(std::size_t resource) const {
@@ -24,12 +33,12 @@ bool GroupRunner::is_last_unit(std::size_t resource) const {
 void GroupRunner::start_without(std::size_t resource, MonoTime now,
                                 std::vector<RunnerAction>& out) {
     do_without(resource, std::exchange(problem_, {}), now, out);
-    missing_.try_at = now + kTryAgain;
+    missing_[resource].try_at = now + kTryAgain;
     step_.failed.clear();
     for (std::size_t later = resource + 1; later < settings_.resources.size(); later++)
         if (settings_.resources[later].is_unit &&
             (!change_.is_starting || change_.fresh.contains(later)))
-            missing_.up_since[later];
+            missing_[later] = {};
 }
 
 void GroupRunner::do_without(std::size_t resource, const std::string& problem, MonoTime now,
@@ -40,71 +49,84 @@ void GroupRunner::do_without(std::size_t resource, const std::string& problem, M
         fmt::format("{} has failed ({}), and no other node is fit: the group goes on without it",
                     word(resource), problem),
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
-    missing_.up_since[resource].reset();
-    missing_.trouble = fmt::format("it runs without {}, which is tried again every {} ({})",
-                                   word(resource), hb::to_string(kTryAgain), problem);
-    if (!missing_.start) missing_.try_at = now;
+    missing_[resource] = {.trouble = trouble_of(word(resource), problem), .try_at = now};
     if (!monitor_.active()) return;  // the end of the start tells the trouble
     monitor_.look_again(resource, now + kTryAgain);
     tell_remaining_trouble(out);
 }
 
-void GroupRunner::try_missing_unit(MonoTime now, std::vector<RunnerAction>& out) {
-    missing_.try_at = kForever;
-    const auto down =
-        std::ranges::find_if(missing_.up_since, [](const auto& unit) { return !unit.second; });
-    if (down == missing_.up_since.end()) return;
-    if (left_alone_ || holds_restarts_ || !idle()) {
-        missing_.try_at = now + kTryAgain;
-        return;
-    }
-    const std::size_t resource = down->first;
-    if (has_fit_peer_) {
-        would_start_ = true;
-        return give_up(resource, "it does not stay up on this node", now, out);
-    }
-    monitor_.look_again(resource, kForever);  // the end of the start will tell
-    missing_.start = {next_id_++, resource};
-    out.emplace_back(RunOperation{missing_.start->first, settings_.group, resource,
-                                  Operation::kStart, timeout(resource, Operation::kStart)});
-    tell_remaining_trouble(out);  // another trouble may have taken its place
+MonoTime GroupRunner::next_try() const {
+    MonoTime next = kForever;
+    for (const auto& [resource, unit] : missing_)
+        next = std::min(next, unit.try_at);
+    return monitor_.active() ? next : kForever;
 }
 
-void GroupRunner::missing_unit_tried(const OperationDone& done, MonoTime now,
+void GroupRunner::try_missing_units(MonoTime now, std::vector<RunnerAction>& out) {
+    for (auto& [resource, unit] : missing_) {
+        if (now < unit.try_at) continue;
+        unit.try_at = now + kTryAgain;
+        if (left_alone_ || holds_restarts_ || !idle()) continue;
+        if (has_fit_peer_) {
+            would_start_ = true;
+            return give_up(std::size_t{resource}, "it does not stay up on this node", now, out);
+        }
+        monitor_.look_again(resource, kForever);  // the end of the start will tell
+        unit.try_at = kForever;
+        unit.start = next_id_;
+        out.emplace_back(RunOperation{next_id_++, settings_.group, resource, Operation::kStart,
+                                      timeout(resource, Operation::kStart)});
+        tell_remaining_trouble(out);  // another trouble may have taken its place
+    }
+}
+
+bool GroupRunner::missing_unit_tried(const OperationDone& done, MonoTime now,
                                      std::vector<RunnerAction>& out) {
     using Outcome = OperationDone::Outcome;
-    const std::size_t resource = std::exchange(missing_.start, std::nullopt)->second;
+    const auto tried = std::ranges::find_if(
+        missing_, [&](const auto& unit) { return unit.second.start == done.id; });
+    if (tried == missing_.end()) return false;
+    const std::size_t resource = tried->first;
+    tried->second.start.reset();
     if (done.outcome == Outcome::kTimeout) too_slow_[resource]++;
-    if (done.outcome != Outcome::kOk && done.outcome != Outcome::kRunning)
-        return missing_unit_failed(resource, now);
+    if (done.outcome != Outcome::kOk && done.outcome != Outcome::kRunning) {
+        missing_unit_failed(resource, now);
+        return true;
+    }
     too_slow_.erase(resource);
-    missing_.try_at = now;  // for the next one
     // With `monitor off`, no status will ever say more than this.
-    missing_.up_since[resource] = is_monitored(resource) ? now : now - kTryAgain;
+    tried->second.up_since = is_monitored(resource) ? now : now - kTryAgain;
     missing_unit_runs(resource, false, now, out);
+    return true;
 }
 
 void GroupRunner::missing_unit_failed(std::size_t resource, MonoTime now) {
     if (is_monitored(resource)) monitor_.look_again(resource, now + kTryAgain);
-    missing_.up_since[resource].reset();
-    if (!missing_.start) missing_.try_at = std::min(missing_.try_at, now + kTryAgain);
+    Missing& unit = missing_.at(resource);
+    unit.up_since.reset();
+    if (!unit.start && !unit.trouble.empty()) unit.try_at = std::min(unit.try_at, now + kTryAgain);
 }
 
 // systemd or an admin may have started it, too.
 void GroupRunner::missing_unit_runs(std::size_t resource, bool has_crashed, MonoTime now,
                                     std::vector<RunnerAction>& out) {
-    // A unit that is only starting counts as running, so the end of that start has to decide.
-    if (missing_.start && missing_.start->second == resource) return;
-    std::optional<MonoTime>& since = missing_.up_since[resource];
-    if (!since || has_crashed) since = now;
-    if (now < *since + kTryAgain) return monitor_.look_by(resource, *since + kTryAgain);
-    missing_.up_since.erase(resource);
+    Missing& unit = missing_.at(resource);
+    if (unit.start) return;  // the status is older than that call
+    unit.try_at = kForever;
+    if (!unit.up_since || has_crashed) unit.up_since = now;
+    if (const auto next = missing_.upper_bound(resource);
+        next != missing_.end() && next->second.trouble.empty() && !unit.trouble.empty())
+        next->second = {.trouble = trouble_of(word(next->first), "it has not started yet"),
+                        .try_at = now};
+    if (const MonoTime back_at = *unit.up_since + kTryAgain; now < back_at)
+        return monitor_.look_by(resource, back_at);
+    missing_.erase(resource);
     out.emplace_back(Event{"resource-well-again",
                            Level::kInfo,
                            fmt::format("{} is running again", word(resource)),
                            {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
     // The health checks begin anew, because their earlier failures may have been this unit's.
-    if (missing_.up_since.empty()) run_ = Run{now, false};
+    if (missing_.empty()) run_ = Run{now, false};
     tell_remaining_trouble(out);
 }
 

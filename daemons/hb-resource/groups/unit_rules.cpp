@@ -91,7 +91,8 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
             return {Outcome::kNotRunning, state};
         case UnitQuestion::kMonitor:
             if (has_crashed(facts)) return {Outcome::kFailed, with_journal_of(unit, state)};
-            if (is_up(active) || is_between(active)) return {Outcome::kRunning, ""};
+            if (is_up(active) || waits_for_restart(facts)) return {Outcome::kRunning, ""};
+            if (is_between(active)) return {Outcome::kRunning, "", OperationDone::Hint::kChanging};
             // Between the two halves of a restart a unit is inactive, or has even failed to stop.
             if (facts.has_job.value_or(false)) return {Outcome::kUnknown, state};
             if (active == "inactive")

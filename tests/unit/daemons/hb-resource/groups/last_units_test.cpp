@@ -27,8 +27,8 @@ std::vector<RunnerResource> line_of(std::string_view letters) {
 
 class LastUnits : public testing::Test {
   protected:
-    void make(std::string_view letters, bool has_fit_peer = false) {
-        story_ = std::make_unique<test::Story>(line_of(letters), 0);
+    void make(std::string_view letters, bool has_fit_peer = false, unsigned restarts = 0) {
+        story_ = std::make_unique<test::Story>(line_of(letters), restarts);
         story_->runner().has_fit_peer(has_fit_peer);
     }
     // Returns what the runner says to the last of the words, without the text of a trouble.
@@ -53,7 +53,7 @@ TEST_F(LastUnits, AUnitThatDoesNotStartIsTriedAloneUntilItStaysUp) {
               "= running after start, trouble, next in 10s");
     EXPECT_THAT(say({"wait"}), testing::StartsWith("start c, trouble, next"));
     EXPECT_EQ(say({"c failed"}), "next in 10s");
-    EXPECT_EQ(say({"wait", "c ok", "wait"}), "next in 10s");
+    EXPECT_EQ(say({"wait", "c ok"}), "next in 10s");
     EXPECT_EQ(say({"look c", "c not-running"}), "next in 10s");
     EXPECT_THAT(say({"wait"}), testing::StartsWith("start c, trouble, next"));
     EXPECT_FALSE(runner().is_stopped());
@@ -61,7 +61,7 @@ TEST_F(LastUnits, AUnitThatDoesNotStartIsTriedAloneUntilItStaysUp) {
 
 TEST_F(LastUnits, TheTroubleEndsWhenTheUnitHasRunForTenSeconds) {
     make("du");
-    say({"start", "a ok", "b failed", "wait", "b ok", "wait"});
+    say({"start", "a ok", "b failed", "wait", "b ok"});
     const MonoTime began = runner().checked_run().value_or(GroupRunner::Run{}).began;
     EXPECT_EQ(say({"wait", "b running"}), "well");
     EXPECT_GT(runner().checked_run().value_or(GroupRunner::Run{}).began, began);
@@ -76,6 +76,30 @@ TEST_F(LastUnits, AUnitThatCrashesTouchesNoOther) {
     make("uuu");
     EXPECT_EQ(say({"start", "a ok", "b ok", "c ok", "look b", "b failed"}), "trouble, next in 0s");
     EXPECT_THAT(say({"wait"}), testing::StartsWith("start b, trouble"));
+}
+
+TEST_F(LastUnits, ASecondUnitThatCrashesIsTriedBesideTheFirst) {
+    make("duu", false, 3);
+    say({"start", "a ok", "b ok", "c ok"});
+    for (int restart = 0; restart < 3; restart++)
+        say({"look b", "b failed", "c ok", "b ok", "b ok", "c ok"});
+    say({"look b", "b failed", "wait", "b failed"});
+    EXPECT_EQ(say({"look c", "c failed"}), "trouble, next in 0s");
+    EXPECT_THAT(say({"wait"}), testing::StartsWith("start c, trouble"));
+    EXPECT_THAT(say({"c ok", "wait"}), testing::StartsWith("start b, trouble"));
+}
+
+TEST_F(LastUnits, AStartThatHangsIsNotRunning) {
+    make("du");
+    say({"start", "a ok", "b timeout"});
+    for (int look = 0; look < 3; look++)
+        EXPECT_EQ(say({"look b", "b starting", "wait", "b timeout"}), "next in 10s");
+}
+
+TEST_F(LastUnits, ARestartOfTheDatabaseDoesNotWaitForIt) {
+    make("du");
+    say({"start", "a ok", "b timeout", "look a", "a not-running", "b ok", "a ok"});
+    EXPECT_EQ(say({"a ok"}), "= running, trouble, next in 0s");
 }
 
 TEST_F(LastUnits, LaterUnitsWaitForItButAddressesDoNot) {

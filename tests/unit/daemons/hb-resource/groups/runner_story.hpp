@@ -127,13 +127,15 @@ class Story {
     static OperationDone::Hint hint(const std::string& word) {
         if (word == "said-stopped") return OperationDone::Hint::kSaidStopped;
         if (word == "ended") return OperationDone::Hint::kEndedInOrder;
+        if (word == "starting") return OperationDone::Hint::kChanging;
         if (word == "beyond-repair") return OperationDone::Hint::kBeyondRepair;
         return OperationDone::Hint::kNone;
     }
 
     static Outcome outcome(const std::string& word) {
         if (word == "ok") return Outcome::kOk;
-        if (word == "running" || word == "restarted") return Outcome::kRunning;
+        if (word == "running" || word == "restarted" || word == "starting")
+            return Outcome::kRunning;
         if (word == "beyond-repair") return Outcome::kFailed;
         if (word == "unknown") return Outcome::kUnknown;
         if (word == "not-running" || word == "said-stopped" || word == "ended")

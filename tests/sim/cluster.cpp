@@ -80,6 +80,9 @@ void Cluster::repair(bool keep_start_failures) {
         store->slow_down(false);
         store->let_calls_fail(std::nullopt);
     }
+    for (SimMirror& mirror : mirrors_)
+        for (const auto& n : nodes_)
+            mirror.lose_address(n->id(), false);
     for (const auto& n : nodes_) {
         set_service_cable(n->id(), true, true);
         n->set_carrier(true);

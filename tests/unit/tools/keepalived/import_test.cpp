@@ -312,7 +312,8 @@ Imported import_pair(const std::string& here, const std::string& there) {
 TEST(Import, ItGoesBackWhereKeepalivedLetsIt) {
     const auto failback = [](const std::string& here, const std::string& there) {
         const std::string ha_cf = import_pair(here, there).ha_cf;
-        return ha_cf.substr(ha_cf.find("auto_failback"));
+        const std::size_t line = ha_cf.find("auto_failback");
+        return ha_cf.substr(line, ha_cf.find('\n', line) + 1 - line);
     };
     const std::string first = "priority 101\n", second = "priority 100\n", stays = "nopreempt\n";
     EXPECT_EQ(failback(first, second), "auto_failback on\n");

@@ -8,8 +8,9 @@
 namespace hb::sim {
 
 namespace {
-constexpr unsigned kQuickTries = 8;  // T10
-constexpr Duration kSlowly = 50s;    // a minute, by clocks that differ
+constexpr unsigned kQuickTries = 8;         // T10
+constexpr Duration kSlowly = 50s;           // a minute, by clocks that differ
+constexpr Duration kBetweenTries = 9500ms;  // ten seconds, likewise
 constexpr Duration kRanWell = 10min;
 }  // namespace
 
@@ -70,15 +71,21 @@ void FailureChecker::starts(NodeId node, const GroupName& group) {
 
 // Each failure of one resource starts it, and all right of it, once.
 void FailureChecker::called(NodeId node, const resource::RunOperation& operation) {
+    auto& started = tries_[{node, operation.group}].started_at;
+    if (operation.operation == resource::Operation::kStop) started.erase(operation.resource);
     if (operation.operation != resource::Operation::kStart) return;
+    const WorldTime now = cluster_.world().now();
+    const auto [last, follows_stop] = started.try_emplace(operation.resource, now);
+    const Duration pause = now - std::exchange(last->second, now);
     const ResourceProcess* process = cluster_.node(node).resource();
     if (process == nullptr || process->state(operation.group) != GroupState::kRunning) return;
     const ClusterConfig& c = cluster_.config();
     const GroupSpec& spec = c.groups.at(c.group_index(operation.group));
+    // Only a unit that the group does without is started again without a stop, and only so often.
+    if (!follows_stop && operation.resource > 0 && pause >= kBetweenTries) return;
     const auto resources = static_cast<unsigned>(spec.resources);
     const unsigned may_fail = resources + (spec.data ? 1U : 0U);
     std::deque<WorldTime>& past = tries_[{node, operation.group}].restarts;
-    const WorldTime now = cluster_.world().now();
     past.push_back(now);
     // The clocks of nodes differ.
     while (now - past.front() >= c.agents.restart_window * 95 / 100)

@@ -36,6 +36,7 @@ class FailureChecker final : public Checker {
         bool start_failed = false;
         WorldTime failed_at{};
         bool given_up = false;
+        std::map<std::size_t, WorldTime> started_at;  // by resource, since its last stop
         GroupState state = GroupState::kUnknown;
         WorldTime running_since{};
         std::deque<WorldTime> restarts;  // calls to start, of a group that says running

@@ -78,7 +78,10 @@ class Pair:
         self.come_back()
 
     def come_back(self):
-        self.stays_on(self.first)  # init has written auto_failback on
+        if '\nauto_failback off' in self.first.run('cat', '/etc/ha.d/ha.cf'):  # as init writes it since 0.4.0
+            self.stays_on(self.second)
+            self.move('--back')
+        self.stays_on(self.first)
 
     def upgrade(self):
         files = 'cd /etc/ha.d; cat ha.cf haresources'

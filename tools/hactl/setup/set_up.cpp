@@ -21,6 +21,7 @@
 #include "common/runtime/firewall.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
+#include "common/runtime/system_clock.hpp"
 #include "daemons/control/client.hpp"
 #include "tools/hactl/change/node_edits.hpp"
 #include "tools/hactl/frame/terminal.hpp"
@@ -35,7 +36,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr Duration kGroupsRunWithin = 60s;  // until the groups run
+constexpr Duration kGroupsRunWithin = 60s;     // until the groups run
+constexpr Duration kProblemsPassWithin = 15s;  // after that
 
 bool all_run(const ClusterStatus& status) {
     return std::ranges::all_of(
@@ -74,11 +76,17 @@ bool is_set_up(const ClusterStatus& status) {
 }
 
 // Files that `hactl join` has kept go on differing until the admin decides.
-bool is_at_rest(ClusterStatus status) {
+Verdict judge_without_kept_files(ClusterStatus status) {
     for (NodeSummary& node : status.nodes)
         for (GroupFilesState& files : node.record.group_files.groups)
             if (!files.is_new && !files.is_on_trial && !files.differences.empty()) files.digest = 1;
-    return judge(status).in_progress.empty();
+    return judge(status);
+}
+
+// The other host has its own last steps: it gets the files of the groups, starts its services, and
+// waits for their checks. Until then it cannot take over, which is no news to its admin.
+bool may_still_pass(const Problem& problem) {
+    return problem.grace > Duration::zero() || problem.harm <= Harm::kNoReserve;
 }
 
 bool has_files_of_cluster(const ClusterStatus& status) {
@@ -261,12 +269,18 @@ ExitCode start_suite(const Session& session, const config::Settings& settings,
     if (runtime::run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0)
         fail(ExitCode::kNotRunning, "ha-suite did not start: see journalctl -u ha-suite");
     std::optional<ClusterStatus> last;
+    MonoTime patient_until = kForever;
     session.await(kGroupsRunWithin, [&](const ClusterStatus& now) {
         last = now;
         if (has_files_of_cluster(now)) keep_units_running(std::exchange(late_units, {}));
-        return (all_run(now) && is_at_rest(now) && !awaits_group_files(now) &&
-                !awaits_witness(now)) ||
-               std::ranges::any_of(now.data, awaits_consent);
+        if (std::ranges::any_of(now.data, awaits_consent)) return true;
+        const Verdict found = judge_without_kept_files(now);
+        if (!all_run(now) || !found.in_progress.empty() || awaits_group_files(now) ||
+            awaits_witness(now))
+            return false;
+        patient_until = std::min(patient_until, runtime::now() + kProblemsPassWithin);
+        return std::ranges::none_of(found.problems, may_still_pass) ||
+               runtime::now() >= patient_until;
     });
     if (!last) fail(ExitCode::kLost, "ha-suite does not answer: see journalctl -u ha-suite");
     const Verdict verdict = judge(*last);

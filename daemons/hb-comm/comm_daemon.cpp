@@ -34,6 +34,7 @@ CommSettings core_settings(const ipc::Setup& setup, const Network& network) {
         settings.link_interfaces.push_back(link.interface);
         settings.link_ports.push_back(link.port);
         settings.link_paced.push_back(link.is_paced());
+        settings.link_destinations.push_back(literal_destinations(link));
     }
     return settings;
 }

@@ -133,8 +133,8 @@ std::string HostNetwork::prepare_settings(const ipc::Setup& fresh) {
     if (lost.empty()) return {};
     return fmt::format(
         "with the new heartbeat links, this node would lose contact with {}, which could cause a "
-        "split brain. First add the new link on all nodes. Remove the old link when 'hactl status' "
-        "shows that the new link is up",
+        "split brain. First add the new link or address beside the old one, and remove the old "
+        "one when the new one works",
         node_names_.at(rank(lost.front())));
 }
 

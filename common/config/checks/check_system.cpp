@@ -423,6 +423,9 @@ void check_any_medium(const Settings& settings, Diagnostics& diagnostics) {
                         "the interface has another name here, run 'ip link property add dev NAME "
                         "altname {}', also at every boot",
                         printable(settings.media[0].interface)));
+    for (const Diagnostic& doubt : links_past_this_host(
+             settings, read_local_interfaces().value_or(std::vector<LocalInterface>())))
+        diagnostics.warning(doubt.at, doubt.text);
     const std::vector<const Medium*> futile = lines_to_itself(settings, look_at_this_host());
     const bool reaches_a_peer = std::ranges::any_of(settings.media, [&](const Medium& medium) {
         return may_work(medium) && std::ranges::find(futile, &medium) == futile.end();

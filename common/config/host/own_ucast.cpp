@@ -1,5 +1,6 @@
 #include "common/config/host/own_ucast.hpp"
 
+#include <fmt/format.h>
 #include <strings.h>
 #include <sys/utsname.h>
 
@@ -9,7 +10,7 @@
 #include <sstream>
 
 #include "common/config/address_spec.hpp"
-#include "common/net/local_interfaces.hpp"
+#include "common/config/lexer.hpp"
 
 namespace hb::config {
 namespace {
@@ -79,6 +80,45 @@ std::vector<const Medium*> lines_to_itself(const Settings& settings, const ThisH
                    other.port == line.port && !names_this_host(other, settings, host);
         };
         if (std::ranges::none_of(settings.media, leads_away)) found.push_back(&line);
+    }
+    return found;
+}
+
+std::vector<Diagnostic> links_past_this_host(const Settings& settings,
+                                             const std::vector<LocalInterface>& interfaces) {
+    std::vector<Diagnostic> found;
+    for (const Medium& first : settings.media) {
+        const auto is_of_link = [&](const Medium& line) {
+            return line.kind == first.kind && line.interface == first.interface &&
+                   line.port == first.port;
+        };
+        const LocalInterface* const here = find_interface(interfaces, first.interface);
+        if (first.peer.empty() || here == nullptr ||
+            &*std::ranges::find_if(settings.media, is_of_link) != &first)
+            continue;
+        std::size_t lines = 0;
+        bool is_near = false;
+        bool may_be_own = false;
+        for (const Medium& line : settings.media) {
+            if (!is_of_link(line)) continue;
+            ++lines;
+            const auto address = IpAddress::parse(line.peer);
+            may_be_own = may_be_own || !address;
+            for (const LocalAddress& own : here->addresses) {
+                may_be_own = may_be_own || own.address == address;
+                is_near = is_near || (address && in_network(*address, own));
+            }
+        }
+        if (may_be_own || !is_near || lines < std::max<std::size_t>(settings.nodes.size(), 2))
+            continue;
+        found.push_back(
+            {.at = first.position,
+             .severity = Severity::kWarning,
+             .text = fmt::format(
+                 "no ucast line for {} has an address of this host, so the heartbeats of the other "
+                 "nodes may not arrive. If this host has a new address, correct its line in ha.cf "
+                 "on another node, and run 'hactl reload' and 'hactl apply' there",
+                 printable(first.interface))});
     }
     return found;
 }

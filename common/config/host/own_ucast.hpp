@@ -11,7 +11,9 @@
 #include <vector>
 
 #include "common/base/ip_address.hpp"
+#include "common/config/diagnostic.hpp"
 #include "common/config/settings.hpp"
+#include "common/net/local_interfaces.hpp"
 
 namespace hb::config {
 
@@ -28,5 +30,10 @@ struct ThisHost {
 // one node has none. Pure.
 [[nodiscard]] std::vector<const Medium*> lines_to_itself(const Settings& settings,
                                                          const ThisHost& host);
+
+// Returns a warning for each link that has a line for every node, but none for this host, although
+// the lines lead into a network of this host. That is how a new address shows. Pure.
+[[nodiscard]] std::vector<Diagnostic> links_past_this_host(
+    const Settings& settings, const std::vector<LocalInterface>& interfaces);
 
 }  // namespace hb::config

@@ -21,7 +21,8 @@ LinkWatchSettings link_settings(const CommSettings& s) {
             .node_names = s.node_names,
             .interfaces = s.link_interfaces,
             .ports = s.link_ports,
-            .deadtime = s.deadtime};
+            .deadtime = s.deadtime,
+            .destinations = s.link_destinations};
 }
 
 std::vector<NodeId> peers_of(const CommSettings& s) {

@@ -44,6 +44,7 @@ struct CommSettings {
     // By LinkId; shorter: none. A paced link leaves frames out, and is slow: no loss is judged by
     // what does not come on it.
     std::vector<bool> link_paced = {};
+    std::vector<std::vector<IpAddress>> link_destinations = {};  // see LinkWatchSettings
     Duration keepalive{};
     Duration deadtime{};
     Duration warntime{};
@@ -89,8 +90,8 @@ struct ArpSeen {
     MacAddress sender_mac;
     IpAddress sender;  // 0.0.0.0 or :: in a probe
     IpAddress target;
-    bool from_this_host = false;  // its MAC is one of ours
-    bool asked_by_node = false;   // a node of this cluster asks who has `target`
+    bool from_this_host = false;    // its MAC is one of ours
+    bool asked_by_node = false;     // a node of this cluster asks who has `target`
     bool answered_by_node = false;  // ... or answers, and not just its kernel or a switch
 };
 // A ping node answered: a control for G8, as any packet from another host is.

@@ -140,7 +140,10 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
     }
     if (judgement.good() || judgement.link_works) {
         figures.arrived(node, arrived.link, arrived.header.sequence, now);
-        if (arrived.from) peer->sends_from[arrived.link] = *arrived.from;
+        if (arrived.from) {
+            peer->sends_from[arrived.link] = *arrived.from;
+            links.see_source(node, arrived.link, *arrived.from, now);
+        }
         peer->refused.erase(arrived.link);  // or its next silence would get the old reason
     }
     if (!judgement.good()) {

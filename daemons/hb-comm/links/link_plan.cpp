@@ -38,6 +38,16 @@ std::vector<LinkPlan> plan_links(const std::vector<config::Medium>& media) {
     return links;
 }
 
+std::vector<IpAddress> literal_destinations(const LinkPlan& link) {
+    std::vector<IpAddress> all;
+    for (const std::string& peer : link.peers) {
+        const auto address = IpAddress::parse(peer);
+        if (!address) return {};
+        all.push_back(*address);
+    }
+    return all;
+}
+
 bool is_others_copy(const std::vector<LinkPlan>& links, SentTo to, LinkId& link) {
     const LinkPlan& by = links[index(link)];
     if (!by.shares_port) return false;

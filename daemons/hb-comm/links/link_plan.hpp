@@ -29,6 +29,9 @@ struct LinkPlan : config::Medium {   // the first of its lines
 
 [[nodiscard]] std::vector<LinkPlan> plan_links(const std::vector<config::Medium>& media);
 
+// Returns the addresses of a link's `ucast` lines, or none if one of the lines has a name.
+[[nodiscard]] std::vector<IpAddress> literal_destinations(const LinkPlan& link);
+
 // Where a datagram was sent to, as the receiver's kernel saw it.
 enum class SentTo : std::uint8_t { kUnicast, kBroadcast, kLimitedBroadcast, kMulticast };
 

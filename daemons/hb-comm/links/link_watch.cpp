@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace hb::comm {
 
@@ -51,6 +52,11 @@ bool LinkWatch::heard(NodeId peer, LinkId link, MonoTime now) {
     return begins;
 }
 
+void LinkWatch::see_source(NodeId peer, LinkId link, const IpAddress& from, MonoTime now) {
+    Pair& pair = peers_.at(peer).links.at(index(link));
+    if (std::exchange(pair.from, from) != from) pair.from_since = now;
+}
+
 bool LinkWatch::up(NodeId peer, LinkId link) const {
     return peers_.at(peer).links.at(index(link)).up();
 }
@@ -91,6 +97,28 @@ LinkFault LinkWatch::fault_of(const Peer& peer, std::size_t link, MonoTime now) 
     return LinkFault::kNone;
 }
 
+// A peer with several addresses may send from another one than it is reached at. If the link has
+// worked like that, the address is not to blame. After a change of its address, the peer goes on
+// saying for a deadtime that it hears this node.
+std::string LinkWatch::why_one_way(NodeId peer, std::size_t link) const {
+    const Pair& pair = peers_.at(peer).links[link];
+    const std::string& name = settings_.node_names[rank(peer)];
+    const std::string& interface = settings_.interfaces[link];
+    const bool has_worked = pair.hears_us > pair.from_since + 2 * settings_.deadtime;
+    if (pair.from && !has_worked && link < settings_.destinations.size() &&
+        !settings_.destinations[link].empty() &&
+        std::ranges::count(settings_.destinations[link], *pair.from) == 0)
+        return fmt::format(
+            "{} sends from {}, which no ucast line for {} has. If it has a new address, correct "
+            "ha.cf on {}, and run 'hactl reload' and 'hactl apply' there",
+            name, pair.from->to_string(), interface, settings_.node_names[rank(settings_.self)]);
+    const unsigned port = link < settings_.ports.size() ? settings_.ports[link] : 694;
+    return fmt::format(
+        "{} does not receive this node's heartbeats on {}. Check {}", name, interface,
+        port == 0 ? "the cable"
+                  : fmt::format("that udp/{} is open in the firewall on {}", port, name));
+}
+
 ipc::LinkChanged LinkWatch::change(NodeId peer, std::size_t link) const {
     const Pair& pair = peers_.at(peer).links[link];
     const std::string& name = settings_.node_names[rank(peer)];
@@ -114,14 +142,7 @@ ipc::LinkChanged LinkWatch::change(NodeId peer, std::size_t link) const {
                                  : fmt::format("{} detects no signal. Check its cable", interface);
             break;
         case LinkFault::kOneWayOut:
-            c.state.detail =
-                port == 0 ? fmt::format(
-                                "{} does not receive this node's heartbeats on {}. Check the cable",
-                                name, interface)
-                          : fmt::format(
-                                "{0} does not receive this node's heartbeats on {1}. Check that "
-                                "udp/{2} is open in the firewall on {0}",
-                                name, interface, port);
+            c.state.detail = why_one_way(peer, link);
             break;
     }
     return c;

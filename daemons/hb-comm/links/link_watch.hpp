@@ -8,10 +8,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "common/base/event.hpp"
+#include "common/base/ip_address.hpp"
 #include "common/base/time.hpp"
 #include "common/ipc/comm_membership.hpp"
 #include "common/model/ids.hpp"
@@ -26,6 +28,8 @@ struct LinkWatchSettings {
     std::vector<std::string> interfaces;  // by LinkId
     std::vector<std::uint16_t> ports;     // by LinkId; shorter: 694
     Duration deadtime{};                  // ours: for peers that announced none yet
+    // By LinkId: the addresses of the `ucast` lines. Empty or shorter: they are not known.
+    std::vector<std::vector<IpAddress>> destinations = {};
 };
 
 // A change, and what the log says of it (a link that never was up says nothing).
@@ -44,6 +48,7 @@ class LinkWatch {
     [[nodiscard]] Duration shortest_deadtime() const;  // ours among them
     // The peer is heard on this link. True: for the first time, or after a silence.
     bool heard(NodeId peer, LinkId link, MonoTime now);
+    void see_source(NodeId peer, LinkId link, const IpAddress& from, MonoTime now);
     // The peer says (in a fresh frame) that it hears us on these links.
     void hears_us(NodeId peer, std::uint32_t links, MonoTime now);
     void carrier(const std::string& interface, bool carrier, bool missing = false);
@@ -72,6 +77,8 @@ class LinkWatch {
         ipc::LinkFault fault = ipc::LinkFault::kSilent;
         MonoTime newest = kNever;  // as `heard`, but loss of carrier does not wipe it
         LinkFlaps flaps;
+        std::optional<IpAddress> from;  // of the newest frame
+        MonoTime from_since = kNever;
         [[nodiscard]] bool up() const { return told && fault == ipc::LinkFault::kNone; }
     };
     struct Peer {
@@ -80,6 +87,7 @@ class LinkWatch {
     };
     [[nodiscard]] ipc::LinkFault fault_of(const Peer& peer, std::size_t link, MonoTime now) const;
     [[nodiscard]] ipc::LinkChanged change(NodeId peer, std::size_t link) const;
+    [[nodiscard]] std::string why_one_way(NodeId peer, std::size_t link) const;
     // A link that settle() found changed.
     struct Turn {
         std::size_t link = 0;

@@ -123,6 +123,21 @@ std::string stops_of_running_units(const std::vector<ReloadChange>& changes,
     return text;
 }
 
+// The edit is either in the offer, or on disk and not in effect yet.
+bool readdresses_absent_node(const Session& session, const ClusterStatus& status,
+                             const config::Settings& fresh) {
+    if (std::ranges::all_of(status.nodes, &NodeSummary::in_view)) return false;
+    const config::Settings on_disk =
+        config::load_directory(session.config_dir, own_node(status).name).settings;
+    if (!std::ranges::equal(fresh.media, on_disk.media, {}, &config::Medium::peer,
+                            &config::Medium::peer))
+        return true;
+    const auto drafts = session.suite().reload(/*dry_run=*/true);
+    return drafts && std::ranges::any_of(drafts->changes, [](const ReloadChange& change) {
+               return change.what.starts_with("ucast");
+           });
+}
+
 // No names stand for all files.
 bool differs_in(const NodeSummary& node, const std::vector<std::string>& names) {
     const auto is_named = [&](const char* name) {
@@ -178,6 +193,12 @@ Plan Proposal::try_out() {
     const bool is_restart_chosen = !outcome_.ok && !offer_.change && choose_restart();
     if (has_files()) probe(fresh);
     if (is_restart_chosen) try_on_nodes();
+    if (!outcome_.ok && outcome_.findings.empty() && sends("ha.cf") &&
+        readdresses_absent_node(session_, before_, fresh))
+        outcome_.text +=
+            ". If a host has a new address, the files cannot reach it yet. Correct ha.cf with an "
+            "editor on a node whose address is unchanged, and run 'hactl reload' and 'hactl apply' "
+            "there";
     expect_accepted(outcome_, proposed_.if_wrong);
     refuse_if(why_no_restarts(outcome_.changes, before_));
     if (offer_.change)

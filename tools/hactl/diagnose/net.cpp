@@ -8,6 +8,7 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/host/load.hpp"
+#include "common/config/host/own_ucast.hpp"
 #include "common/config/shown_names.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/event_loop.hpp"
@@ -50,6 +51,9 @@ class NetLook {
         ask_suite();
         find_addresses();
         find_media();
+        for (const config::Diagnostic& doubt :
+             config::links_past_this_host(loaded_.settings, here_))
+            facts_.wrong_lines.push_back(doubt.text);
         listen();
         read_filter();
         return std::move(facts_);
@@ -209,6 +213,7 @@ class NetLook {
         SenderFacts* sender = sender_of(datagram.from.to_string(), node, m);
         if (sender == nullptr) return;
         if (node.empty()) {
+            sender->has_other_nodes = sender->has_other_nodes || frame.has_value();
             sender->refused[frame ? "the sender has other 'node' lines in ha.cf"
                                   : wire::to_string(frame.error())]++;
             return;

@@ -106,6 +106,10 @@ void sender(const NetFacts& facts, const MediumFacts& m, const SenderFacts& s, W
                             counted(count, "heartbeat"), s.from, s.node, key));
     for (const auto& [why, count] : s.refused)
         out.trouble(fmt::format("rejected {} from {}: {}", counted(count, "packet"), s.from, why));
+    if (s.has_other_nodes)
+        out.say(
+            "if a host has been renamed, stop ha-suite there. Then run 'hactl node replace OLD "
+            "NEW' on a node whose ha.cf still has the old name");
     if (s.keys.empty()) return;
     const LinkStatus* link = link_of(facts, s.node, m.interface);
     if (link != nullptr && !link->state.up && link->state.fault != ipc::LinkFault::kOneWayOut)
@@ -187,6 +191,8 @@ NetReport report(const NetFacts& facts) {
     if (facts.addresses.empty()) out.say("haresources contains no addresses");
     if (facts.status) routing(*facts.status, out);
     out.head(fmt::format("\nHeartbeat packets captured in {:.1f} s", facts.seconds));
+    for (const std::string& line : facts.wrong_lines)
+        out.trouble(line);
     for (const MediumFacts& m : facts.media)
         medium(facts, m, out);
     if (facts.missed > 0)

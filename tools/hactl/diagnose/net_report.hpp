@@ -28,6 +28,7 @@ struct SenderFacts {
     std::string node;                         // empty: no frame of it was genuine
     std::map<unsigned, unsigned> keys;        // key number: frames that it signs genuinely
     std::map<std::string, unsigned> refused;  // why: frames
+    bool has_other_nodes = false;             // in its ha.cf
 };
 
 // One medium of ha.cf.
@@ -51,12 +52,13 @@ struct NetFacts {
     std::map<MacAddress, std::string> nodes_at;  // whose frames come from there
     unsigned missed = 0;                         // packets, because there were too many
     std::vector<FilterLine> filters;
-    std::string no_filters;  // why they are not known
+    std::string no_filters;                // why they are not known
+    std::vector<std::string> wrong_lines;  // of ha.cf, for this host's addresses
 };
 
 struct NetReport {
     std::string text;
-    unsigned troubles = 0;  // lines that begin with "!"
+    unsigned troubles = 0;                   // lines that begin with "!"
     std::vector<std::string> problems = {};  // their sentences
 };
 

@@ -19,14 +19,24 @@ std::string property_of_suite(const std::string& name) {
     return value.substr(0, value.find('\n'));
 }
 
-std::string errors_of_configuration(const std::string& config_dir) {
-    const config::Assessment found =
-        config::assess({.purpose = config::Purpose::kStart, .config_dir = config_dir});
+std::string why_files_prevent_start(const std::string& config_dir) {
+    const config::Loaded loaded =
+        config::assess({.purpose = config::Purpose::kStart, .config_dir = config_dir}).loaded;
     std::string errors;
-    for (const config::Diagnostic& diagnostic : found.loaded.diagnostics)
+    for (const config::Diagnostic& diagnostic : loaded.diagnostics)
         if (diagnostic.severity == config::Severity::kError)
             errors += fmt::format("  {}\n", config::to_string(diagnostic));
-    return errors;
+    if (errors.empty()) return {};
+    // Nodes whose 'node' lines differ reject each other, so an edit on this host alone does harm.
+    const bool is_unlisted =
+        !loaded.settings.nodes.empty() && !loaded.settings.find_node(loaded.own_node);
+    return fmt::format(
+        "The suite cannot start with the files in {}:\n{}{}, and run 'systemctl start ha-suite'.\n",
+        config_dir, errors,
+        is_unlisted ? fmt::format("To keep the name that ha.cf has for this host instead, write "
+                                  "that name into {}/nodeinfo",
+                                  config_dir)
+                    : "Correct them");
 }
 
 std::string last_errors_of_suite() {
@@ -47,11 +57,7 @@ std::string why_not_running(const std::string& config_dir) {
             "There is no {}/ha.cf. Run 'hactl init' to create a cluster, or 'hactl import' if you "
             "have a keepalived.conf.\n",
             config_dir);
-    if (const std::string errors = errors_of_configuration(config_dir); !errors.empty())
-        return fmt::format(
-            "The suite cannot start with the files in {}:\n{}Correct them, and run "
-            "'systemctl start ha-suite'.\n",
-            config_dir, errors);
+    if (std::string why = why_files_prevent_start(config_dir); !why.empty()) return why;
     if (property_of_suite("LoadState") == "masked")
         return "Its unit is masked. Run 'systemctl unmask ha-suite', and then 'systemctl start "
                "ha-suite'.\n";

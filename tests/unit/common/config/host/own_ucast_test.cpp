@@ -40,6 +40,23 @@ TEST(OwnUcast, IsRightBesideALineForThePeerOnTheSameLink) {
     EXPECT_EQ(futile("ucast eth0 10.0.0.1\nucast eth1 10.1.0.2"), 1U);
 }
 
+TEST(OwnUcast, IsMissedAfterTheHostHasGotAnotherAddress) {
+    const auto warnings = [](const std::string& lines) {
+        const LocalInterface eth0{.name = "eth0",
+                                  .addresses = {{IpAddress::parse("10.0.0.7").value(), 24, "eth0"},
+                                                {IpAddress::parse("fd00::7").value(), 64, "eth0"}}};
+        const Settings settings = parse_ha_cf("node node1 node2\n" + lines + "\n").settings;
+        return links_past_this_host(settings, {eth0}).size();
+    };
+    EXPECT_EQ(warnings("ucast eth0 10.0.0.1\nucast eth0 10.0.0.2"), 1U);
+    EXPECT_EQ(warnings("ucast6 eth0 fd00::1\nucast6 eth0 fd00::2"), 1U);
+    EXPECT_EQ(warnings("ucast eth0 10.0.0.7\nucast eth0 10.0.0.2"), 0U);
+    EXPECT_EQ(warnings("ucast eth0 10.0.0.2"), 0U) << "each node has a file of its own";
+    EXPECT_EQ(warnings("ucast eth0 one\nucast eth0 10.0.0.2"), 0U);
+    EXPECT_EQ(warnings("ucast eth0 192.0.2.1\nucast eth0 192.0.2.2"), 0U) << "behind NAT";
+    EXPECT_EQ(warnings("bcast eth0"), 0U);
+}
+
 TEST(OwnUcast, IsRightForASingleNode) {
     EXPECT_EQ(futile("ucast eth0 10.0.0.1", "node1"), 0U);
 }

@@ -176,6 +176,35 @@ TEST_F(Links, OneWayThenSilent) {
     EXPECT_EQ(watch.next_deadline(), kForever);
 }
 
+// The peer sends from `before` for 5 s, and then from `after`. A deadtime later it stops saying
+// that it hears this node.
+std::string one_way_detail(const char* before, const char* after) {
+    const auto address = [](const char* text) { return IpAddress::parse(text).value(); };
+    const MonoTime begin = MonoTime{} + 1h;
+    LinkWatch watch({.self = node_id(0),
+                     .node_names = {"node1", "node2"},
+                     .interfaces = {"eth0"},
+                     .deadtime = 1s,
+                     .destinations = {{address("10.0.0.1"), address("10.0.0.2")}}},
+                    begin);
+    std::vector<LinkNews> news;
+    for (Duration t = 0s; t < 8s; t += 250ms) {
+        watch.see_source(kB, kEth0, address(t < 5s ? before : after), begin + t);
+        watch.heard(kB, kEth0, begin + t);
+        if (t <= 6s) watch.hears_us(kB, 1, begin + t);
+        watch.settle(begin + t, true, news);
+    }
+    EXPECT_EQ(news.back().change.state.fault, ipc::LinkFault::kOneWayOut);
+    return news.back().change.state.detail;
+}
+
+TEST(LinksOneWay, ANewAddressIsNotTakenForAFirewall) {
+    const std::string renumbered = one_way_detail("10.0.0.2", "10.0.0.9");
+    EXPECT_TRUE(renumbered.contains("10.0.0.9") && !renumbered.contains("udp/694")) << renumbered;
+    EXPECT_TRUE(one_way_detail("10.0.0.2", "10.0.0.2").contains("udp/694"));
+    EXPECT_TRUE(one_way_detail("10.0.0.9", "10.0.0.9").contains("udp/694"));
+}
+
 // Both ways dead at once, in the middle between two frames: not one-way.
 TEST_F(Links, SilentIsNotOneWay) {
     both(kEth0, 1, t0);

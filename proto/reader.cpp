@@ -15,7 +15,7 @@ void Writer::share(Texts& texts) {
 std::uint32_t Writer::place(const std::string& text) {
     const auto [at, is_new] =
         places_.try_emplace(text, static_cast<std::uint32_t>(places_.size() + 1));
-    if (is_new) *texts_->Add() = plain_text(text, limits::kReasonBytes);
+    if (is_new) *texts_->Add() = shortened(text, limits::kReasonBytes);
     return at->second;
 }
 

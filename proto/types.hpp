@@ -249,7 +249,7 @@ inline void load_plain(std::string& to, const std::string& from, std::size_t mos
     if (in.good()) to = from;
 }
 void store(const std::string& from, auto to, Writer&, Sentence rule = {}) {
-    to.set(plain_text(from, rule.most));
+    to.set(shortened(from, rule.most));
 }
 void load(std::string& to, auto from, Reader& in, Sentence rule = {}) {
     load_plain(to, from.get(), rule.most, from.name, in);

@@ -80,6 +80,20 @@ std::string plain_text(std::string_view text, std::size_t limit) {
     return out;
 }
 
+std::string shortened(std::string_view text, std::size_t limit) {
+    constexpr std::string_view kDots = " ...";
+    if (text.size() <= limit || limit <= kDots.size()) return plain_text(text, limit);
+    // The extra bytes show whether a sentence ends at the limit, and hold any further character.
+    std::string plain = plain_text(text, limit + kDots.size());
+    if (plain.size() <= limit) return plain;
+    if (const std::size_t end = plain.rfind(". ", limit); end != std::string::npos && end >= limit / 3)
+        return plain.substr(0, end);
+    const std::size_t room = limit - kDots.size();
+    const std::size_t blank = plain.rfind(' ', room);
+    return plain_text(plain, blank != std::string::npos && blank >= limit / 2 ? blank : room)
+        .append(kDots);
+}
+
 std::string shell_word(const std::string& text) {
     static constexpr std::string_view kPlain = "/-_.:,+@%";
     const bool is_plain = std::ranges::all_of(text, [](char c) {

@@ -34,6 +34,10 @@ template <typename Number>
 // ending within a character.
 [[nodiscard]] std::string plain_text(std::string_view text, std::size_t limit);
 
+// As plain_text, for a message that people read. One that is too long ends with its last whole
+// sentence. If that would leave little, it ends with a whole word and three dots.
+[[nodiscard]] std::string shortened(std::string_view text, std::size_t limit);
+
 // As one word of a shell.
 [[nodiscard]] std::string shell_word(const std::string& text);
 

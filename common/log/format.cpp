@@ -86,7 +86,7 @@ int syslog_facility(std::string_view name) {
 }
 
 std::string one_line(std::string_view text, std::size_t most) {
-    return plain_text(text, most);
+    return shortened(text, most);
 }
 
 std::string stderr_line(const Event& event, const LineContext& context) {

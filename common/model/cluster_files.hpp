@@ -47,7 +47,8 @@ struct FilesTopic {
     std::string not_shown;      // why not
     std::string not_in_effect;  // why the files in force are only on disk here; empty: they are not
     FilesNumber seen;           // F1: the greatest number that this node has offered or looked at
-    // In place of `problems` for the files of a group. Earlier releases would refuse its length.
+    // In place of `problems` for the files of a group, and if one of them is too long for that
+    // list. Earlier releases would refuse its length there.
     std::string group_problem;
     HB_FIELDS(FilesTopic, HB_F(number, OrNone{}), HB_F(sealed, Bytes{limits::kFilesBytes}),
               HB_F(judged, OrNone{}), HB_F(problems, Most{limits::kFilesProblems}), HB_F(asks),

@@ -61,8 +61,9 @@ void blame_check(ClusterStatus& status, const config::Settings& settings,
 
 std::vector<std::string> names_of_checks(const std::vector<config::HealthCheck>& checks) {
     std::vector<std::string> names;
+    // A name is a key, which has to be the same after its way to another node.
     for (const config::HealthCheck& check : checks)
-        names.push_back(long_name_of(check));
+        names.push_back(plain_text(long_name_of(check), limits::kReasonBytes));
     for (auto name = names.begin(); name != names.end(); ++name) {
         if (std::find(names.begin(), name, *name) == name) continue;
         // The number has to survive the limit on texts between nodes.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/values.hpp"
 
@@ -102,10 +103,10 @@ std::string complaint(const runtime::ExitStatus& status, const std::vector<std::
     if (status.timed_out) return "no answer within fence_timeout";
     // The first error is the cause. An agent of Debian ends with the advice to read its usage.
     for (const std::string& line : lines)
-        if (is_error(line)) return std::string(without_prefix(line).substr(0, kMostComplaint));
+        if (is_error(line)) return shortened(without_prefix(line), kMostComplaint);
     const auto last = std::ranges::find_if(lines.rbegin(), lines.rend(), has_text);
     if (last == lines.rend()) return status.to_string();
-    return std::string(without_prefix(*last).substr(0, kMostComplaint));
+    return shortened(without_prefix(*last), kMostComplaint);
 }
 
 std::string without_secrets(std::string_view line, const config::FenceDevice& device) {

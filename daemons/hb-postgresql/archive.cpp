@@ -297,7 +297,7 @@ void archive_unarchived(const Instance& instance) {
                 trouble = fmt::format(
                     "{} has not been archived since this node was the primary ({}). If the archive "
                     "has it or does not need it, delete it",
-                    (place / name).string(), plain_text(why, 150));
+                    (place / name).string(), shortened(why, 150));
         }
     remove_file(archive_trouble_file(instance));
     if (!trouble.empty())

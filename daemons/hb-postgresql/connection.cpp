@@ -122,7 +122,7 @@ Result<void> Connection::attempt(const std::string& statements) {
     Result<void> outcome;
     while (const auto result = next_answer(deadline))
         if (PQresultStatus(result.get()) == PGRES_FATAL_ERROR)
-            outcome = failure(plain_text(split(PQresultErrorMessage(result.get()), '\n')[0], 200));
+            outcome = failure(shortened(split(PQresultErrorMessage(result.get()), '\n')[0], 200));
     return outcome;
 }
 

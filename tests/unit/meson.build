@@ -5,6 +5,7 @@ pure_tests = files(
   'common/base/fingerprint_test.cpp',
   'common/base/ip_address_test.cpp',
   'common/base/secret_values_test.cpp',
+  'common/base/text_test.cpp',
   'common/change/change_steps_test.cpp',
   'common/compat/condition_fields_test.cpp',
   'common/config/address_spec_test.cpp',

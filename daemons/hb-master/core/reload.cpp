@@ -194,7 +194,7 @@ void Reload::say(const ReloadOutcome& outcome) {
         if (outcome.ok || is_refused)
             host_.log({"reload-change",
                        is_refused ? Level::kError : Level::kInfo,
-                       in_words(change).substr(0, limits::kEventTextBytes),
+                       shortened(in_words(change), limits::kEventTextBytes),
                        {}});
     }
     if (outcome.ok)

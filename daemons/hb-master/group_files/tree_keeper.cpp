@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/doubling.hpp"
+#include "common/base/text.hpp"
 #include "common/config/files_lines.hpp"
 #include "daemons/hb-master/group_files/tree_history.hpp"
 
@@ -104,7 +105,7 @@ ipc::GroupStanding TreeKeeper::standing() const {
 }
 
 void TreeKeeper::say(const char* id, Level level, const std::string& text) {
-    world_.host.log({id, level, text.substr(0, limits::kEventTextBytes), {{"HB_GROUP", group()}}});
+    world_.host.log({id, level, shortened(text, limits::kEventTextBytes), {{"HB_GROUP", group()}}});
 }
 
 // ---- what it knows

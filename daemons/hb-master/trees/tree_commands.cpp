@@ -47,7 +47,7 @@ std::string said_in(int output) {
         if (!is_remark && !line.empty()) said.append(said.empty() ? "" : " ").append(line);
         return said.size() < kMostSaidBytes;
     });
-    return plain_text(said, kMostSaidBytes);
+    return shortened(said, kMostSaidBytes);
 }
 
 std::string failure_of(std::vector<std::string> words, const std::string& user,

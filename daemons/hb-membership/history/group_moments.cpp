@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/base/limits.hpp"
+#include "common/base/text.hpp"
 
 namespace hb::membership {
 namespace {
@@ -30,7 +31,7 @@ std::size_t GroupMoments::last_waits_of(NodeId node) const {
 }
 
 void GroupMoments::note(GroupMoment moment) {
-    moment.reason = moment.reason.substr(0, limits::kReasonBytes);
+    moment.reason = shortened(moment.reason, limits::kReasonBytes);
     if (last_waits_of(moment.node) > 0 && moment.at_ns - all_.back().at_ns < kPassingNs)
         all_.pop_back();
     all_.push_back(std::move(moment));

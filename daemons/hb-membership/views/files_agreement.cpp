@@ -59,11 +59,13 @@ std::vector<std::string> problems_in(const ReloadOutcome& outcome) {
         if (!change.refused.empty()) problems.push_back(in_words(change));
     if (problems.empty() && !outcome.ok) problems.push_back(outcome.text);
     problems.resize(std::min(problems.size(), limits::kFilesProblems));
-    // The frame would cut a long text in the middle of a word.
-    for (std::string& problem : problems)
-        if (problem.size() > limits::kReasonBytes)
-            problem = problem.substr(0, problem.rfind(' ', limits::kReasonBytes - 4)) + " ...";
     return problems;
+}
+
+// Returns all problems as one text if the frame would shorten one of them.
+std::string whole_text_of(const std::vector<std::string>& problems) {
+    const auto fits = [](const std::string& one) { return one.size() <= limits::kReasonBytes; };
+    return std::ranges::all_of(problems, fits) ? "" : fmt::to_string(fmt::join(problems, "; "));
 }
 
 ReloadOutcome refusal(std::string text) {
@@ -167,7 +169,8 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
         case FilesTask::kCheck:
             topic_.judged = done.number;
             topic_.problems = problems_in(done.outcome);
-            topic_.group_problem = done.group.empty() ? "" : done.outcome.text;
+            topic_.group_problem =
+                done.group.empty() ? whole_text_of(topic_.problems) : done.outcome.text;
             return;
         case FilesTask::kTake:
             return taken(done, now, out);

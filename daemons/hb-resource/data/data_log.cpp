@@ -48,7 +48,7 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
                action.name;
     if (text.empty()) return;
     if (std::string_view said = ended.text; !said.empty())
-        text += ": " + plain_text(take_until(said, '\n'), limits::kDataProblemBytes);
+        text += ": " + shortened(take_until(said, '\n'), limits::kDataProblemBytes);
     say_of_data(facts, Level::kInfo, "data-role",
                 fmt::format("the copy of {} on this node {}", name, text), out);
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "daemons/hb-resource/data/data_log.hpp"
 #include "daemons/hb-resource/groups/soonest.hpp"
 
@@ -584,7 +585,7 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
                       .wants_yield = wants_yield(facts, own),
                       .asks_yield = asks_yield(facts, own),
                       .needs_admin = replica_.needs_admin(facts, copy_),
-                      .problem = check_.problem(facts).substr(0, limits::kDataProblemBytes),
+                      .problem = shortened(check_.problem(facts), limits::kDataProblemBytes),
                       .ends = copy_.ends(),
                       .has_weak_key = facts.has_weak_key,
                       .acknowledged = check_.acknowledged(facts),

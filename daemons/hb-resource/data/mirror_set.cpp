@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/doubling.hpp"
+#include "common/base/text.hpp"
 #include "daemons/hb-resource/data/data_log.hpp"
 #include "daemons/hb-resource/groups/soonest.hpp"
 
@@ -292,7 +293,7 @@ DataReport MirrorSet::report(const DataFacts& facts) const {
                       .asks_yield = now.goes_by_record() && asks_yield(facts, own),
                       .is_blocked = status.mirror.is_frozen,
                       .needs_admin = own.state == CopyState::kSplit,
-                      .problem = copy_.problem().substr(0, limits::kDataProblemBytes),
+                      .problem = shortened(copy_.problem(), limits::kDataProblemBytes),
                       .mirror = status.mirror,
                       .wants_alone = now.wants_alone() && !copy_.runs(Verb::kOutdate) &&
                                      (is_primary() || copy_.is_certain()),

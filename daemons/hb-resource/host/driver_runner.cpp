@@ -129,7 +129,7 @@ void DriverRunner::exited(Call& call, const runtime::ExitStatus& status) {
     while (!lines.empty())
         last = take_until(lines, '\n');
     const bool has_reason = !last.empty() && !status.signalled && !status.timed_out;
-    call.done.text = has_reason ? plain_text(last, limits::kDataProblemBytes)
+    call.done.text = has_reason ? shortened(last, limits::kDataProblemBytes)
                                 : "the driver " + status.to_string();
 }
 

@@ -13,6 +13,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/base/secret_values.hpp"
+#include "common/base/text.hpp"
 #include "common/config/host/interpreter.hpp"
 #include "common/config/redaction.hpp"
 #include "common/log/line_rate.hpp"
@@ -309,7 +310,7 @@ void ScriptAgent::line(Call& call, std::string_view text, bool error) {
     }
     if (call.verb != Operation::kStatus &&
         text.find_first_not_of(" \t\r") != std::string_view::npos) {
-        call.last_line = call.redacted(text).substr(0, kLastLineBytes);
+        call.last_line = shortened(call.redacted(text), kLastLineBytes);
         if (!std::exchange(has_untold_lines_, true)) tell_lines_.arm(runtime::now() + kSlow);
     }
     if (const auto more = call.rate.allow(runtime::now()))

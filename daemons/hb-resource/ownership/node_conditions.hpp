@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "common/base/text.hpp"
 #include "daemons/hb-resource/ownership/client_routes.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
@@ -16,7 +17,7 @@ namespace hb::resource {
 
 [[nodiscard]] inline std::string cut_for_report(const std::string& text) {
     constexpr std::size_t kBytes = 190;
-    return text.substr(0, kBytes);
+    return shortened(text, kBytes);
 }
 
 class NodeConditions {

@@ -50,7 +50,7 @@ void read_status_line(std::string_view key, std::string_view value, DriverStatus
     if (key == "receiving") status.is_receiving = value == "yes";
     if (key == "tls") status.has_tls = value == "yes";
     if (key == "unfinished") status.is_unfinished = value == "yes";
-    if (key == "problem") status.problem = plain_text(value, limits::kDataProblemBytes);
+    if (key == "problem") status.problem = shortened(value, limits::kDataProblemBytes);
     if (const auto percent = whole_number<std::uint32_t>(value); percent && key == "progress")
         status.progress = std::min(*percent, 100U);
 }
@@ -74,12 +74,12 @@ void read_copy_line(std::string_view key, std::string_view value,
     if (key == "volume") status.volume = plain_text(value, DataMark::kVolumeBytes);
     if (key == "log_volume") status.log_volume = plain_text(value, DataMark::kVolumeBytes);
     if (key == "hold") status.is_held = value == "yes";
-    if (key == "caution") status.caution = plain_text(value, limits::kDataProblemBytes);
+    if (key == "caution") status.caution = shortened(value, limits::kDataProblemBytes);
 }
 
 void read_server_line(std::string_view key, std::string_view value, DriverStatus& status) {
     DataServer& server = status.server;
-    const auto sentence = [&] { return plain_text(value, limits::kDataProblemBytes); };
+    const auto sentence = [&] { return shortened(value, limits::kDataProblemBytes); };
     if (key == "server" && !value.empty()) server.id = fingerprint64(value) | 1U;
     if (key == "unready") server.unready = sentence();
     if (key == "unapplied") server.unapplied = whole_number<std::uint64_t>(value).value_or(0);
@@ -117,7 +117,7 @@ void read_mirror_line(std::string_view key, std::string_view value, DriverStatus
     if (key == "own_writes") mirror.has_own_writes = value == "yes";
     if (key == "behind") status.behind = whole_number<std::uint64_t>(value).value_or(0);
     if (key == "state" && is_data_word(value)) status.state = value;
-    if (key == "weakness") status.weakness = plain_text(value, limits::kDataProblemBytes);
+    if (key == "weakness") status.weakness = shortened(value, limits::kDataProblemBytes);
 }
 
 }  // namespace

@@ -162,7 +162,7 @@ TEST(Codec, SentencesAreCutAndCleaned) {
     ASSERT_TRUE(back.has_value()) << back.error().text;
     EXPECT_TRUE(back->groups.at("g").reason.starts_with("line one line two [31m?xxx"));
     EXPECT_EQ(back->groups.at("g").reason.size(), limits::kReasonBytes);
-    EXPECT_EQ(back->groups.at("h").reason, std::string(limits::kReasonBytes - 1, 'x'));
+    EXPECT_EQ(back->groups.at("h").reason, std::string(limits::kReasonBytes - 4, 'x') + " ...");
 }
 
 TEST(Codec, WhatIsTooMuchOfAReloadIsCounted) {

@@ -19,7 +19,7 @@ std::string message_of(const Talk& talk) {
 }
 
 std::string sentence_in(const Talk& talk) {
-    return plain_text(talk.get<std::string>(), kMostSentenceBytes);
+    return shortened(talk.get<std::string>(), kMostSentenceBytes);
 }
 
 // Names of hosts and interfaces are written into ha.cf.

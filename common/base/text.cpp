@@ -86,7 +86,8 @@ std::string shortened(std::string_view text, std::size_t limit) {
     // The extra bytes show whether a sentence ends at the limit, and hold any further character.
     std::string plain = plain_text(text, limit + kDots.size());
     if (plain.size() <= limit) return plain;
-    if (const std::size_t end = plain.rfind(". ", limit); end != std::string::npos && end >= limit / 3)
+    if (const std::size_t end = plain.rfind(". ", limit);
+        end != std::string::npos && end >= limit / 3)
         return plain.substr(0, end);
     const std::size_t room = limit - kDots.size();
     const std::size_t blank = plain.rfind(' ', room);

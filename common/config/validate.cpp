@@ -85,15 +85,16 @@ void Validator::check_nodes(std::string_view own_node) {
         const auto alike = std::ranges::find(settings_.nodes, first_label(own_node), first_label);
         diagnostics_.error(
             places_.nodes[0],
-            fmt::format("Current node [{}] not in configuration! Each name in a 'node' line must "
-                        "match the output of `uname -n` on that node{}. If this host has been "
-                        "renamed, leave that line as it is, and run 'hactl node replace OLD-NAME {}' on "
-                        "another node",
-                        printable(own_node),
-                        alike == settings_.nodes.end()
-                            ? std::string()
-                            : fmt::format("; '{}' is not an exact match", *alike),
-                        printable(own_node)));
+            fmt::format(
+                "Current node [{}] not in configuration! Each name in a 'node' line must "
+                "match the output of `uname -n` on that node{}. If this host has been "
+                "renamed, leave that line as it is, and run 'hactl node replace OLD-NAME {}' on "
+                "another node",
+                printable(own_node),
+                alike == settings_.nodes.end()
+                    ? std::string()
+                    : fmt::format("; '{}' is not an exact match", *alike),
+                printable(own_node)));
     }
     if (settings_.nodes.size() == 1)
         diagnostics_.warning(places_.nodes[0],

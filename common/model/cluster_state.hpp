@@ -215,9 +215,9 @@ struct GroupReport {
     TransitionId transition;
     // Fingerprints of its resources (L9). They are sent only while a peer has another haresources.
     std::vector<std::uint64_t> resources;
-    bool no_arp = false;      // it has addresses, and no peer can ask the network for any of them
-    Duration longest_stop{};  // on this node (L12); 0: none is known
-    bool is_unsteady = false;        // H8: the group does not fail back to this node yet
+    bool no_arp = false;       // it has addresses, and no peer can ask the network for any of them
+    Duration longest_stop{};   // on this node (L12); 0: none is known
+    bool is_unsteady = false;  // H8: the group does not fail back to this node yet
     LearnedPorts ports;
     RunOrder order;
     bool is_restarting = false;  // O3
@@ -228,6 +228,7 @@ struct GroupReport {
     static constexpr std::size_t kMostNeeds = 32;
     std::set<std::uint32_t> wide_ports;
     std::vector<std::uint64_t> images;
+    std::vector<std::uint64_t> accounts;  // of its services, if it has a disk; in the same manner
     std::optional<DrainReport> drain;
     // H7: a spare node names the ports that it tries in vain. The owner names those of them on
     // which it accepts connections from other hosts all the same.
@@ -242,7 +243,7 @@ struct GroupReport {
               HB_F(resources, Most{limits::kResourcesPerGroup}), HB_F(no_arp), HB_F(longest_stop),
               HB_F(is_unsteady), HB_F(ports, OrNone{}), HB_F(order, OrNone{}), HB_F(is_restarting),
               HB_F(has_recovered), HB_F(reads_disks), HB_F(wide_ports, Most{kMostNeeds}),
-              HB_F(images, Most{kMostNeeds}), HB_F(drain),
+              HB_F(images, Most{kMostNeeds}), HB_F(accounts, Most{kMostNeeds}), HB_F(drain),
               HB_F(missed_ports, Most{LearnedPorts::kMost}),
               HB_F(visited_ports, Most{LearnedPorts::kMost}))
 };

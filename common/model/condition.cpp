@@ -69,6 +69,7 @@ constexpr auto kConditionTable = [] {
         {kNewPath,       {kWorks}},
         {kOtherImage,    {kWorks}},
         {kUnlikeFiles,   {kWorks}},
+        {kOtherAccount,  {kWorks}},
         {kUnconfirmed,   {kWorks}},
         {kUnguarded,     {kWorks}},
         {kRestarted,     {kWorks}},

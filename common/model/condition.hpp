@@ -69,8 +69,9 @@ enum class ConditionKind : std::uint8_t {
     kDraining,       // the group has left, and its connections finish on the node (K4)
     kNotDrained,     // its last planned move from the node had to do without that
     kUnlikeFiles,    // a start would replace a running container, though no file has changed
+    kOtherAccount,   // a service's account has another number here than on the owner
 };
-HB_VALUES(ConditionKind, kUnknown, kUnlikeFiles)
+HB_VALUES(ConditionKind, kUnknown, kOtherAccount)
 
 [[nodiscard]] inline bool is_of_provider(ConditionKind kind) {
     return kind == ConditionKind::kProviderFails || kind == ConditionKind::kNotRouted;

@@ -71,6 +71,11 @@ constexpr ConditionWording kConditionWordings[] = {
      "if a variable of your shell has set them, put it into the stack's .env on all nodes. "
      "Otherwise run 'docker compose up -d' on {node}",
      "the next start of {group} would replace a container that runs on {node}, because {detail}"},
+    {ConditionKind::kOtherAccount, "account-differs",
+     "on the node where the number is not that of the files on the disk, change it with 'usermod "
+     "--uid' and 'groupmod --gid', and give the account its local files back with 'chown'",
+     "the files of {group} would change their owner in a move from {owner} to {node}, because "
+     "{detail}"},
     {ConditionKind::kUnguarded, "containers-unguarded",
      "do not start these containers by hand on {node}. Start ha-suite there if it is stopped, and "
      "run 'hactl apply' on the node that has the correct haresources",

@@ -80,6 +80,8 @@ inline constexpr auto kProblemTable = [] {
         {"image-differs", kWeakened, "A spare node has another image than the owner runs."},
         {"stack-differs", kWeakened,
          "A start would replace a running container, although no file or image has changed."},
+        {"account-differs", kWeakened,
+         "The account of a service with files on the group's disk has another number on a node."},
         {"no-proof", kNoReserve, "The standby could not prove that a failed owner is off."},
         {"no-takeover", kNoReserve, "An earlier start has failed on a spare node.",
          "health-fails no-carrier"},

@@ -2,6 +2,7 @@
 // link that is named like the type: `TYPE ACTION`. docker.service runs `hb-agent --before-docker`,
 // and ha-suite-containers.service runs `hb-agent --at-boot`. hb-resource and the removal of the
 // package run `hb-agent --give-back [INSTANCE]...`, with the resources that stay in the cluster.
+// hb-resource also runs `hb-agent --accounts` (service_accounts.hpp).
 #include <cstdio>
 #include <cstdlib>
 #include <string>
@@ -12,6 +13,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-agent/docker_store.hpp"
 #include "daemons/hb-agent/run.hpp"
+#include "daemons/hb-agent/service_accounts.hpp"
 #include "daemons/programs.hpp"
 
 namespace hb::agent {
@@ -56,6 +58,8 @@ int hb::agent_main(int argc, char** argv) {
         return static_cast<int>(Code::kSuccess);
     }
     if (is_named) words.insert(words.begin(), program);
+    if (words.size() > 2 && words[0] == "--accounts")
+        return static_cast<int>(print_accounts(words[1], std::span(words).subspan(2)).code);
     const bool is_for_docker = words.size() == 1 && words[0] == "--before-docker";
     const bool is_for_boot = words.size() == 1 && words[0] == "--at-boot";
     const bool gives_back = !words.empty() && words[0] == "--give-back";

@@ -1,7 +1,10 @@
 #include "daemons/hb-resource/groups/start_needs.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
+#include "common/base/fingerprint.hpp"
 #include "common/model/cluster_state.hpp"
 
 namespace hb::resource {
@@ -15,6 +18,10 @@ constexpr std::uint32_t kHeldByHelper = 16;
 constexpr std::uint64_t kServiceOfMark = 0xffff'ffff'0000'0000;
 constexpr std::uint64_t kContentOfMark = 0xffff'fffe;
 constexpr std::uint64_t kMarkIsPulled = 1;
+
+// The lower half of an account's mark is its number.
+constexpr std::uint64_t kAccountOfMark = 0xffff'fffe'0000'0000;
+constexpr std::uint64_t kMarkHasFiles = 0x1'0000'0000;
 
 std::uint64_t image_mark(std::uint64_t service, const ServiceImage& image) {
     return (service & kServiceOfMark) | (image.content & kContentOfMark) |
@@ -64,6 +71,26 @@ std::string other_image(const StartNeeds& own, const std::vector<std::uint64_t>&
                 ((ours ^ theirs) & kContentOfMark) != 0 && ((ours | theirs) & kMarkIsPulled) != 0)
                 return image.name;
         }
+    return {};
+}
+
+std::vector<std::uint64_t> account_marks(const StartNeeds& needs) {
+    std::vector<std::uint64_t> marks;
+    for (const auto& [name, account] : needs.accounts)
+        if (account.is_of_service && marks.size() < GroupReport::kMostNeeds)
+            marks.push_back((fingerprint64(name) & kAccountOfMark) |
+                            (account.has_files ? kMarkHasFiles : 0) | account.number);
+    return marks;
+}
+
+std::string other_account(const StartNeeds& own, const std::vector<std::uint64_t>& owners) {
+    for (const std::uint64_t theirs : owners)
+        for (const auto& [name, account] : own.accounts)
+            if (const auto number = static_cast<std::uint32_t>(theirs);
+                number != account.number && (account.has_files || (theirs & kMarkHasFiles) != 0) &&
+                ((fingerprint64(name) ^ theirs) & kAccountOfMark) == 0)
+                return fmt::format("the account {} has the number {} there, and {} on the owner",
+                                   name, account.number, number);
     return {};
 }
 

@@ -44,6 +44,16 @@ struct ServiceImage {
     bool operator==(const ServiceImage&) const = default;
 };
 
+// ---- accounts
+
+// A disk knows the owner of a file by number, and hosts number their accounts as they come.
+struct HostAccount {
+    std::uint32_t number = 0;
+    bool is_of_service = false;  // a unit of the group runs with it on this node
+    bool has_files = false;      // this node has seen that it owns files on a disk of the group
+    bool operator==(const HostAccount&) const = default;
+};
+
 struct StartNeeds {
     // By a fingerprint of the resource, the service and the image's architecture. These are the
     // images that run here, or else those that a start would use.
@@ -52,6 +62,7 @@ struct StartNeeds {
     std::string missing_path = {};  // for people
     std::string new_path = {};      // for people
     std::string unlike_files = {};  // a container that runs here, and that a start would replace
+    std::map<std::string, HostAccount> accounts = {};  // by name; only if the group has a disk
     bool operator==(const StartNeeds&) const = default;
 };
 
@@ -61,5 +72,12 @@ struct StartNeeds {
 // were each made on their own host never match, so they do not count.
 [[nodiscard]] std::string other_image(const StartNeeds& own,
                                       const std::vector<std::uint64_t>& owners);
+
+// How the accounts of the services travel in GroupReport::accounts.
+[[nodiscard]] std::vector<std::uint64_t> account_marks(const StartNeeds& needs);
+// Says which account with files has another number than on the owner, or returns the empty text.
+// After a move, the files have a stranger's number, so only the former owner knows of them.
+[[nodiscard]] std::string other_account(const StartNeeds& own,
+                                        const std::vector<std::uint64_t>& owners);
 
 }  // namespace hb::resource

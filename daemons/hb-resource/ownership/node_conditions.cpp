@@ -74,12 +74,13 @@ void NodeConditions::add_unmet_needs(const Group& g, Conditions& all) const {
     all.add_if_said(kPortTaken, cut_for_report(needs.taken_port));
     all.add_if_said(kNoPath, cut_for_report(needs.missing_path));
     all.add_if_said(kNewPath, cut_for_report(needs.new_path));
-    if (needs.images.empty() || !g.row() || g.row()->owner == known_.s.self) return;
+    if (!g.row() || g.row()->owner == known_.s.self) return;
     const GroupReport* const said = known_.said_by(g.row()->owner, g.settings.name);
     if (said == nullptr) return;
     if (const std::string image = other_image(needs, said->images); !image.empty())
         all.add({kOtherImage,
                  cut_for_report(fmt::format("the image {} differs from the owner's", image))});
+    all.add_if_said(kOtherAccount, cut_for_report(other_account(needs, said->accounts)));
 }
 
 Conditions NodeConditions::to_report(const Group& g) const {

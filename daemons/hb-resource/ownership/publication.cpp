@@ -122,6 +122,7 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     if (g.state() == GroupState::kRunning && known_.groups.size() <= kMostGroupsWithNeeds) {
         r.wide_ports = g.ports.wide;
         r.images = image_marks(addresses.needs);
+        r.accounts = account_marks(addresses.needs);
     }
     r.port_silent = connectivity_.port_is_silent(g, now);
     r.transition = g.transition;

@@ -117,6 +117,7 @@ std::map<std::string, Scene> scenes_of_groups() {
     s["port-taken"].has(kB, Kind::kPortTaken);
     s["no-provider"].has(kB, Kind::kNoProvider);
     s["image-differs"].has(kB, Kind::kOtherImage);
+    s["account-differs"].has(kB, Kind::kOtherAccount);
     s["stack-differs"].has(kA, Kind::kUnlikeFiles);
     s["containers-unguarded"].has(kB, Kind::kUnguarded);
     s["stop-too-slow"].web().slow_stop = {.took = 9s, .is_unsafe = true};

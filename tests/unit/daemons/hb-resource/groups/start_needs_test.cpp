@@ -77,5 +77,21 @@ TEST(StartNeeds, AnImageDiffersOnlyIfOneOfTheTwoWasNotMadeOnItsHost) {
     EXPECT_EQ(other_image(needs(1, 2, true), {}), "") << "an earlier release tells nothing";
 }
 
+TEST(StartNeeds, AnAccountDiffersOnlyIfItsServiceHasFilesOnTheDisk) {
+    const auto differs = [](HostAccount here, HostAccount on_owner, const char* name = "app") {
+        const auto marks = account_marks({.accounts = {{name, on_owner}}});
+        return !other_account({.accounts = {{"app", here}}}, marks).empty();
+    };
+    const HostAccount writer{.number = 998, .is_of_service = true, .has_files = true};
+    EXPECT_TRUE(differs({.number = 997}, writer));
+    EXPECT_FALSE(differs({.number = 998}, writer));
+    EXPECT_FALSE(differs({.number = 997}, writer, "other"));
+    EXPECT_FALSE(differs({.number = 997}, {.number = 998, .is_of_service = true}));
+    EXPECT_FALSE(differs({.number = 997}, {.number = 998, .has_files = true}));
+    EXPECT_TRUE(differs({.number = 997, .has_files = true}, {.number = 998, .is_of_service = true}))
+        << "the group has moved away from the node that has written the files";
+    EXPECT_TRUE(differs({.number = 997}, {0xffff'fffe, true, true}));
+}
+
 }  // namespace
 }  // namespace hb::resource

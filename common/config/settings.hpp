@@ -285,6 +285,15 @@ enum class CheckKind : std::uint8_t {
 };
 HB_VALUES(CheckKind, kTcp, kService)
 
+// How a `service` check tests its port.
+enum class PortProbe : std::uint8_t {
+    kConnect = 0,  // it connects each time
+    kQueue,        // it connects only while clients are waiting to be accepted
+    kListen,       // it never connects
+    kDns           // it sends a DNS query
+};
+HB_VALUES(PortProbe, kConnect, kDns)
+
 struct StatusRange {  // HTTP status codes, both ends included
     std::uint32_t from = 0;
     std::uint32_t to = 0;
@@ -314,6 +323,7 @@ struct HealthCheck {
     bool on_owner = false;  // it is made where its group runs, and fails like a monitor
     std::vector<StatusRange> statuses = {};  // kHttp, kHttps: accepted codes; empty: 200 to 399
     std::string proxy = {};                  // kHttp, kHttps: a URL with an address; empty: none
+    PortProbe probe = PortProbe::kConnect;         // kService
     [[nodiscard]] bool asks_http() const {
         return kind == CheckKind::kHttp || kind == CheckKind::kHttps;
     }
@@ -327,7 +337,7 @@ struct HealthCheck {
               HB_F(fall, Given{}), HB_F(rise, Given{}), HB_F(position),
               HB_F(name, Bytes{kWordBytes}), HB_F(environment, Most{kFileLines}, Bytes{kWordBytes}),
               HB_F(secrets, Most{kFileLines}, Bytes{kWordBytes}, Bytes{kWordBytes}), HB_F(on_owner),
-              HB_F(statuses, Most{kFileLines}), HB_F(proxy, Bytes{kWordBytes}))
+              HB_F(statuses, Most{kFileLines}), HB_F(proxy, Bytes{kWordBytes}), HB_F(probe))
 };
 
 // For people, without anything that may be a secret: its name, or "tcp 127.0.0.1:80".

@@ -100,8 +100,8 @@ struct GroupCourse {
 // The health check that keeps a group from being served on a node.
 struct FailingCheck {
     NodeId node{};
-    std::string check;  // its shortest name: "/healthz"
-    std::string said;   // "HTTP status 404"
+    std::string check;      // its shortest name: "/healthz"
+    std::string said;       // "HTTP status 404"
     std::string unit = {};  // that it asks for; empty: it is of another kind
     // It runs on all nodes, but evidently asks a resource that runs only on the owner.
     bool lacks_on_owner = false;
@@ -112,7 +112,8 @@ struct FailingCheck {
 struct ServiceSummary {
     std::string name;
     bool runs_on_all_hosts = false;  // then the name is that of its unit
-    HB_FIELDS(ServiceSummary, HB_F(name), HB_F(runs_on_all_hosts))
+    std::string checked = {};        // for people: how it is checked, and what goes unnoticed
+    HB_FIELDS(ServiceSummary, HB_F(name), HB_F(runs_on_all_hosts), HB_F(checked))
 };
 
 // A stop that took longer than the peers of a node that is cut off would wait (L12).
@@ -142,10 +143,10 @@ struct GroupSummary {
     // Nothing that is configured keeps two nodes that lose sight of each other from both running
     // it.
     bool may_run_twice = false;
-    std::string label;                         // of haresources, for people; may be empty
-    bool unreachable = false;                  // its network has no carrier where it runs
-    std::string shares;      // a service or disk that another group has, too; empty: none
-    std::string blocked_by;  // the rule of the protocol that keeps it from being started
+    std::string label;         // of haresources, for people; may be empty
+    bool unreachable = false;  // its network has no carrier where it runs
+    std::string shares;        // a service or disk that another group has, too; empty: none
+    std::string blocked_by;    // the rule of the protocol that keeps it from being started
     // None: the table has no row, this node has not reported, or its daemons are older than 0.2.0.
     std::optional<GroupCourse> course;
     Cause cause = {};                       // with which `reason` begins
@@ -159,13 +160,13 @@ struct GroupSummary {
     // Older daemons have these two only within `reason`.
     std::string waits_for = {};                     // `blocked_by` in words
     std::vector<FailingCheck> failing_checks = {};  // at most one for each node
-    std::optional<SlowStop> slow_stop = {};  // the longest, of the nodes that are heard
-    bool maintenance_by_admin = false;       // as in Maintenance
-    std::map<NodeId, Conditions> conditions = {};  // as the nodes that are heard report them
-    bool is_stopped = false;   // by an admin (O1)
-    bool order_known = false;  // all nodes that are heard, and take orders, agree on that
-    bool is_outage = false;    // it is down, and not just for a planned move or its first start
-    std::string shared_disk = {};   // its first one
+    std::optional<SlowStop> slow_stop = {};         // the longest, of the nodes that are heard
+    bool maintenance_by_admin = false;              // as in Maintenance
+    std::map<NodeId, Conditions> conditions = {};   // as the nodes that are heard report them
+    bool is_stopped = false;                        // by an admin (O1)
+    bool order_known = false;      // all nodes that are heard, and take orders, agree on that
+    bool is_outage = false;        // it is down, and not just for a planned move or its first start
+    std::string shared_disk = {};  // its first one
     bool is_risk_accepted = false;  // `may_run_twice` is no problem, by the admin's word
     std::string no_proof = {};      // why a takeover would have to wait for an admin (G13)
     std::vector<ServiceSummary> services = {};   // daemons before 0.5.0 leave it empty

@@ -144,6 +144,7 @@ core_sources += files(
   'hb-resource/ownership/starting.cpp',
   'hb-resource/ownership/stop_times.cpp',
   'hb-resource/ownership/stopping.cpp',
+  'hb-resource/ownership/timeout_latch.cpp',
   'hb-resource/ownership/watchdog_rules.cpp',
   'hb-resource/ownership/witness_support.cpp',
   'hb-resource/ownership/chosen_copies.cpp',
@@ -370,6 +371,7 @@ core_dep = declare_dependency(link_with: core_lib, dependencies: common_dep)
 cares_dep = declare_dependency(dependencies: dependency('libcares'), compile_args: '-DCARES_NO_DEPRECATED')
 # Apart from the other cores, which would come along into the program file hb-health.
 health_lib = static_library('hb_health_core', 'hb-health/answers.cpp', 'hb-health/dns_verdict.cpp',
+  'hb-health/client_progress.cpp',
   'hb-health/health_core.cpp', 'hb-health/health_daemon.cpp', dependencies: [core_dep, cares_dep])
 health_dep = declare_dependency(link_with: health_lib, dependencies: [core_dep, cares_dep])
 

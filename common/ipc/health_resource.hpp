@@ -14,8 +14,9 @@ namespace hb::ipc {
 
 struct GroupIll {
     GroupName group;
-    std::string why;  // for people
-    HB_FIELDS(GroupIll, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(why))
+    std::string why;          // for people
+    bool is_timeout = false;  // each failing check says only that a server takes no connection
+    HB_FIELDS(GroupIll, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(why), HB_F(is_timeout))
 };
 
 // A check with `on=owner` fails.
@@ -24,17 +25,20 @@ struct RunFailed {
     MonoTime run{};              // as in GroupRun: the failure says nothing of a later run
     std::string why;             // for people
     bool only_restarts = false;  // when the restarts are used up, the group goes on running
+    bool is_timeout = false;     // as in GroupIll
     HB_FIELDS(RunFailed, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(run), HB_F(why),
-              HB_F(only_restarts))
+              HB_F(only_restarts), HB_F(is_timeout))
 };
 
 struct GroupsHealth {
     std::vector<GroupIll> ill;         // a check of theirs fails
     std::vector<GroupName> unchecked;  // not every check has said something yet
     std::vector<RunFailed> failed = {};
+    std::vector<GroupName> full = {};  // a server of theirs is full, which is no failure
     HB_MESSAGE(GroupsHealth, groups_health, HB_F(ill, Most{limits::kGroups}),
                HB_F(unchecked, Most{limits::kGroups}, Name{limits::kGroupNameBytes}),
-               HB_F(failed, Most{limits::kHealthChecks}))
+               HB_F(failed, Most{limits::kHealthChecks}),
+               HB_F(full, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 
 using HealthToResource = std::variant<GroupsHealth>;

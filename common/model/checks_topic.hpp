@@ -24,8 +24,10 @@ struct CheckState {
     bool idle = false;        // `on=owner`, and the group does not run there or is in maintenance
     bool is_untried = false;  // `on=owner`, and it has never passed anywhere, so it stops nothing
     bool lacks_port = false;  // a `service` check passes only because its unit runs
+    bool is_full = false;     // its server takes no new connection, but does not hang
     HB_FIELDS(CheckState, HB_F(check), HB_F(answered), HB_F(fails), HB_F(since), HB_F(took),
-              HB_F(said), HB_F(stale), HB_F(idle), HB_F(is_untried), HB_F(lacks_port))
+              HB_F(said), HB_F(stale), HB_F(idle), HB_F(is_untried), HB_F(lacks_port),
+              HB_F(is_full))
 };
 
 // Topic `checks`, by hb-health.

@@ -234,6 +234,8 @@ struct GroupReport {
     // which it accepts connections from other hosts all the same.
     std::set<std::uint32_t> missed_ports;
     std::set<std::uint32_t> visited_ports;
+    bool times_out = false;   // T4: kIll says only that a server takes no connection
+    bool is_latched = false;  // T4: such a timeout is only reported, and nothing fails back
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(conditions, Translated{}), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -245,7 +247,7 @@ struct GroupReport {
               HB_F(has_recovered), HB_F(reads_disks), HB_F(wide_ports, Most{kMostNeeds}),
               HB_F(images, Most{kMostNeeds}), HB_F(accounts, Most{kMostNeeds}), HB_F(drain),
               HB_F(missed_ports, Most{LearnedPorts::kMost}),
-              HB_F(visited_ports, Most{LearnedPorts::kMost}))
+              HB_F(visited_ports, Most{LearnedPorts::kMost}), HB_F(times_out), HB_F(is_latched))
 };
 
 // G13: what a node of a pair says about the watchdogs.
@@ -328,9 +330,11 @@ struct Row {
     TransitionId transition;              // that it begins, or carries on
     Cause cause;                          // of `reason`
     Duration hold{};                      // the next move for connectivity or health waits so long
+    bool follows_timeout = false;         // the owner before lost the group for `times_out`
     HB_FIELDS(Row, HB_F(version, Given{}), HB_F(owner), HB_F(pred), HB_F(pinned),
               HB_F(pinned_generation), HB_F(reason, Shared{}), HB_F(as_wanted), HB_F(reach_moves),
-              HB_F(reach_moved), HB_F(transition, OrNone{}), HB_F(cause, Spread{}), HB_F(hold))
+              HB_F(reach_moved), HB_F(transition, OrNone{}), HB_F(cause, Spread{}), HB_F(hold),
+              HB_F(follows_timeout))
 };
 inline std::string_view fault(const Row& row) {
     return row.pred >= row.version ? "row: its version is not newer than the previous version" : "";

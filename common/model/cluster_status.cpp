@@ -174,13 +174,16 @@ class Story {
     [[nodiscard]] std::optional<GroupCourse> course() const {
         const Word* own = word_of(view_.self);
         if (row_ == nullptr || own == nullptr) return std::nullopt;
+        const Word* owner = word_of(row_->owner);
         return GroupCourse{.destination = row_->owner,
                            .pinned = row_->pinned,
                            .move_away = own->report->move_away,
                            .wanted = own->report->wanted,
                            .move_to = own->report->move_to,
                            .stays_by_request = row_->as_wanted && row_->as_wanted->no_carrier,
-                           .hold = row_->hold};
+                           .hold = row_->hold,
+                           .stays_after_timeout = owner != nullptr && owner->report->is_latched &&
+                                                  owner->report->times_out};
     }
 
     [[nodiscard]] Cause cause_of_row() const {

@@ -91,10 +91,11 @@ struct GroupCourse {
     bool move_away = false;  // these three as in GroupReport
     bool wanted = false;
     std::optional<NodeId> move_to;
-    bool stays_by_request = false;  // an admin sent it there although a check failed there
-    Duration hold{};                // as in Row
+    bool stays_by_request = false;     // an admin sent it there although a check failed there
+    Duration hold{};                   // as in Row
+    bool stays_after_timeout = false;  // its check times out, and the latch keeps it there (T4)
     HB_FIELDS(GroupCourse, HB_F(destination), HB_F(pinned), HB_F(move_away), HB_F(wanted),
-              HB_F(move_to), HB_F(stays_by_request), HB_F(hold))
+              HB_F(move_to), HB_F(stays_by_request), HB_F(hold), HB_F(stays_after_timeout))
 };
 
 // The health check that keeps a group from being served on a node.

@@ -59,6 +59,7 @@ constexpr auto kConditionTable = [] {
         {kNotRouted,     {kWorks, kInterrupted}},
         {kRestarting,    {kWorks, kInterrupted}},
         {kFailed,        {kWorks, kDown}},
+        {kWorkerFails,   {kWorks, kPartial}},
         {kProviderFails, {kWorks}},
         {kPortClosed,    {kWorks, kPartial}},
         {kNotMonitored,  {kWorks}},

@@ -70,8 +70,9 @@ enum class ConditionKind : std::uint8_t {
     kNotDrained,     // its last planned move from the node had to do without that
     kUnlikeFiles,    // a start would replace a running container, though no file has changed
     kOtherAccount,   // a service's account has another number here than on the owner
+    kWorkerFails,    // like kRestarting, but for a unit that no client connects to
 };
-HB_VALUES(ConditionKind, kUnknown, kOtherAccount)
+HB_VALUES(ConditionKind, kUnknown, kWorkerFails)
 
 [[nodiscard]] inline bool is_of_provider(ConditionKind kind) {
     return kind == ConditionKind::kProviderFails || kind == ConditionKind::kNotRouted;

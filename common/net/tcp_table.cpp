@@ -115,15 +115,31 @@ void take_tracked(nlmsghdr& message, const TakeRedirected& take) {
 
 }  // namespace
 
-Result<void> for_each_tcp_socket(std::uint32_t states, const TakeSocket& take, std::size_t most) {
+Result<void> for_each_tcp_socket(std::uint32_t states, const TakeSocket& take, std::size_t most,
+                                 bool with_info) {
     // Unlike its successor, this request lists both families in one pass.
-    const inet_diag_req request{.idiag_family = AF_INET, .idiag_states = states};
+    const inet_diag_req request{
+        .idiag_family = AF_INET,
+        .idiag_ext = static_cast<std::uint8_t>(with_info ? 1U << (INET_DIAG_INFO - 1) : 0),
+        .idiag_states = states};
     const auto take_socket = [&](nlmsghdr& message) {
         if (nlmsg_valid_hdr(&message, sizeof(inet_diag_msg)) != 0)
             take(*static_cast<const inet_diag_msg*>(nlmsg_data(&message)), message);
     };
     return dump_table("the kernel's table of sockets", NETLINK_SOCK_DIAG, TCPDIAG_GETSOCK, request,
                       take_socket, most);
+}
+
+Result<void> for_each_unix_socket(std::uint32_t states, const TakeUnixSocket& take,
+                                  std::size_t most) {
+    const unix_diag_req request{
+        .sdiag_family = AF_UNIX, .udiag_states = states, .udiag_show = UDIAG_SHOW_VFS};
+    const auto take_socket = [&](nlmsghdr& message) {
+        if (nlmsg_valid_hdr(&message, sizeof(unix_diag_msg)) != 0)
+            take(*static_cast<const unix_diag_msg*>(nlmsg_data(&message)), message);
+    };
+    return dump_table("the kernel's table of Unix sockets", NETLINK_SOCK_DIAG, SOCK_DIAG_BY_FAMILY,
+                      request, take_socket, most);
 }
 
 TcpConnection connection_of(const inet_diag_msg& socket) {

@@ -299,6 +299,10 @@ class GroupSearch {
         if (!spare) return stays + ", because no healthy node is available to take over";
         const GroupCourse course = group_.course.value_or(GroupCourse{});
         if (course.stays_by_request) return stays + ", because an admin moved it there";
+        if (course.stays_after_timeout)
+            return stays +
+                   ", because it has already moved for such a timeout, and overload would follow "
+                   "it again";
         if (course.hold > Duration::zero())
             return fmt::format("{}, because it must wait {} after its previous move", stays,
                                to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)));

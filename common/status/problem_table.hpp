@@ -47,6 +47,7 @@ inline constexpr auto kProblemTable = [] {
         {"resource-restarting", kOutage, "A resource has failed, and is being restarted."},
         {"health-fails", kOutage, "A health check fails.", "no-carrier"},
         {"not-routed", kOutage, "The provider's address does not point to the owner."},
+        {"service-full", kWeakened, "A server takes no new connection, but keeps its clients."},
         {"provider-fails", kWeakened, "The provider's API fails."},
         {"resource-failed", kWeakened, "A resource has failed, and is left alone in maintenance."},
         {"not-monitored", kWeakened, "The state of a resource cannot be found out."},

@@ -54,7 +54,7 @@ int run_checker(const std::vector<std::string>& arguments) {
                  false});
         checks.start(check->second, [id, answer](const CheckResult& result) {
             answer({id, result.problem, result.is_known, result.output, result.lacks_port,
-                    result.http_status});
+                    result.http_status, result.stall});
         });
     };
     channel = std::make_unique<runtime::Channel>(

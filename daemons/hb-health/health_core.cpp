@@ -16,11 +16,13 @@ namespace {
 
 constexpr Duration kTellPeople = 60s;
 constexpr int kStaleIntervals = 3;
+constexpr std::uint32_t kFallsWithRoom = 5;
 constexpr Duration kLeastStale = 5s;  // longer than it takes to replace a process of the checks
 
 // The part of the memory that a successor must have exactly.
 auto counters_of(const ipc::CheckMemory& m) {
-    return std::tuple(m.against, m.not_made, m.is_awaited, m.waits_since, m.without_port);
+    return std::tuple(m.against, m.not_made, m.is_awaited, m.waits_since, m.without_port,
+                      m.is_timeout, m.full, m.with_room);
 }
 
 // No verdict, and no count towards one.
@@ -131,7 +133,7 @@ bool HealthCore::follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime 
     return true;
 }
 
-void HealthCore::done(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out) {
+void HealthCore::done(CheckDone m, MonoTime now, std::vector<HealthAction>& out) {
     State& state = states_.at(m.check);
     ipc::CheckMemory& kept = state.kept;
     state.running = false;
@@ -147,6 +149,7 @@ void HealthCore::done(const CheckDone& m, MonoTime now, std::vector<HealthAction
         kept.waits_since = kNever;
         kept.not_made = 0;
         const bool was_stale = !std::exchange(kept.stale, {}).empty();
+        has_news = note_stall(m, out) || has_news;
         has_news = note_service(m) || has_news;
         has_news = judge(m, now, out) || was_stale || has_news;
     } else {
@@ -156,6 +159,34 @@ void HealthCore::done(const CheckDone& m, MonoTime now, std::vector<HealthAction
         tell_all(now, out);
     else if (counters != counters_of(kept))
         remember(out);
+}
+
+// Turns the result of a full server into a pass. Idle clients do not show that a hang has ended.
+bool HealthCore::note_stall(CheckDone& m, std::vector<HealthAction>& out) {
+    const config::HealthCheck& line = settings_.checks[m.check].line;
+    ipc::CheckMemory& kept = states_[m.check].kept;
+    const auto news = [&] { return std::pair(is_full(m.check), kept.fails && kept.is_timeout); };
+    const auto before = news();
+    const Stall stall = m.result.stall;
+    if (stall == Stall::kServes || (stall == Stall::kQuiet && !kept.fails)) {
+        m.result.problem.clear();
+        if (!kept.fails) kept.problem = kept.said;
+        kept.full = std::min(kept.full + 1, line.fall);
+        kept.with_room = 0;
+    } else if (!m.result.problem.empty()) {
+        kept.is_timeout = stall != Stall::kNone;
+        if (kept.fails) kept.full = 0;
+    } else if (kept.full < line.fall || ++kept.with_room >= kFallsWithRoom * line.fall) {
+        kept.full = kept.with_room = 0;
+    }
+    if (is_full(m.check) && !before.first)
+        out.emplace_back(Event{"health-full",
+                               Level::kWarn,
+                               fmt::format("the health check '{}' finds its server full, which is "
+                                           "no failure: {}",
+                                           to_string(line), kept.said),
+                               {{"HB_REASON", kept.said}}});
+    return news() != before;
 }
 
 // A port that is missing only once says nothing: the unit may have started just after the attempt.
@@ -250,6 +281,11 @@ bool HealthCore::is_untried(const ipc::CheckMemory& kept) const {
     return std::ranges::count(settings_.untried, kept.question) > 0;
 }
 
+bool HealthCore::is_full(std::size_t check) const {
+    const ipc::CheckMemory& kept = states_[check].kept;
+    return kept.full >= settings_.checks[check].line.fall && !kept.fails && !kept.idle;
+}
+
 MonoTime HealthCore::stale_at(std::size_t check) const {
     const State& state = states_[check];
     if (state.kept.idle || !state.kept.stale.empty()) return kForever;
@@ -293,6 +329,8 @@ void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
         say.checks.back().is_untried = is_untried(kept);
         say.checks.back().lacks_port =
             !kept.idle && kept.without_port >= settings_.checks[i].line.fall;
+        say.checks.back().is_full = is_full(i);
+        if (is_full(i)) say.checks.back().said = kept.problem;
         // The status explains by this why the group no longer runs here.
         if (kept.idle && kept.fails) say.checks.back().said = kept.problem;
     }
@@ -301,13 +339,15 @@ void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
 
 ipc::GroupsHealth HealthCore::of_groups() const {
     ipc::GroupsHealth health;
-    std::map<GroupName, std::string> ill;
+    std::map<GroupName, ipc::GroupIll> ill;
+    std::set<GroupName> full;
     std::set<GroupName> unchecked;
     for (std::size_t i = 0; i < states_.size(); ++i) {
         const ipc::CheckMemory& kept = states_[i].kept;
         const HealthSettings::Check& check = settings_.checks[i];
         if (!kept.answered && !kept.idle)
             unchecked.insert(check.groups.begin(), check.groups.end());
+        if (is_full(i)) full.insert(check.groups.begin(), check.groups.end());
         if (!kept.fails || kept.idle || check.groups.empty() || is_untried(kept)) continue;
         std::string why = fmt::format("'{}' ({})", to_string(check.line), kept.problem);
         if (!check.managed.empty())
@@ -319,16 +359,18 @@ ipc::GroupsHealth HealthCore::of_groups() const {
             health.failed.push_back(
                 {check.groups.front(), kept.run,
                  fmt::format("'{}' reported '{}'", to_string(check.line), kept.problem),
-                 check.line.kind == config::CheckKind::kService});
+                 check.line.kind == config::CheckKind::kService, kept.is_timeout});
             if (!states_[i].fails_on) continue;
         }
         for (const GroupName& group : check.groups) {
-            std::string& all = ill[group];
-            all += (all.empty() ? "" : "; ") + why;
+            ipc::GroupIll& all = ill.try_emplace(group, group, "", true).first->second;
+            all.why += (all.why.empty() ? "" : "; ") + why;
+            all.is_timeout = all.is_timeout && kept.is_timeout;
         }
     }
-    for (const auto& [group, why] : ill)
-        health.ill.push_back({group, why});
+    for (auto& [group, one] : ill)
+        health.ill.push_back(std::move(one));
+    health.full.assign(full.begin(), full.end());
     health.unchecked.assign(unchecked.begin(), unchecked.end());
     return health;
 }

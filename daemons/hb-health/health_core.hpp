@@ -12,6 +12,9 @@
 // A `service` check never leaves its group stopped. If it fails again and no restart has begun,
 // the node counts as ill, so the group moves only if another node is better.
 //
+// A server that is full counts as passing. It is reported after `fall` such results in a row, and
+// until it has had room for five times as many, so that a server at its limit does not flap.
+//
 // A check without a result for several intervals is stale. Its verdict stands.
 #pragma once
 
@@ -73,6 +76,7 @@ struct ChecksSay {
         bool idle = false;
         bool is_untried = false;
         bool lacks_port = false;
+        bool is_full = false;
     };
     std::vector<One> checks;
 };
@@ -103,14 +107,16 @@ class HealthCore {
         std::string hindrance;     // why the newest check could not be made
     };
     void recall(std::vector<ipc::CheckMemory> memory);
-    void done(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out);
+    void done(CheckDone m, MonoTime now, std::vector<HealthAction>& out);
     // These return whether people are to hear of it at once.
     [[nodiscard]] bool judge(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out);
     [[nodiscard]] bool note_service(const CheckDone& m);
+    [[nodiscard]] bool note_stall(CheckDone& m, std::vector<HealthAction>& out);
     [[nodiscard]] bool follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime now);
     void await(std::size_t check, const std::string& problem, std::vector<HealthAction>& out);
     void not_made(const CheckDone& m, std::vector<HealthAction>& out);
     [[nodiscard]] bool is_untried(const ipc::CheckMemory& kept) const;
+    [[nodiscard]] bool is_full(std::size_t check) const;
     [[nodiscard]] MonoTime stale_at(std::size_t check) const;
     void tell_all(MonoTime now, std::vector<HealthAction>& out);
     void remember(std::vector<HealthAction>& out) const;

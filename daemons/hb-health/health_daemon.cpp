@@ -62,7 +62,8 @@ ChecksTopic HealthDaemon::topic_of(const ChecksSay& say) const {
                                 .stale = one.stale,
                                 .idle = one.idle,
                                 .is_untried = one.is_untried,
-                                .lacks_port = one.lacks_port});
+                                .lacks_port = one.lacks_port,
+                                .is_full = one.is_full});
         if (const config::HealthCheck& line = setup_.settings.health.at(i);
             line.on_owner && one.answered && !one.fails)
             topic.passed.push_back(question_of(line));

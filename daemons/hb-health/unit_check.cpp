@@ -20,6 +20,7 @@
 #include "common/runtime/socket_address.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-health/server_clients.hpp"
 
 namespace hb::health {
 namespace {
@@ -83,8 +84,8 @@ class UnitCheck final : public RunningCheck {
           is_monitored_(check.on_owner && server_),
           made_(std::move(made)),
           event_(loop, [this](runtime::Readiness) noexcept { ready(); }),
-          half_time_(loop, [this]() noexcept { ask_whose_port(); }) {
-        if (is_monitored_) half_time_.arm(runtime::now() + check.timeout / 2);
+          half_time_(loop, [this]() noexcept { is_slow(); }) {
+        if (server_) half_time_.arm(runtime::now() + check.timeout / 2);
         if (server_)
             connect();
         else
@@ -98,7 +99,8 @@ class UnitCheck final : public RunningCheck {
         if (is_taken_by_server(socket_.get())) return {};
         if (is_monitored_ && waits_for_disk(control_group_))
             return {unit_ + " is waiting for a disk", false};
-        return {.problem = fmt::format("{} takes no connection on {}", unit_, server_->endpoint())};
+        if (!clients_) return {"the check was held up on this host", false};
+        return clients_->judge(unit_, server_->endpoint(), control_group_);
     }
 
   private:
@@ -144,6 +146,11 @@ class UnitCheck final : public RunningCheck {
             /*may_rest=*/!server_);
     }
 
+    void is_slow() {
+        if (!is_taken_by_server(socket_.get())) clients_.emplace(*server_, control_group_);
+        if (is_monitored_) ask_whose_port();
+    }
+
     // While the unit is stopped, another program may have its port, as certbot does.
     void ask_whose_port() {
         units_.ask(id_, unit_, [this](const CheckResult& result) {
@@ -163,6 +170,7 @@ class UnitCheck final : public RunningCheck {
     bool is_monitored_;  // the group's own monitoring deals with a unit that does not run
     Made made_;
     Stage stage_ = Stage::kConnects;
+    std::optional<ServerClients> clients_;  // as they were at half time
     runtime::UniqueFd socket_;
     runtime::FdEvent event_;
     runtime::Timer half_time_;

@@ -200,8 +200,12 @@ void ResourceDaemon::from_health(const ipc::GroupsHealth& health) {
 }
 
 void ResourceDaemon::pass_on_failed_checks() {
-    for (const ipc::RunFailed& failure : failed_checks_)
-        agents_->check_failed(failure);
+    for (const ipc::RunFailed& failure : failed_checks_) {
+        const auto& groups = core_.report().groups;
+        const auto own = groups.find(failure.group);
+        const bool is_latched = own != groups.end() && own->second.is_latched;
+        if (!failure.is_timeout || !is_latched) agents_->check_failed(failure);
+    }
 }
 
 std::string ResourceDaemon::prepare_settings(const ipc::Setup& fresh) noexcept {

@@ -62,7 +62,7 @@ LIBRARY_USERS = {
     r'<event2/': ('common/runtime/',),
     r'\.pb\.h"': ('proto/',),
     r'<netlink/': ('common/net/', 'daemons/shared/network/', 'daemons/hb-agent/', 'daemons/hb-resource/',
-                   'tools/ha-lab/lab/', 'tests/lab/', 'tests/netns/', 'tests/unit/'),
+                   'daemons/hb-health/', 'tools/ha-lab/lab/', 'tests/lab/', 'tests/netns/', 'tests/unit/'),
 }
 
 SYSTEM_HEADER = re.compile(r'<((arpa|event2|linux|net|netinet|netlink|sys|systemd)/.*|csignal|filesystem|fstream'

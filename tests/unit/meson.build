@@ -96,6 +96,7 @@ pure_tests = files(
   'daemons/hb-fence/agent_rules_test.cpp',
   'daemons/hb-fence/fence_core_test.cpp',
   'daemons/hb-health/answers_test.cpp',
+  'daemons/hb-health/client_progress_test.cpp',
   'daemons/hb-health/health_core_test.cpp',
   'daemons/hb-ipfail/ipfail_core_test.cpp',
   'daemons/hb-ipfail/ipfail_daemon_test.cpp',

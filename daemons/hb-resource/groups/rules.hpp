@@ -35,6 +35,8 @@ struct TestOnlyRulesDropped {
     bool t10_go_on = false;      // a group is undone although no other node is fit
     bool t10_no_pause = false;   // a database that starts well waits as if it did not
     bool t4_check_hold = false;  // an address waits ever longer on a host that fails its check
+    bool t4_latch = false;       // a timeout moves a group again and again
+    bool t4_latch_kept = false;  // a respawned hb-resource forgets its latch
     bool g2_heard = false;
     bool g2_deaf_late = false;
     bool g5 = false;

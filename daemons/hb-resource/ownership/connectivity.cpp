@@ -106,6 +106,16 @@ Connection Connectivity::connection(NodeId n, const Group& g) const {
     return c;
 }
 
+Connection Connectivity::without_latched(Connection owner_has, const Group& g, NodeId owner) const {
+    if (latch_.is_set(owner, g) && latch_.times_out(owner, g))
+        owner_has.faults.remove(ConditionKind::kIll);
+    return owner_has;
+}
+
+bool Connectivity::follows_timeout(const Group& g, const Placement& p) const {
+    return p.cause.kind == CauseKind::kHealth && p.cause.node && latch_.times_out(*p.cause.node, g);
+}
+
 // Why a node is better off than the owner; none: it is not.
 std::optional<CauseKind> Connectivity::better(const Connection& a, const Connection& than,
                                               const Group& g, MonoTime now) const {
@@ -158,7 +168,8 @@ void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) con
         c.connection = connection(c.node, g);
     if (!in.row) return;
     const NodeId owner = in.row->owner;
-    const Connection has = connection(owner, g);
+    const Connection has = without_latched(connection(owner, g), g, owner);
+    if (latch_.is_set(owner, g)) in.holds_failback = true;
     const bool stays = owner_keeps(g, has, now) > 0ns || as_it_was_wanted(g, has);
     for (Candidate& c : in.members) {
         if (c.node == owner) continue;
@@ -207,7 +218,7 @@ void Connectivity::note(const CandidatesOf& candidates, MonoTime now) {
         note_wanted(g, owner, has);
         note_no_pings(g, has);
         note_preferred(g, preferred != owner && worse(connection(preferred, g), has), now);
-        note_held(g, owner, has, candidates, now);
+        note_held(g, owner, without_latched(has, g, owner), candidates, now);
     }
 }
 

@@ -17,6 +17,7 @@
 //   most 8 s on a host that fails its health check.
 // - Failback waits, too, until the owner has answered the preferred node through its switch
 //   (PortWatch).
+// - A timeout of a check moves a group only once (TimeoutLatch).
 // - Where an admin asked for the group to be, it stays until that node is worse off than it was
 //   then.
 // - Where an hb-ipfail does not run there is no opinion, and nothing moves.
@@ -36,18 +37,21 @@
 #include "daemons/hb-resource/ownership/placement.hpp"
 #include "daemons/hb-resource/ownership/port_watch.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
+#include "daemons/hb-resource/ownership/timeout_latch.hpp"
 
 namespace hb::resource {
 
 class Connectivity {
   public:
     Connectivity(const Situation& known, Outbox& outbox, const Contact& contact,
-                 const ClientRoutes& routes, const NodeConditions& conditions)
+                 const ClientRoutes& routes, const NodeConditions& conditions,
+                 const TimeoutLatch& latch)
         : known_(known),
           outbox_(outbox),
           contact_(contact),
           routes_(routes),
           conditions_(conditions),
+          latch_(latch),
           ports_(known.born) {}
 
     // ---- what is heard
@@ -76,6 +80,7 @@ class Connectivity {
     using CandidatesOf = std::function<std::vector<Candidate>(const Group&)>;
     void note(const CandidatesOf& candidates, MonoTime now);
     void note_placement(const Group& g, const Placement& p, const Row* before, MonoTime now);
+    [[nodiscard]] bool follows_timeout(const Group& g, const Placement& p) const;
     void note_written(const Group& g, const GroupReach::RowId& row) { reach_[g].written(row); }
     void enter_view(const Group& g) { reach_[g].enter_view(); }
     // How long the next move away from a failing health check has to wait from now.
@@ -91,6 +96,8 @@ class Connectivity {
     [[nodiscard]] bool concerns(const std::string& ping, const Group& g) const;
     [[nodiscard]] bool has_ping_nodes(const Group& g) const;
     [[nodiscard]] Connection connection(NodeId n, const Group& g) const;
+    [[nodiscard]] Connection without_latched(Connection owner_has, const Group& g,
+                                             NodeId owner) const;
     [[nodiscard]] std::optional<CauseKind> better(const Connection& a, const Connection& than,
                                                   const Group& g, MonoTime now) const;
     [[nodiscard]] bool port_is_silent(NodeId n, const Group& g, MonoTime now) const;
@@ -114,6 +121,7 @@ class Connectivity {
     const Contact& contact_;
     const ClientRoutes& routes_;
     const NodeConditions& conditions_;
+    const TimeoutLatch& latch_;
     std::set<GroupName> untried_ = known_.s.untried;  // not run here since this host joined (H8)
     PerGroup<GroupReach> reach_;
     std::optional<PingReport> own_ping_;  // by this node's hb-ipfail

@@ -197,6 +197,7 @@ bool OwnerTable::write_row(const Group& g, Loads& counts, MonoTime now) {
                                p->cause.node ? known_.name_of(*p->cause.node) : "")};
     row.cause = p->cause;
     row.hold = connectivity_.hold_of(g, now);
+    row.follows_timeout = connectivity_.follows_timeout(g, *p);
     g.reach.put_into(row);
     HB_ASSERT(known_.view->contains(row.owner));
     row.transition = transition_of(g, row, old);

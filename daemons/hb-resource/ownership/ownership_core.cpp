@@ -62,6 +62,7 @@ GroupData Impl::make_data(GroupSlot slot) {
     const GroupRows& rows = table.add_group(slot);
     const GroupKeeping& keeping = maintenance.add_group(slot);
     serials.add_group(slot);
+    latch.add_group(slot);
     return {.settings = line.settings,
             .held_back = line.held_back,
             .promise = rows.promise,
@@ -158,6 +159,7 @@ Report Impl::conclude(MonoTime now) {
     for (int round = 0; round < 8; round++) {
         const std::uint64_t written_before = table.times_written();
         table.accept_rows();
+        latch.follow(now);
         replicas.judge(now);
         sickness.decide(now);
         wishes.drop_what_is_over(now);
@@ -226,9 +228,10 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
 
     waiting = known.departure.is_said() || contact.is_lost() || starting.is_waiting();
     settled_at = now;
-    groups_due = std::min({connectivity.next_deadline(now), claims.findings_deadline(now),
-                           failed_starts.next_deadline(now), wishes.next_deadline(now),
-                           starting.next_deadline(now), sickness.next_deadline(now)});
+    groups_due =
+        std::min({connectivity.next_deadline(now), claims.findings_deadline(now),
+                  failed_starts.next_deadline(now), wishes.next_deadline(now),
+                  starting.next_deadline(now), sickness.next_deadline(now), latch.next_deadline()});
     const bool stops_wait = stopping.take_waits();
     if (rows_may_follow || stops_wait || claims.has_unread()) judge_at = now;
 }

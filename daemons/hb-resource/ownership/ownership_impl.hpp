@@ -33,6 +33,7 @@
 #include "daemons/hb-resource/ownership/starting.hpp"
 #include "daemons/hb-resource/ownership/stop_times.hpp"
 #include "daemons/hb-resource/ownership/stopping.hpp"
+#include "daemons/hb-resource/ownership/timeout_latch.hpp"
 #include "daemons/hb-resource/ownership/watchdog_rules.hpp"
 
 namespace hb::resource {
@@ -90,6 +91,7 @@ struct OwnershipCore::Impl {
     }
     void on(const ipc::GroupsHealth& m, MonoTime) {
         conditions.health_is(m);
+        latch.heard(m);
         sickness.heard(m);
     }
     void on(const HostTested& m, MonoTime) { sickness.heard(m); }
@@ -147,7 +149,8 @@ struct OwnershipCore::Impl {
     Contact contact{known, outbox};
     ClientRoutes routes{known, outbox};
     NodeConditions conditions{known, outbox, contact, routes};
-    Connectivity connectivity{known, outbox, contact, routes, conditions};
+    TimeoutLatch latch{known, outbox};
+    Connectivity connectivity{known, outbox, contact, routes, conditions, latch};
     AdminWishes wishes{known, outbox, contact, conditions};
     StandingOrders orders{known, outbox, wishes};
     PassedRequests passed{known, outbox};
@@ -171,9 +174,9 @@ struct OwnershipCore::Impl {
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims,      orders};
     Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas, drains};
-    Publication publication{known,       contact, connectivity, conditions,    routes,
-                            maintenance, fencing, replicas,     table,         serials,
-                            stop_times,  orders,  passed,       pair_watchdog, drains};
+    Publication publication{
+        known, contact, connectivity, conditions, routes, maintenance,   fencing, replicas,
+        table, serials, stop_times,   orders,     passed, pair_watchdog, drains,  latch};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

@@ -58,6 +58,7 @@ void Impl::adopt(const Report& old, MonoTime now) {
         failed_starts.adopt(g, r);
         maintenance.adopt(g, r);
         sickness.adopt(g, r, now);
+        latch.adopt(g, r);
         groups.edit(g).adopt(r);
     }
 }

@@ -163,6 +163,8 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
     for (const auto& [name, g] : known.groups) {
         if (!known.in_scope(g, r)) continue;
         if (clean_up_group(g, r.dry_run)) cleared++;
+        if (latch.forget(g, r.dry_run))
+            forgotten.push_back("the timeout that has moved " + g.settings.shown());
         if (ports.forget(g, r.dry_run))
             forgotten.push_back("the TCP ports of " + g.settings.shown());
     }

@@ -115,6 +115,8 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.is_restarting = g.wishes.restart;
     r.keepers = g.keeping.keepers;
     r.is_unsteady = connectivity_.is_unsteady(known_.s.self, g, now);
+    r.times_out = latch_.times_out(known_.s.self, g);
+    r.is_latched = latch_.is_set(known_.s.self, g);
     r.reads_disks = g.sickness.reads_disks;
     r.ports = g.ports.learned;
     r.missed_ports = g.ports.missed;

@@ -30,7 +30,7 @@ class Publication {
                 const Replicas& replicas, OwnerTable& table, const RouteSerials& serials,
                 const StopTimes& stop_times, const StandingOrders& orders,
                 const PassedRequests& passed, const PairWatchdog& pair_watchdog,
-                const Drains& drains)
+                const Drains& drains, const TimeoutLatch& latch)
         : known_(known),
           contact_(contact),
           connectivity_(connectivity),
@@ -45,7 +45,8 @@ class Publication {
           orders_(orders),
           passed_(passed),
           pair_watchdog_(pair_watchdog),
-          drains_(drains) {}
+          drains_(drains),
+          latch_(latch) {}
 
     // An hb-membership is there that may know nothing of this process.
     [[nodiscard]] ipc::ResourceHello hello() const;
@@ -85,6 +86,7 @@ class Publication {
     const PassedRequests& passed_;
     const PairWatchdog& pair_watchdog_;
     const Drains& drains_;
+    const TimeoutLatch& latch_;
     Report last_;
     bool published_ = false;
     bool adopted_ = false;

@@ -183,6 +183,8 @@ std::map<std::string, Scene> all_scenes() {
     s["health-stale"].peer().checks = {{.check = "web", .stale = "it hangs"}};
     s["health-port-gone"].peer().checks = {
         {.check = "web", .answered = true, .said = "nothing listens", .lacks_port = true}};
+    s["service-full"].peer().checks = {
+        {.check = "web", .answered = true, .said = "it takes no connection", .is_full = true}};
     s["health-never-passed"].peer().checks = {{.check = "web", .fails = true, .is_untried = true}};
     s["fence-false"].peer().fence_trouble = "it has lied";
     s["fence-false"].peer().has_false_device = true;

@@ -361,6 +361,46 @@ TEST_F(CheckLives, AServiceThatIsNotRestartedMakesItsNodeIll) {
     EXPECT_TRUE(groups_.ill.empty()) << "a new failure begins with a restart";
 }
 
+TEST_F(CheckLives, AFullServerIsReportedAndDoesNotFail) {
+    line_.kind = config::CheckKind::kService;
+    for (const bool on_owner : {false, true})
+        for (const Stall stall : {Stall::kServes, Stall::kQuiet}) {
+            line_.on_owner = on_owner;
+            memory_.clear();
+            start_daemon();
+            group_runs();
+            const CheckResult full{.problem = "full", .stall = stall};
+            results(2, full);
+            results(1, passes_);
+            results(2, full);
+            EXPECT_FALSE(shown_.is_full);
+            results(1, full);
+            EXPECT_TRUE(shown_.is_full && !shown_.fails);
+            results(14, passes_);
+            start_daemon();
+            EXPECT_TRUE(shown_.is_full);
+            EXPECT_EQ(shown_.said, "full");
+            EXPECT_EQ(groups_, (ipc::GroupsHealth{.full = {"web"}}));
+            results(1, passes_);
+            EXPECT_FALSE(shown_.is_full);
+            EXPECT_EQ(groups_, kWell);
+        }
+}
+
+TEST_F(CheckLives, AHangIsATimeoutUntilThePortClosesAndIdleClientsDoNotEndIt) {
+    line_.kind = config::CheckKind::kService;
+    start_daemon();
+    results(1, passes_);
+    results(3, {.problem = "hangs", .stall = Stall::kHangs});
+    EXPECT_TRUE(groups_.ill.at(0).is_timeout);
+    results(5, {.problem = "idle", .stall = Stall::kQuiet});
+    EXPECT_TRUE(groups_.ill.at(0).is_timeout);
+    results(1, refused_);
+    EXPECT_FALSE(groups_.ill.at(0).is_timeout);
+    results(2, {.problem = "full", .stall = Stall::kServes});
+    EXPECT_TRUE(groups_.ill.empty());
+}
+
 TEST_F(CheckLives, APortThatStaysAwayIsOnlyReported) {
     line_.kind = config::CheckKind::kService;
     start_daemon();

@@ -291,6 +291,7 @@ daemon_sources += files(
   'hb-resource/host/shutdown_hold.cpp',
   'hb-resource/host/started_here.cpp',
   'hb-resource/host/unit_agent.cpp',
+  'hb-resource/host/unit_preparation.cpp',
   'hb-resource/kinds/address.cpp',
   'hb-resource/kinds/container.cpp',
   'hb-resource/kinds/file_system.cpp',

@@ -38,8 +38,9 @@ enum class RequestKind : std::uint8_t {
     kStart,
     kRestart,  // O3
     kLost,     // O5: `target` is off
+    kPrepare,  // enable and start the group's units that run on all hosts; only for root
 };
-HB_VALUES(RequestKind, kStandby, kLost)
+HB_VALUES(RequestKind, kStandby, kPrepare)
 [[nodiscard]] constexpr bool names_a_destination(RequestKind kind) {
     return kind == RequestKind::kTakeover || kind == RequestKind::kMove ||
            kind == RequestKind::kMoveBack;

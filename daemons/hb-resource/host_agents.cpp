@@ -70,9 +70,14 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
       bgp_(loop, sink_),
       connections_(loop, sink_),
       drains_(loop, sink_),
+      preparation_(loop, spec.config_dir, spec.self,
+                   [this](std::string_view line) {
+                       sink_(Event{"unit-prepared", Level::kNotice, std::string(line), {}});
+                   }),
       kill_timer_(loop, [this]() noexcept { go_on_killing(); }),
       routes_timer_(loop, [this]() noexcept { look_at_routes(); }) {
     if (spec_.has_core) bgp_.configure(settings);
+    preparation_.configure(settings);
     begin(settings, spec.retired);
     if (spec_.has_core && !spec_.state_dir.empty())
         policies_.emplace(loop, spec_.directories.hb_agent, [this](std::string_view line) {
@@ -165,6 +170,7 @@ void HostAgents::configure(const config::Settings& settings, bool other_ping_nod
     host_.scripts().set_environment(
         config::script_environment(settings, spec_.self, spec_.config_dir));
     host_.configure(settings);
+    preparation_.configure(settings);
     if (spec_.has_core) bgp_.configure(settings);
     GroupAgents::configure(settings, other_ping_nodes);
     if (other_ping_nodes) ping_ways_ = PingWays(settings.pings);
@@ -197,6 +203,7 @@ void HostAgents::act(const HostAction& action) {
                 resource->announce();
         },
         [&](const KeepAnnouncing& m) { host_.addresses().keep_announcing(m.on); },
+        [&](const PrepareUnits& m) { preparation_.prepare(m.units); },
         [&](const UseRouteMetric& m) { host_.use_route_metric(m.metric); },
         [&](const EndDriverCall& m) { host_.drivers().end(m.id); },
         [&](const TestPlan& plan) {
@@ -221,6 +228,7 @@ std::optional<HostTrouble> HostAgents::trouble() const {
     for (const auto& [name, group] : groups_)
         for (const auto& resource : group.resources)
             if (!found) found = resource->trouble();
+    if (!found) found = preparation_.trouble();
     return found || !policies_ ? found : policies_->trouble();
 }
 

@@ -155,6 +155,7 @@ bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
                    group.owner == groups_.at(group.name).owner &&
                    group.transition != groups_.at(group.name).transition;
         case ipc::RequestKind::kLost:
+        case ipc::RequestKind::kPrepare:
         case ipc::RequestKind::kActive:
         case ipc::RequestKind::kQuorumIgnore:
         case ipc::RequestKind::kFence:

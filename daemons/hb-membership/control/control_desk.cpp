@@ -159,7 +159,9 @@ std::vector<ControlDesk::Waiting> ControlDesk::end_all(Of of) {
 
 void ControlDesk::ask(ClientId id, Client& client, const ipc::AdminRequest& request, MonoTime now,
                       std::vector<DeskAction>& out) {
-    if (request.kind == ipc::RequestKind::kDataRebuildInPlace && client.caller.uid != 0) {
+    const bool is_for_root = request.kind == ipc::RequestKind::kDataRebuildInPlace ||
+                             request.kind == ipc::RequestKind::kPrepare;
+    if (is_for_root && client.caller.uid != 0) {
         out.emplace_back(refusal(id, request.id, "this command must be run as root"));
         return;
     }

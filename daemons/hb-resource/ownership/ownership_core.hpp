@@ -226,6 +226,9 @@ struct RouteAgain {  // P4: another node has run the group, too
 struct KeepAnnouncing {  // all addresses of this node, every few seconds (L7)
     bool on = false;
 };
+struct PrepareUnits {  // which run on all hosts
+    std::vector<std::string> units;
+};
 struct UseRouteMetric {  // for every routed address that is started from now on
     std::uint32_t metric = 0;
 };
@@ -251,7 +254,7 @@ using OwnershipAction =
                  LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryChanged,
                  UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses, KillGroup,
                  ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
-                 HasFitPeer, ipc::Store, TestPlan, StartDrain, EndDrain, Event>;
+                 HasFitPeer, ipc::Store, TestPlan, PrepareUnits, StartDrain, EndDrain, Event>;
 
 class OwnershipCore {
   public:

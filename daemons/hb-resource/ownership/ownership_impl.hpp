@@ -131,6 +131,7 @@ struct OwnershipCore::Impl {
     void clean_up(const ipc::AdminRequest& r);
     void forget_failures(const Group& g);
     void ignore_quorum(const ipc::AdminRequest& r);
+    void prepare_units(const ipc::AdminRequest& r);
 
     [[nodiscard]] bool can_wait(const OwnershipInput& input) const;
     [[nodiscard]] static bool is_gathered(const OwnershipInput& input);

@@ -95,7 +95,22 @@ void Impl::on(const ipc::AdminRequest& r, MonoTime now) {
             return restart(r, now);
         case ipc::RequestKind::kLost:
             return go_on_without(r, now);
+        case ipc::RequestKind::kPrepare:
+            return prepare_units(r);
     }
+}
+
+// The request names no unit, so it can start only what this node's own ha.cf wants here.
+void Impl::prepare_units(const ipc::AdminRequest& r) {
+    PrepareUnits wanted;
+    for (const auto& [name, g] : known.groups)
+        for (const config::Service& service : g.settings.services)
+            if (service.runs_on_all_hosts() && known.in_scope(g, r))
+                wanted.units.push_back(service.unit);
+    if (wanted.units.empty())
+        return outbox.answer(r, false, "ha.cf names no service that runs on all hosts");
+    if (!r.dry_run) outbox.after_publish(std::move(wanted));
+    outbox.answer(r, true, "the services are being prepared");
 }
 
 void Impl::stand_by(const ipc::AdminRequest& r) {

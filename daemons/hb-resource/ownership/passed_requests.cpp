@@ -17,7 +17,7 @@ const char* why_not_for_peers(const PassedRequest& asked, bool has_weak_key) {
     using enum ipc::RequestKind;
     const auto is_asked = [&](auto kind) { return asked.kind == std::to_underlying(kind); };
     const bool is_harmless =
-        std::ranges::any_of(std::array{kStandby, kActive, kCleanup, kRestart}, is_asked);
+        std::ranges::any_of(std::array{kStandby, kActive, kCleanup, kRestart, kPrepare}, is_asked);
     const bool risks_data = std::ranges::any_of(std::array{kDataRebuild, kDataForce}, is_asked);
     const bool has_scope = asked.scope >= std::to_underlying(ipc::Scope::kAll) &&
                            asked.scope <= std::to_underlying(ipc::Scope::kGroup);

@@ -20,7 +20,7 @@ using TellMaster = std::function<bool(const ipc::DaemonToMaster&)>;
 
 // What the host is told besides the work of its groups' runners.
 using HostAction = std::variant<AnnounceGroup, KeepAnnouncing, UseRouteMetric, TestPlan,
-                                EndDriverCall, ipc::ConnectionsSetup, ipc::GroupHolders,
-                                ipc::ConnectionPages, StartDrain, EndDrain>;
+                                PrepareUnits, EndDriverCall, ipc::ConnectionsSetup,
+                                ipc::GroupHolders, ipc::ConnectionPages, StartDrain, EndDrain>;
 
 }  // namespace hb::resource

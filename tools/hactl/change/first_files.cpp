@@ -11,6 +11,7 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/data_spec.hpp"
+#include "tools/hactl/change/pauses.hpp"
 #include "tools/hactl/host/web_advice.hpp"
 
 namespace hb::hactl {
@@ -54,16 +55,16 @@ std::string label_of(const Wanted& wanted) {
 }
 
 // A third node brings quorum, for which deadtime has to be five times keepalive.
+constexpr int kHeartbeatsInDeadtime = 5;
+
 std::string first_timers(const Wanted& wanted) {
-    const Duration deadtime = wanted.tolerates_pauses() ? kVirtualDeadtime : 1s;
+    const Duration deadtime = first_deadtime(wanted);
     const char* const why =
-        !wanted.is_virtual ? ""
-        : wanted.tolerates_pauses()
-            ? "# A snapshot or a migration can pause a virtual machine for seconds.\n"
-            : "# If a snapshot pauses this virtual machine, only the address moves, which is "
-              "cheap.\n";
-    return fmt::format("keepalive {}\n{}deadtime {}\nwarntime {}\n", to_string(deadtime / 5), why,
-                       to_string(deadtime), to_string(deadtime / 2));
+        wanted.is_virtual ? "# A snapshot or a migration can pause a virtual machine for seconds.\n"
+                          : "";
+    return fmt::format("keepalive {}\n{}deadtime {}\nwarntime {}\n",
+                       to_string(deadtime / kHeartbeatsInDeadtime), why, to_string(deadtime),
+                       to_string(deadtime / 2));
 }
 
 // A service on both hosts gets 1.5 s for a restart, and 8 s if it is only slow.
@@ -161,6 +162,27 @@ Result<std::vector<SharedNetwork>> shared_networks(const Wanted& wanted, const H
 }
 
 }  // namespace
+
+// With only an address, the least whole seconds that tolerate a pause of 2 s.
+Duration first_deadtime(const Wanted& wanted) {
+    if (!wanted.is_virtual) return 1s;
+    if (!wanted.moves_only_address()) return kVirtualDeadtime;
+    return wanted.witness.empty() ? 3s : 4s;
+}
+
+std::string deadtime_advice(const Wanted& wanted) {
+    const Duration deadtime = first_deadtime(wanted);
+    return fmt::format(
+        "A failover begins after {} ('deadtime' in ha.cf), and a host may pause for {} without "
+        "one. {}\n",
+        to_string(deadtime),
+        to_string(
+            tolerated_pause(deadtime, deadtime / kHeartbeatsInDeadtime, !wanted.witness.empty())),
+        wanted.is_virtual ? "Raise the three times there if snapshots pause this virtual machine "
+                            "for longer, and lower them if nothing pauses it."
+                          : "Raise the three times there if the hosts or their network can pause "
+                            "for longer.");
+}
 
 std::string ucast_line(const std::string& interface, const IpAddress& address,
                        const std::string& node) {

@@ -39,12 +39,15 @@ struct Wanted {
     std::map<std::string, std::string> ports = {};  // by unit: ADDRESS:PORT, where its check passes
     bool has_older_host = false;  // the other one knows neither `drain` nor `service` checks
 
-    // Then a needless move is cheap.
     [[nodiscard]] bool moves_only_address() const {
         return !on_both.empty() && resources.empty() && replicated.empty();
     }
-    [[nodiscard]] bool tolerates_pauses() const { return is_virtual && !moves_only_address(); }
 };
+
+// It follows from the pauses that the hosts may have, and from what a needless failover costs.
+[[nodiscard]] Duration first_deadtime(const Wanted& wanted);
+// One line that tells the admin what that deadtime means, and when to choose another.
+[[nodiscard]] std::string deadtime_advice(const Wanted& wanted);
 
 enum class FirstLinks : std::uint8_t {
     kUnicast,

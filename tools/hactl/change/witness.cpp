@@ -18,6 +18,7 @@
 #include "common/wire/witness_key.hpp"
 #include "tools/hactl/change/commands.hpp"
 #include "tools/hactl/change/node_edits.hpp"
+#include "tools/hactl/change/pauses.hpp"
 #include "tools/hactl/change/proposal.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/this_host.hpp"
@@ -231,6 +232,16 @@ class WitnessEdit {
     Proposal proposal_;
 };
 
+void print_tolerated_pause(const config::Settings& settings) {
+    const auto pause = [&](bool has_witness) {
+        return to_string(tolerated_pause(settings.deadtime, settings.keepalive, has_witness));
+    };
+    fmt::print(
+        "With a witness, the owner may pause for {} without a failover, and without one for {}. If "
+        "snapshots pause it for longer, raise 'deadtime {}' in ha.cf.\n",
+        pause(true), pause(false), to_string(settings.deadtime));
+}
+
 std::string checked_witness_line(const NewWitness& wanted, const config::Settings& settings) {
     if (settings.nodes.size() != 2)
         fail(ExitCode::kBadConfig,
@@ -298,6 +309,7 @@ ExitCode run_witness_add(const Session& session) {
     if (!edit.decide(fmt::format("{} would have the line '{}', with {} key", ha_cf, line,
                                  wanted->key == old.keys.witness ? "the same" : "a new")))
         return ExitCode::kDone;
+    if (is_first_node && !old.settings.witness) print_tolerated_pause(old.settings);
     if (is_new_key) note_printed_key(session, *wanted);
     const std::string words =
         fmt::format("{}{}{} {} {}", wanted->host, wanted->port.empty() ? "" : ",", wanted->port,

@@ -64,7 +64,7 @@ bool has_data_in_web_pair(const config::Settings& settings) {
 void warn_of_short_deadtime(const config::Loaded& loaded, config::Diagnostics& to) {
     to.warning(
         loaded.places.directives.at("deadtime"),
-        fmt::format("'deadtime {}' suits addresses, whose needless move costs little. This "
+        fmt::format("'deadtime {}' suits a service that runs on both hosts. This "
                     "cluster also has data, which would fail over whenever a snapshot pauses "
                     "this virtual machine. Write 'deadtime {}', 'warntime {}' and "
                     "'keepalive {}'",

@@ -339,11 +339,7 @@ class FirstHost {
             !why.empty())
             fmt::print("Warning: {}.\n", why);
         if (is_made && wanted_.has_older_host) warn_of_older_host(other);
-        if (is_made && wanted_.tolerates_pauses())
-            fmt::print(
-                "This host is a virtual machine, which a snapshot can pause. ha.cf therefore has "
-                "'deadtime {}': a failover begins after that time.\n",
-                to_string(kVirtualDeadtime));
+        if (is_made) fmt::print("{}", deadtime_advice(wanted_));
         if (is_made) fmt::print("{}", files_lines_.said);
         if (session_.peer.empty()) fmt::print("{} has joined\n", other);
         if (is_made && !wanted_.witness.empty())

@@ -6,6 +6,7 @@
 #include "common/config/parser.hpp"
 #include "common/config/services.hpp"
 #include "common/config/web_servers.hpp"
+#include "tools/hactl/change/pauses.hpp"
 #include "tools/hactl/host/web_advice.hpp"
 
 namespace hb::hactl {
@@ -127,7 +128,6 @@ TEST(FirstFiles, OnlyTheAddressMovesIfTheServiceRunsOnBothHosts) {
     const config::Settings made = first_settings(wanted);
     EXPECT_EQ(made.groups.at(0).label, "nginx");
     EXPECT_EQ(made.groups[0].resources.size(), 1U);
-    EXPECT_EQ(made.deadtime, 1s);
     EXPECT_EQ(config::units_on_all_hosts(made), wanted.on_both);
     EXPECT_EQ(made.health.at(0).target, "nginx.service [::1]:443");
     EXPECT_THAT(first_files(wanted, kHere, kThere).value().ha_cf, HasSubstr("\ndrain 30s\n"));
@@ -138,6 +138,21 @@ TEST(FirstFiles, OnlyTheAddressMovesIfTheServiceRunsOnBothHosts) {
 
     wanted.resources = {"other.service"};
     EXPECT_EQ(first_settings(wanted).deadtime, 5s);
+}
+
+TEST(FirstFiles, AVirtualWebPairToleratesAPauseOfTwoSeconds) {
+    for (const auto& [witness, deadtime] : {std::pair("", 3s), std::pair("10.0.0.9", 4s)}) {
+        Wanted wanted{.address = "10.0.0.5/24",
+                      .witness = witness,
+                      .is_virtual = true,
+                      .on_both = {"nginx.service"}};
+        const config::Settings made = first_settings(wanted);
+        EXPECT_EQ(made.deadtime, deadtime);
+        EXPECT_GT(tolerated_pause(made.deadtime, made.keepalive, made.witness.has_value()), 2s);
+        wanted.is_virtual = false;
+        EXPECT_EQ(first_settings(wanted).deadtime, 1s);
+    }
+    EXPECT_EQ(tolerated_pause(3s, 600ms, /*has_witness=*/true), 1650ms);
 }
 
 TEST(FirstFiles, DataDoesNotSuitTheDeadtimeOfAWebPair) {

@@ -25,9 +25,13 @@ struct CheckState {
     bool is_untried = false;  // `on=owner`, and it has never passed anywhere, so it stops nothing
     bool lacks_port = false;  // a `service` check passes only because its unit runs
     bool is_full = false;     // its server takes no new connection, but does not hang
+    // How long before `since` the service stopped or began to work: the time since the last pass if
+    // the check fails, and since the first of the passes otherwise. An idle check keeps a
+    // failure's.
+    Duration decided_in = {};
     HB_FIELDS(CheckState, HB_F(check), HB_F(answered), HB_F(fails), HB_F(since), HB_F(took),
               HB_F(said), HB_F(stale), HB_F(idle), HB_F(is_untried), HB_F(lacks_port),
-              HB_F(is_full))
+              HB_F(is_full), HB_F(decided_in))
 };
 
 // Topic `checks`, by hb-health.

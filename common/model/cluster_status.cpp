@@ -100,6 +100,7 @@ class Story {
         summary.preferred = group_.preferred;
         for (const Word& word : heard_) {
             summary.by_node[word.node->node] = word.report->state;
+            summary.is_answered = summary.is_answered || word.report->is_answered;
             for (Condition one : conditions_in(*word.report)) {
                 if (one.kind == ConditionKind::kStartFailed && one.detail.empty())
                     one.detail = "the group failed to start";
@@ -511,6 +512,7 @@ NodeSummary compose_node(const NodeView& from, const StatusView& view, MonoTime 
     to.leaving = from.leaving;
     if (from.report) {
         to.standby = from.report->standby;
+        to.is_shut_down = from.report->is_host_stopping;
         to.standby_persists = from.report->standby_persists;
         to.has_unsaved_orders = from.report->has_unsaved_orders;
         to.isolated = from.report->isolated;
@@ -577,12 +579,14 @@ std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
     return all;
 }
 
+bool is_out_of_reach(const NodeSummary& node) {
+    return node.status == NodeStatus::kDead && !node.leaving && !node.is_lost;
+}
+
 // A majority or the witness's vote proves that the missing nodes have stopped their groups.
 bool has_unseen_peer(const ClusterStatus& status) {
     if (status.quorum || (status.witness && status.witness->vote == status.self)) return false;
-    return std::ranges::any_of(status.nodes, [](const NodeSummary& node) {
-        return node.status == NodeStatus::kDead && !node.leaving && !node.is_lost;
-    });
+    return std::ranges::any_of(status.nodes, is_out_of_reach);
 }
 
 // A node that has been allowed to start a group has already ruled out another owner.
@@ -631,8 +635,19 @@ Conditions spare_conditions(const ClusterStatus& status, const GroupSummary& gro
     return all;
 }
 
+bool seems_served_elsewhere(const ClusterStatus& status, const GroupSummary& group) {
+    if (group.maintenance || group.is_stopped || holds(group.state)) return false;
+    const bool is_heard_by_witness =
+        status.witness && status.witness->hears_both && status.witness->vote != status.self;
+    return (group.is_answered || is_heard_by_witness) &&
+           std::ranges::any_of(status.nodes, is_out_of_reach);
+}
+
 bool sees_cluster(const ClusterStatus& status) {
-    if (!status.view) return false;
+    const auto is_elsewhere = [&](const GroupSummary& group) {
+        return seems_served_elsewhere(status, group);
+    };
+    if (!status.view || std::ranges::any_of(status.groups, is_elsewhere)) return false;
     if (status.quorum && !status.quorum->held() && !status.quorum->ignored) return false;
     return !has_unseen_peer(status) || std::ranges::none_of(status.groups, may_be_served_elsewhere);
 }

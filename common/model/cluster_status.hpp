@@ -62,6 +62,7 @@ struct NodeSummary {
     bool is_lost = false;  // an admin has told the node that was asked that this one is off (O5)
     bool has_false_device = false;  // G14
     bool has_slow_device = false;   // G16
+    bool is_shut_down = false;      // its host, in order; also while that is under way
     HB_FIELDS(NodeSummary, HB_F(name, Name{limits::kNodeNameBytes}), HB_F(status), HB_F(in_view),
               HB_F(standby), HB_F(leaving), HB_F(isolated), HB_F(heard_ago),
               HB_F(links, Most{limits::kMedia}), HB_F(fence_trouble),
@@ -69,7 +70,8 @@ struct NodeSummary {
               HB_F(release, Spread{}), HB_F(is_removing), HB_F(leftover), HB_F(no_ping_answers),
               HB_F(troubles, Most{HostTrouble::kMost}), HB_F(record, Spread{}), HB_F(takes_orders),
               HB_F(has_unsaved_orders), HB_F(standby_persists), HB_F(is_lost),
-              HB_F(has_false_device), HB_F(has_slow_device), HB_F(routing, OrNone{}))
+              HB_F(has_false_device), HB_F(has_slow_device), HB_F(routing, OrNone{}),
+              HB_F(is_shut_down))
 };
 
 // A ping node, as the node that was asked sees it.
@@ -127,6 +129,14 @@ struct SlowStop {
     HB_FIELDS(SlowStop, HB_F(node), HB_F(took), HB_F(allowed), HB_F(handover), HB_F(is_unsafe))
 };
 
+// The end of a group's newest outage, unless the loss of its node caused that.
+struct Recovery {
+    std::uint64_t number = 0;  // counts them since hb-membership started
+    Duration after{};
+    std::string text;  // "nginx hung on node1; node2 serves it again after 8 s"
+    HB_FIELDS(Recovery, HB_F(number), HB_F(after), HB_F(text, Sentence{limits::kEventTextBytes}))
+};
+
 struct GroupSummary {
     GroupName name;
     NodeId preferred{};
@@ -173,6 +183,8 @@ struct GroupSummary {
     std::vector<ServiceSummary> services = {};   // daemons before 0.5.0 leave it empty
     bool has_only_addresses = false;             // on its line of haresources
     std::set<std::uint32_t> visited_ports = {};  // as the owner reports them (H7)
+    bool is_answered = false;                    // as in GroupReport, on any node that is heard
+    Recovery recovery = {};
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     [[nodiscard]] const Conditions& on(NodeId node) const;
     // Returns the detail for each node that has this condition.
@@ -191,7 +203,8 @@ struct GroupSummary {
               HB_F(is_stopped), HB_F(order_known), HB_F(is_outage), HB_F(shared_disk),
               HB_F(is_risk_accepted), HB_F(no_proof),
               HB_F(services, Most{limits::kResourcesPerGroup + limits::kHealthChecks}),
-              HB_F(visited_ports, Most{LearnedPorts::kMost}), HB_F(has_only_addresses))
+              HB_F(visited_ports, Most{LearnedPorts::kMost}), HB_F(has_only_addresses),
+              HB_F(is_answered), HB_F(recovery, OrNone{}))
 };
 
 // Appends to `reason` and `remarks`.
@@ -295,6 +308,10 @@ struct ClusterStatus {
 // and is left out.
 [[nodiscard]] Conditions spare_conditions(const ClusterStatus& status, const GroupSummary& group,
                                           NodeId node);
+
+// No reachable node has the group, but a node that is out of reach shows signs of life: its address
+// answers, or the witness hears it. If the group failed there, that node would report the outage.
+[[nodiscard]] bool seems_served_elsewhere(const ClusterStatus& status, const GroupSummary& group);
 
 // Returns false if the node that was asked cannot know what the other nodes run: it is starting,
 // has no quorum, or lacks a group that a peer beyond its reach may be serving.

@@ -32,6 +32,10 @@ class DownGroup {
         : status_(status), group_(group), shown_(group.shown()), unheard_(unheard_nodes(status)) {}
 
     [[nodiscard]] std::string sentence() const {
+        if (seems_served_elsewhere(status_, group_))
+            return fmt::format("{} is probably still served: {} is unreachable, but {}", shown_,
+                               listed_nodes(status_, unheard_),
+                               group_.is_answered ? "its address answers" : "the witness hears it");
         if (has_failed()) return failed_starts_text(status_, group_);
         const bool is_sure = sees_cluster(status_) && group_.state != GroupState::kUnknown;
         const std::string head =
@@ -41,10 +45,13 @@ class DownGroup {
     }
 
     [[nodiscard]] bool quotes_reason() const {
-        return !has_failed() && cause().empty() && group_.waits_for.empty();
+        return !has_failed() && cause().empty() && group_.waits_for.empty() &&
+               !seems_served_elsewhere(status_, group_);
     }
 
     [[nodiscard]] std::string remedy() const {
+        if (seems_served_elsewhere(status_, group_))
+            return "run 'hactl net' to see why the nodes are not connected";
         if (group_.maintenance)
             return fmt::format("{}run 'hactl maintenance off {}'",
                                unheard_.empty() ? "" : start_or_give_up(status_) + ". Then ",
@@ -231,6 +238,10 @@ Problem why_down(const ClusterStatus& status, const GroupSummary& group) {
     Problem problem = group.state == GroupState::kFailed
                           ? make_problem("group-failed", group.name, down.sentence(), down.remedy())
                           : make_problem("group-down", group.name, down.sentence(), down.remedy());
+    if (seems_served_elsewhere(status, group)) {
+        problem.is_outage = false;
+        problem.harm = Harm::kNoReserve;
+    }
     if (!down.quotes_reason()) problem.details = group.reason;
     if (!problem.details.empty() && group.has(ConditionKind::kStartFailed))
         problem.details += ". The output of resource scripts is in 'journalctl -u ha-suite'";

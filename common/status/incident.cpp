@@ -146,6 +146,14 @@ std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& aft
                                 {{"HB_GROUP", group.name}}});
             continue;
         }
+        if (old != before.groups.end() && group.owner &&
+            group.recovery.number > old->recovery.number)
+            news.push_back({"group-served",
+                            Level::kNotice,
+                            group.recovery.text,
+                            {{"HB_GROUP", group.name},
+                             {"HB_NODE", after.nodes.at(rank(*group.owner)).name},
+                             {"HB_INTERVAL_MS", std::to_string(to_ms(group.recovery.after))}}});
         if (group.reason.empty() || (old != before.groups.end() && old->reason == group.reason))
             continue;
         news.push_back(reason_event(after, group));

@@ -51,6 +51,13 @@ class NodeSearch {
                 "node-runs-apart",
                 fmt::format("{} is cut off from this node, and may be running the same groups", n),
                 fmt::format("switch {} off until the network between the nodes works", n));
+        if (node_.leaving && node_.is_shut_down && refused().empty()) {
+            out_.add("node-stopped", fmt::format("{} was shut down, and has not come back yet", n),
+                     fmt::format("unless {} is still rebooting, switch it on, and check that it "
+                                 "runs ha-suite",
+                                 n));
+            return;
+        }
         if (node_.leaving) {
             // Rejected packets suggest that it has started again, with other files.
             out_.add("node-stopped", fmt::format("ha-suite was stopped on {}{}", n, refused()),
@@ -121,7 +128,11 @@ class NodeSearch {
     void look_at_willingness() {
         const std::string& n = node_.name;
         const bool is_leaving = node_.leaving || (node_.standby && hands_data_over());
-        if (node_.standby || is_leaving)
+        if (node_.is_shut_down)
+            out_.add("node-standby",
+                     fmt::format("{} is being shut down, so it will not take over any group", n),
+                     fmt::format("wait until {} has booted again", n));
+        else if (node_.standby || is_leaving)
             out_.add(
                 "node-standby",
                 fmt::format("{} is {}, so it will not take over any group", n,

@@ -126,6 +126,10 @@ bool HealthCore::follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime 
     // A failure that hb-resource may have acted on must not restart the service a second time.
     if (!goes_on || kept.fails) kept = begun_anew(kept);
     if (!goes_on) kept.delay_from = run->run;
+    if (was_idle || !goes_on) {
+        state.first_pass = kForever;
+        state.last_pass = kNever;
+    }
     kept.run = run->run;
     if (goes_on && !was_idle) return true;
     kept.against = 0;
@@ -151,6 +155,7 @@ void HealthCore::done(CheckDone m, MonoTime now, std::vector<HealthAction>& out)
         const bool was_stale = !std::exchange(kept.stale, {}).empty();
         has_news = note_stall(m, out) || has_news;
         has_news = note_service(m) || has_news;
+        note_time(m, now);
         has_news = judge(m, now, out) || was_stale || has_news;
     } else {
         not_made(m, out);
@@ -203,6 +208,18 @@ bool HealthCore::note_service(const CheckDone& m) {
     return news() != before;
 }
 
+// The record of outages needs these times. They are lost with this process, and an outage is then
+// counted from the first failure that its successor sees.
+void HealthCore::note_time(const CheckDone& m, MonoTime now) {
+    State& state = states_[m.check];
+    const bool passes = m.result.problem.empty();
+    state.first_pass = passes ? std::min(state.first_pass, now) : kForever;
+    if (passes)
+        state.last_pass = now;
+    else if (state.last_pass == kNever)
+        state.last_pass = state.began;
+}
+
 bool HealthCore::judge(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out) {
     ipc::CheckMemory& kept = states_[m.check].kept;
     const config::HealthCheck& line = settings_.checks[m.check].line;
@@ -234,6 +251,8 @@ bool HealthCore::judge(const CheckDone& m, MonoTime now, std::vector<HealthActio
     kept.fails = fails;
     if (!fails) std::erase(settings_.untried, kept.question);
     kept.since = now;
+    State& state = states_[m.check];
+    state.decided_in = now - (fails ? state.last_pass : state.first_pass);
     const std::string what = to_string(line);
     if (fails)
         out.emplace_back(
@@ -293,11 +312,12 @@ MonoTime HealthCore::stale_at(std::size_t check) const {
     return state.heard + std::max(kStaleIntervals * line.interval + line.timeout, kLeastStale);
 }
 
-// hb-resource comes first: a failover waits for it.
+// hb-membership comes first. It has to know of a failure when it sees the move, which takes only
+// milliseconds.
 void HealthCore::tell_all(MonoTime now, std::vector<HealthAction>& out) {
+    tell_people(now, out);
     tell_groups(out);
     remember(out);
-    tell_people(now, out);
 }
 
 void HealthCore::tell_groups(std::vector<HealthAction>& out) {
@@ -332,7 +352,12 @@ void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
         say.checks.back().is_full = is_full(i);
         if (is_full(i)) say.checks.back().said = kept.problem;
         // The status explains by this why the group no longer runs here.
-        if (kept.idle && kept.fails) say.checks.back().said = kept.problem;
+        if (kept.idle && kept.fails) {
+            say.checks.back().said = kept.problem;
+            say.checks.back().took = kept.took;
+        }
+        if (kept.idle ? kept.fails : kept.answered)
+            say.checks.back().decided_in = states_[i].decided_in;
     }
     out.emplace_back(std::move(say));
 }

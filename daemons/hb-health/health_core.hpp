@@ -77,6 +77,7 @@ struct ChecksSay {
         bool is_untried = false;
         bool lacks_port = false;
         bool is_full = false;
+        Duration decided_in{};
     };
     std::vector<One> checks;
 };
@@ -99,8 +100,11 @@ class HealthCore {
     struct State {
         ipc::CheckMemory kept;
         MonoTime due{};
-        MonoTime began{};  // of the newest check
-        MonoTime heard{};  // the newest result
+        MonoTime began{};                // of the newest check
+        MonoTime heard{};                // the newest result
+        MonoTime first_pass = kForever;  // since the newest failure
+        MonoTime last_pass = kNever;     // without any, the beginning of the first failure
+        Duration decided_in{};           // as in CheckState
         bool running = false;
         bool is_outdated = false;  // the running check was begun in an earlier run of its group
         bool fails_on = false;     // it has failed again after its verdict, in the same run
@@ -113,6 +117,7 @@ class HealthCore {
     [[nodiscard]] bool note_service(const CheckDone& m);
     [[nodiscard]] bool note_stall(CheckDone& m, std::vector<HealthAction>& out);
     [[nodiscard]] bool follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime now);
+    void note_time(const CheckDone& m, MonoTime now);
     void await(std::size_t check, const std::string& problem, std::vector<HealthAction>& out);
     void not_made(const CheckDone& m, std::vector<HealthAction>& out);
     [[nodiscard]] bool is_untried(const ipc::CheckMemory& kept) const;

@@ -64,6 +64,7 @@ ChecksTopic HealthDaemon::topic_of(const ChecksSay& say) const {
                                 .is_untried = one.is_untried,
                                 .lacks_port = one.lacks_port,
                                 .is_full = one.is_full});
+        topic.checks.back().decided_in = one.decided_in;
         if (const config::HealthCheck& line = setup_.settings.health.at(i);
             line.on_owner && one.answered && !one.fails)
             topic.passed.push_back(question_of(line));

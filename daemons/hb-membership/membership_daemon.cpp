@@ -303,14 +303,15 @@ void MembershipDaemon::look_at_topics(const PeerFrame& frame) {
         } else if (const auto* report = std::get_if<Report>(&value)) {
             look_at_report(peer, *report);
         } else if (const auto* checks = std::get_if<ChecksTopic>(&value)) {
-            look_at_checks(*checks);
+            look_at_checks(peer, *checks);
         }
         // The core is silent about some topics, but History must see the problems in them begin.
         if (!std::holds_alternative<PingReport>(value)) control_.changed();
     }
 }
 
-void MembershipDaemon::look_at_checks(const ChecksTopic& checks) {
+void MembershipDaemon::look_at_checks(NodeId node, const ChecksTopic& checks) {
+    history_.see_checks(node, checks, host_.now());
     for (const std::uint64_t question : checks.passed)
         host_.tell_master(ipc::CheckPassed{question});
 }
@@ -341,7 +342,7 @@ void MembershipDaemon::from_resource(const ipc::ResourceToMembership& message) {
 void MembershipDaemon::from_health(const ipc::HealthToMembership& message) {
     health_gone_.disarm();
     handle(std::get<ChecksTopic>(message));
-    look_at_checks(std::get<ChecksTopic>(message));
+    look_at_checks(setup_.self, std::get<ChecksTopic>(message));
     control_.changed();
 }
 

@@ -50,7 +50,7 @@ class MembershipDaemon final
     void from_ipfail(const ipc::IpfailPublish& publish);
     void look_at_topics(const PeerFrame& frame);
     void look_at_report(NodeId node, const Report& report);
-    void look_at_checks(const ChecksTopic& checks);
+    void look_at_checks(NodeId node, const ChecksTopic& checks);
     void look_at_silence(NodeId node);
     void ping_seen(const ipc::PingStatus& ping);
     void tell_ipfail(const ipc::MembershipToIpfail& message);

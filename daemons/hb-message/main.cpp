@@ -72,8 +72,16 @@ class Sender {
     }
     void go_on() {
         if (auto message = core_.due(loop_.now())) outbox_.put(std::move(*message));
-        while (outbox_.next_try() <= loop_.now())
-            deliver(outbox_.take());
+        // A connection that has hung while the node was cut off may still get through.
+        if (child_ && core_.correction_of(sending_)) {
+            child_.reset();
+            output_.clear();
+            outbox_.withdraw();
+        }
+        while (outbox_.next_try() <= loop_.now()) {
+            const Message& waiting = outbox_.take();
+            deliver(core_.correction_of(waiting).value_or(waiting));
+        }
         keep_memory();
         if (outbox_.empty() && has_ended_) return loop_.stop();
         timer_.arm(std::min(core_.next_deadline(), outbox_.next_try()));
@@ -86,7 +94,7 @@ class Sender {
             kept_ = std::move(memory);
     }
     void deliver(const Message& message) {
-        subject_ = message.subject;
+        sending_ = message;
         how_ = delivery(words_, message, loop_.wall_time().seconds).value_or(Delivery{});
         if (how_.argv.empty()) {
             const Result<void> written = write_to_pipe(how_.pipe, how_.input);
@@ -123,8 +131,8 @@ class Sender {
         outbox_.tried(why_not.empty(), loop_.now());
         core_.see_delivery(why_not.empty(), loop_.now());
         if (why_not.empty()) return supervisor_.report(std::nullopt);
-        fmt::print(stderr, "the {} message '{}' was not delivered: {}\n", words_[0], subject_,
-                   why_not);
+        fmt::print(stderr, "the {} message '{}' was not delivered: {}\n", words_[0],
+                   sending_.subject, why_not);
         supervisor_.report(
             HostTrouble{.kind = HostTrouble::Kind::kNotDelivered, .detail = why_not});
     }
@@ -135,7 +143,7 @@ class Sender {
     config::Redaction redacted_;
     MessageCore core_;
     Outbox outbox_;
-    std::string subject_;  // these three are of the try that is under way
+    Message sending_;  // these three are of the try that is under way
     Delivery how_;
     std::vector<std::string> output_;
     bool has_ended_ = false;

@@ -59,22 +59,35 @@ void MessageCore::take(std::string_view line, MonoTime now) {
     const Json json = Json::parse(line, nullptr, false);
     if (!json.is_object()) return;
     host_ = text_of(json, "host");
-    const Told told{.json = json,
-                    .event = text_of(json, "event"),
-                    .group = text_of(json, "group"),
-                    .story = {shown_time(text_of(json, "time")),
-                              plain_text(text_of(json, "text"), kLineBytes), 1, now + kGather},
-                    .now = now};
+    const Told told{
+        .json = json,
+        .event = text_of(json, "event"),
+        .group = text_of(json, "group"),
+        .story = {shown_time(text_of(json, "time")), shortened(text_of(json, "text"), kLineBytes),
+                  Weight::kGoodNews, now + kGather},
+        .now = now};
+    take_line(told);
+    const bool is_better = has_view_ && sent_health_ && health() < *sent_health_;
+    better_since_ = is_better ? std::min(better_since_, now) : kForever;
+}
+
+void MessageCore::take_line(const Told& told) {
+    const Json& json = told.json;
     const std::string level = text_of(json, "level");
     if (told.event == "node") return take_node(told);
     if (told.event == "problems") return take_problems(told);
     if (told.event == "view" || told.event == "snapshot") return take_view(told);
+    if (told.event == "group-runs") return take_start(told);
+    if (told.event == "group-served") return take_recovery(told);
     if (told.event.starts_with("group")) return take_group(told);
     if (told.event != "partition-healed" &&
         (told.event != "message" || (level != "error" && level != "critical")))
         return;
     Story story = told.story;
-    story.weight = 3;
+    if (told.event == "message")
+        story.weight = Weight::kProblem;
+    else
+        story.text = text_of(json, "node") + " is reachable again, and had only been cut off";
     story.trouble = fmt::format("{} {} {}", told.event, text_of(json, "name"), told.group);
     add(story.text, story);
 }
@@ -87,12 +100,56 @@ void MessageCore::take_node(const Told& told) {
         const bool has_left = told.json.contains("reason");  // a crash gives none
         story.text = node + (has_left ? " has left the cluster" : " is dead");
         if (!has_left) story.trouble = "node " + node;
-        story.weight = 2;
+        story.weight = Weight::kNodeGone;
+        story.is_routine = has_left;
         add("node " + node, story);
     } else if (status == "active" && dead_.erase(node) == 1) {
         story.text = node + " is active again";
+        story.is_routine = true;
         add("node " + node, story);
     }
+}
+
+void MessageCore::take_start(const Told& told) {
+    const std::string key = outage_key(told.group);
+    const auto outage = alerts_.find(key);
+    const bool is_open = outage != alerts_.end();
+    const Duration age = is_open ? told.now - outage->second.since : Duration::zero();
+    // Another node may have told the outage a moment ago.
+    if (!told.json.contains("interval_ms") && dead_.empty() &&
+        !(is_open && (outage->second.owes_end || age >= kLasting / 2)))
+        return;
+    const std::string after = text_of(told.json, "after");
+    const bool is_planned = after == "move" && text_of(told.json, "planned") != "no" &&
+                            (!is_open || outage->second.is_planned);
+    Story story = told.story;
+    story.weight = is_planned ? Weight::kChange : Weight::kServesAgain;
+    story.is_routine = is_planned && told.json.value("interval_ms", Json()) < to_ms(kStepTime);
+    if (after == "loss") story.trouble = "failover " + told.group;
+    add("group " + told.group, story);
+    if (!is_open) return;
+    ends_told_.insert(key);
+    if (age >= kLasting) note_belief(Health::kOutage, told.now);
+}
+
+// The owner tells of an outage that no message has named. Otherwise the node tells its end that
+// would do so anyway, as the nodes of earlier releases expect.
+void MessageCore::take_recovery(const Told& told) {
+    const std::string key = outage_key(told.group);
+    const auto outage = alerts_.find(key);
+    const bool is_open = outage != alerts_.end();
+    const bool was_told_here = is_open && outage->second.owes_end;
+    const bool was_told_there = is_open && !was_told_here && coordinator_since_ == kForever &&
+                                told.now >= outage->second.since + kLasting + kGather;
+    const bool is_ours = reader_ == Reader::kMonitor || text_of(told.json, "node") == host_;
+    if (!has_story("group " + told.group) &&
+        !(was_told_here ? !ends_told_.contains(key) : is_ours && !was_told_there))
+        return;
+    Story story = told.story;
+    story.weight = Weight::kServesAgain;
+    story.trouble = "failover " + told.group;
+    add("group " + told.group, story);
+    if (is_open) ends_told_.insert(key);
 }
 
 void MessageCore::take_group(const Told& told) {
@@ -100,24 +157,31 @@ void MessageCore::take_group(const Told& told) {
     const auto outage = alerts_.find(key);
     const bool is_open = outage != alerts_.end();
     Story story = told.story;
+    story.weight = Weight::kChange;
     if (told.event == "group-reason") labels_[told.group] = text_of(told.json, "label");
-    bool is_news = told.event == "group-stopped";
-    if (told.event == "group-runs") {
-        story.weight = 4;
-        if (text_of(told.json, "after") == "loss") story.trouble = "failover " + told.group;
-        // Another node may have told the outage a moment ago.
-        is_news = told.json.contains("interval_ms") || !dead_.empty() ||
-                  (is_open &&
-                   (outage->second.owes_end || told.now - outage->second.since >= kLasting / 2));
-    } else if (told.event == "group-removed") {
-        is_news = is_open && outage->second.owes_end;
-    }
+    if (told.event == "group-stopped")
+        story.text = shown(told.group) + " is out of service, because an admin has stopped it";
+    const bool is_news = told.event == "group-stopped" ||
+                         (told.event == "group-removed" && is_open && outage->second.owes_end);
     if (is_news) add("group " + told.group, story);
     // Where it was started, its node tells people. A group that is found running has no transition.
     const bool is_told_there = reader_ == Reader::kPerson && told.event == "group" &&
                                text_of(told.json, "state") == "running" &&
                                told.json.contains("transition");
     if (is_open && (is_news || is_told_there)) ends_told_.insert(key);
+}
+
+// The silence ends when the host is back and all is well, or with any message that goes out.
+void MessageCore::take_reboots(const Told& told) {
+    const std::set<std::string> before = std::exchange(shut_down_, {});
+    each_in(told.json, "shut_down",
+            [&](const Json& one) { shut_down_.insert(text_of(one, "node")); });
+    if (reader_ == Reader::kPerson && !std::ranges::includes(before, shut_down_))
+        quiet_until_ = told.now + kReboot;
+    if (told.now >= quiet_until_ || !shut_down_.empty() || !dead_.empty() || !alerts_.empty())
+        return;
+    std::erase_if(stories_, [](const auto& story) { return story.second.is_routine; });
+    quiet_until_ = kNever;
 }
 
 void MessageCore::take_view(const Told& told) {
@@ -143,7 +207,7 @@ void MessageCore::take_problems(const Told& told) {
     std::map<std::string, Alert> fresh;
     each_in(told.json, "problems", [&](const Json& one) {
         const Alert alert{.id = text_of(one, "id"),
-                          .text = plain_text(text_of(one, "text"), kLineBytes),
+                          .text = shortened(text_of(one, "text"), kLineBytes),
                           .is_outage = one.value("outage", Json()) == true};
         std::string key = alert.is_outage
                               ? outage_key(text_of(one, "about"))
@@ -152,7 +216,7 @@ void MessageCore::take_problems(const Told& told) {
             key += '+';  // such as a second dead link to the same node
         if (alert.is_outage || problem_row(alert.id).alerts()) fresh.emplace(key, alert);
         if (problems_.size() < kMostProblems)
-            problems_.push_back({key, alert.text, plain_text(text_of(one, "remedy"), kLineBytes)});
+            problems_.push_back({key, alert.text, shortened(text_of(one, "remedy"), kLineBytes)});
     });
     // An outage goes on while its group is starting, although that is no problem.
     each_in(told.json, "down", [&](const Json& one) {
@@ -177,13 +241,14 @@ void MessageCore::take_problems(const Told& told) {
     for (const auto& known : alerts_)
         if (!has_view_ && !known.second.told.empty()) fresh.insert(known);
     replace_alerts(std::move(fresh), told);
+    take_reboots(told);
     problems_time_ = told.story.time;
     recalled_end_ = has_view_ ? std::min(recalled_end_, told.now + kRecheck) : kForever;
     if (reader_ != Reader::kMonitor) return;
     drop(kState);
     if (health() == sent_health_) return;
-    add(kState, {told.story.time, problems_.empty() ? "all is well" : problems_.front().text, 0,
-                 told.now + kLasting});
+    add(kState, {told.story.time, problems_.empty() ? "all is well" : problems_.front().text,
+                 Weight::kState, told.now + kLasting});
 }
 
 void MessageCore::replace_alerts(std::map<std::string, Alert> fresh, const Told& told) {
@@ -204,12 +269,16 @@ void MessageCore::replace_alerts(std::map<std::string, Alert> fresh, const Told&
     }
     const bool is_all_served = health() != Health::kOutage && unknown_.empty();
     for (const auto& [key, was] : before) {
+        // The all-clear of another node has reached the same reader.
+        if (was.is_outage && ends_told_.contains(key) && sent_health_ == Health::kOutage &&
+            !has_story("group " + key.substr(kOutageOf.size())))
+            note_belief(health(), told.now);
         const bool has_lasted = !was.told.empty() && told.now >= was.since + kLasting;
         if ((!was.owes_end && !has_lasted) || ends_told_.contains(key)) continue;
         Story story = told.story;
         story.text = "resolved: " + (was.told.empty() ? was.text : was.told);
         if (was.is_outage && is_all_served) story.text = "all groups are available again";
-        if (was.is_outage) story.weight = 2;
+        if (was.is_outage) story.weight = Weight::kChange;
         add("end of " + key, story);
     }
     ends_told_.clear();
@@ -237,8 +306,8 @@ std::string MessageCore::shown(const std::string& group) const {
 }
 
 MessageCore::Story MessageCore::story_of(const std::string& key, const Alert& alert) const {
-    Story story{alert.time, alert.text, alert.is_outage ? 5U : 3U, kForever,
-                alert.told.empty() ? key : ""};
+    Story story{alert.time, alert.text, alert.is_outage ? Weight::kOutage : Weight::kProblem,
+                kForever, alert.told.empty() ? key : ""};
     // Only the text of an outage is news, because others may have figures that change all the time.
     if (!alert.told.empty() && (!alert.is_outage || alert.told == alert.text)) return story;
     const ProblemRow& row = problem_row(alert.id);
@@ -248,11 +317,17 @@ MessageCore::Story MessageCore::story_of(const std::string& key, const Alert& al
     story.from =
         (is_ours ? since : std::clamp(coordinator_since_, since, since + kStill - kLasting)) +
         kLasting;
+    if (!alert.is_outage && row.harm != Harm::kTwoOwners)
+        story.from = std::max(story.from, quiet_until_);
     return story;
 }
 
 void MessageCore::see_delivery(bool has_arrived, MonoTime now) {
     delivers_since_ = has_arrived ? std::min(delivers_since_, now) : kForever;
+}
+
+bool MessageCore::has_story(const std::string& key) const {
+    return std::ranges::count(stories_, key, &std::pair<std::string, Story>::first) > 0;
 }
 
 bool MessageCore::drop(const std::string& key) {
@@ -275,8 +350,8 @@ void MessageCore::add(std::string key, Story story) {
     stories_.emplace_back(std::move(key), std::move(story));
 }
 
-// Good news waits for the summary. So when a trouble flaps, the reader already believes that it is
-// there. Its first returns are told anyway, because another node may have reported its end.
+// The first returns of a trouble are told, and later ones wait for the summary. An outage never
+// waits while the reader believes that there is none.
 bool MessageCore::is_worse(const Story& story) const {
     if (story.trouble.empty()) return false;
     if (story.trouble.starts_with(kOutageOf) && sent_health_ != Health::kOutage) return true;
@@ -289,11 +364,28 @@ MonoTime MessageCore::pause_ends() const {
     return sent_.size() < kAtOnce || reader_ == Reader::kMonitor ? kNever : sent_.back() + kPause;
 }
 
+MonoTime MessageCore::due_at(const Story& story) const {
+    if (is_worse(story)) return story.from;
+    // A node that returns needs a moment to settle, and the all-clear then tells of it too.
+    const bool awaits_all_clear = story.weight == Weight::kGoodNews && reader_ == Reader::kPerson &&
+                                  health() != Health::kGood;
+    return std::max({awaits_all_clear ? story.from + kLasting : story.from, pause_ends(),
+                     story.is_routine ? quiet_until_ : kNever});
+}
+
+void MessageCore::note_belief(Health believed, MonoTime now) {
+    const Health before = std::exchange(sent_health_, believed).value_or(Health::kGood);
+    if (believed > before) relapses_ = now < cleared_ + kSteady ? relapses_ + 1 : 0;
+    if (believed < before) cleared_ = now;
+    better_since_ = kForever;
+}
+
 MonoTime MessageCore::next_deadline() const {
     MonoTime first = recalled_.empty() ? kForever : recalled_end_;
-    const auto consider = [&](const Story& story) {
-        first = std::min(first, is_worse(story) ? story.from : std::max(story.from, pause_ends()));
-    };
+    // A trouble that has returned three times right after its all-clear is not over yet.
+    if (better_since_ != kForever && reader_ == Reader::kPerson)
+        first = std::min(first, better_since_ + (relapses_ < kAtOnce ? kGather : kSteady));
+    const auto consider = [&](const Story& story) { first = std::min(first, due_at(story)); };
     for (const auto& [key, story] : stories_)
         consider(story);
     for (const auto& [key, alert] : alerts_)
@@ -318,7 +410,8 @@ void MessageCore::add_due_alerts(MonoTime now) {
         alert.is_planned = false;
         note_as_told(story.trouble, now);
         // The verdict lists its gravest problem first.
-        if (!problems_.empty() && problems_.front().key == key) ++story.weight;
+        if (!problems_.empty() && problems_.front().key == key)
+            story.weight = alert.is_outage ? Weight::kFirstOutage : Weight::kFirstProblem;
         add(key, std::move(story));
     }
 }
@@ -335,7 +428,7 @@ std::optional<Message> MessageCore::due(MonoTime now) {
     std::erase_if(repeats_, [&](const auto& each) { return now - each.second.last >= kForget; });
     if (now >= recalled_end_)
         for (const auto& [key, text] : std::exchange(recalled_, {}))
-            add("end of " + key, {problems_time_, "resolved: " + text, 1, now});
+            add("end of " + key, {problems_time_, "resolved: " + text, Weight::kGoodNews, now});
     if (now < next_deadline()) return std::nullopt;
     return write(now);
 }
@@ -347,7 +440,11 @@ std::optional<Message> MessageCore::last(MonoTime now) {
         return outage != alerts_.end() && !outage->second.is_planned &&
                story_of(outage->first, outage->second).from <= now + kLasting;
     };
-    if (stories_.empty() && std::ranges::none_of(labels_, is_missed)) return std::nullopt;
+    const auto is_news = [&](const auto& story) {
+        return !story.second.is_routine || now >= quiet_until_;
+    };
+    if (std::ranges::none_of(stories_, is_news) && std::ranges::none_of(labels_, is_missed))
+        return std::nullopt;
     return write(now);
 }
 
@@ -372,8 +469,14 @@ std::string MessageCore::state(const std::set<std::string>& said) const {
         text = fmt::format("It is not known whether clients can reach {}.\n",
                            fmt::join(unknown_, ", "));
     if (!has_view_) text.clear();
+    const auto is_unknown = [&](const std::string& group) {
+        return std::ranges::count(unknown_, group) > 0;
+    };
     if (!missed.empty())
-        text = fmt::format("Clients currently cannot reach {}.\n", fmt::join(missed, ", "));
+        text = std::ranges::all_of(missed, is_unknown)
+                   ? fmt::format("This node has no sign that clients can reach {}.\n",
+                                 fmt::join(missed, ", "))
+                   : fmt::format("Clients currently cannot reach {}.\n", fmt::join(missed, ", "));
     std::string others;
     for (const Listed& problem : problems_) {
         if (has_view_ && alerts_.contains(problem.key) && alerts_.at(problem.key).is_planned)
@@ -386,6 +489,45 @@ std::string MessageCore::state(const std::set<std::string>& said) const {
     return others.empty() ? text : text + "What is wrong, and what to do:\n" + others;
 }
 
+// The subject is the verdict: it agrees with the health, whichever event has caused the message.
+std::string MessageCore::subject() const {
+    const auto heaviest = std::ranges::max_element(
+        stories_, {}, [](const auto& story) { return story.second.weight; });
+    const Story story =
+        heaviest == stories_.end() ? Story{{}, {}, Weight::kGoodNews, {}} : heaviest->second;
+    if (health() == Health::kOutage && story.weight < Weight::kOutage)
+        for (const auto& [key, alert] : alerts_)
+            if (alert.is_outage && !alert.is_planned) return alert.text;
+    if (story.weight >= Weight::kProblem || story.weight == Weight::kState) return story.text;
+    const auto first = std::ranges::find_if(problems_, [this](const Listed& problem) {
+        return !alerts_.contains(problem.key) || !alerts_.at(problem.key).is_planned;
+    });
+    const std::string risk = first == problems_.end() ? "" : first->text;
+    if (story.weight == Weight::kNodeGone) return risk.empty() ? story.text : risk;
+    if (story.weight == Weight::kChange)
+        return risk.empty() ? story.text : fmt::format("{}; {}", story.text, risk);
+    if (!risk.empty()) return "still at risk: " + risk;
+    if (health() != Health::kGood) return story.text.empty() ? "still at risk" : story.text;
+    return story.text.empty() ? "all is well again"
+                              : fmt::format("all is well again ({})", story.text);
+}
+
+std::string MessageCore::ending(const std::set<std::string>& said) const {
+    return fmt::format("{}\nFor details, run 'hactl status --details' and 'hactl timeline' on {}\n",
+                       state(said), host_);
+}
+
+std::optional<Message> MessageCore::correction_of(const Message& waiting) const {
+    if (waiting.health != Health::kOutage || health() == Health::kOutage || !has_view_)
+        return std::nullopt;
+    return Message{.host = host_,
+                   .subject = "no outage now; an earlier alert could not be delivered in time",
+                   .body = fmt::format("At that time, this node saw the following:\n{}\n{}",
+                                       waiting.events, ending({})),
+                   .health = health(),
+                   .events = waiting.events};
+}
+
 Message MessageCore::write(MonoTime now) {
     // Only a summary forgets troubles. Otherwise two that take turns would each be news every time.
     if (now >= pause_ends()) told_.clear();
@@ -393,25 +535,19 @@ Message MessageCore::write(MonoTime now) {
         note_as_told(story.trouble, now);
     add_due_alerts(now);
     sent_.push_back(now);
-    const auto heaviest = std::ranges::max_element(
-        stories_, {}, [](const auto& story) { return story.second.weight; });
     Message message{.host = host_,
-                    .subject = plain_text(heaviest->second.text, kSubjectBytes),
+                    .subject = shortened(subject(), kSubjectBytes),
                     .body = {},
-                    .health = {}};
+                    .health = health()};
     std::set<std::string> said;
     for (const auto& [key, story] : stories_)
         if (said.insert(story.text).second)
-            message.body += fmt::format("{}  {}\n", story.time, story.text);
+            message.events += fmt::format("{}  {}\n", story.time, story.text);
     if (left_out_ > 0)
-        message.body += fmt::format("Earlier events that are not shown: {}\n", left_out_);
-    message.health = health();
-    sent_health_ = message.health;
-    message.body += fmt::format(
-        "\n"
-        "{}\n"
-        "For details, run 'hactl status --details' and 'hactl timeline' on {}\n",
-        state(said), host_);
+        message.events += fmt::format("Earlier events that are not shown: {}\n", left_out_);
+    message.body = fmt::format("{}\n{}", message.events, ending(said));
+    note_belief(message.health, now);
+    quiet_until_ = kNever;
     stories_.clear();
     left_out_ = 0;
     return message;

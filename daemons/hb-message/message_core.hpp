@@ -1,6 +1,7 @@
 // MessageCore: makes few messages for people of the many lines that a `notify` program is told
 // (docs/reference/notify-events.md). The first ones go out at once; what flaps is told in
-// summaries. A change for the worse never waits for a summary.
+// summaries. Neither a change for the worse nor an all-clear waits for a summary. While a host
+// reboots in order, only what harms clients is told.
 //
 // It judges nothing. The `problems` event says what is wrong and which groups are down, and the row
 // of a problem says whether it alerts.
@@ -30,6 +31,7 @@ struct Message {
     std::string subject;
     std::string body;
     Health health = Health::kGood;  // of the cluster, by what was told so far
+    std::string events = {};        // the lines with which `body` begins
 };
 
 // What the messages are for.
@@ -46,6 +48,8 @@ class MessageCore {
     static constexpr Duration kPause = 10min;   // between summaries
     static constexpr Duration kForget = 60min;  // without news: the next ones go out at once again
     static constexpr Duration kRecheck = 1min;  // after a start, for a problem to show again
+    static constexpr Duration kReboot = 5min;   // then a host that was shut down is missed
+    static constexpr Duration kSteady = 1min;   // a trouble that returns sooner is flapping
     static constexpr std::size_t kAtOnce = 3;
 
     explicit MessageCore(Reader reader = Reader::kPerson) : reader_(reader) {}
@@ -55,6 +59,9 @@ class MessageCore {
     [[nodiscard]] std::optional<Message> due(MonoTime now);
     // What there is, at the end of the input.
     [[nodiscard]] std::optional<Message> last(MonoTime now);
+    // A message that could not be delivered at once may tell of an outage that is over, or that
+    // only a node without contact believed in. Then this returns what to send in its place.
+    [[nodiscard]] std::optional<Message> correction_of(const Message& waiting) const;
     // A failed delivery is a problem itself, whose alert would displace the message that waits.
     void see_delivery(bool has_arrived, MonoTime now);
     // The alerts that await their all-clear, for the next process. Empty: there are none.
@@ -62,12 +69,25 @@ class MessageCore {
     void recall(std::string_view memory);  // what cannot be understood is passed over
 
   private:
+    // The weightiest story of a message decides on its subject.
+    enum class Weight : std::uint8_t {
+        kState,
+        kGoodNews,
+        kChange,  // a planned move, an admin's stop, or the end of an outage
+        kNodeGone,
+        kProblem,
+        kFirstProblem,
+        kServesAgain,
+        kOutage,
+        kFirstOutage,
+    };
     struct Story {
         std::string time;
         std::string text;
-        unsigned weight = 0;       // the heaviest one is the subject
+        Weight weight{};
         MonoTime from;             // tells itself then
         std::string trouble = {};  // names what has become worse; empty: nothing has
+        bool is_routine = false;   // every reboot has it
     };
     // A problem that is present. All the outages of one group are one alert.
     struct Alert {
@@ -86,7 +106,11 @@ class MessageCore {
         std::string remedy;
     };
     struct Told;  // a line
+    void take_line(const Told& told);
     void take_node(const Told& told);
+    void take_start(const Told& told);
+    void take_recovery(const Told& told);
+    void take_reboots(const Told& told);
     void take_group(const Told& told);
     void take_view(const Told& told);
     void take_problems(const Told& told);
@@ -96,8 +120,13 @@ class MessageCore {
     [[nodiscard]] Story story_of(const std::string& key, const Alert& alert) const;
     [[nodiscard]] bool is_worse(const Story& story) const;
     [[nodiscard]] MonoTime pause_ends() const;
+    [[nodiscard]] MonoTime due_at(const Story& story) const;
+    void note_belief(Health believed, MonoTime now);
+    [[nodiscard]] std::string subject() const;
+    [[nodiscard]] std::string ending(const std::set<std::string>& said) const;
     void add_due_alerts(MonoTime now);
     void note_as_told(const std::string& trouble, MonoTime now);
+    [[nodiscard]] bool has_story(const std::string& key) const;
     bool drop(const std::string& key);
     void add(std::string key, Story story);
     [[nodiscard]] Health health() const;
@@ -129,8 +158,13 @@ class MessageCore {
         MonoTime last;
     };
     std::map<std::string, Repeats> repeats_;  // by trouble, until it has been quiet for kForget
-    std::optional<Health> sent_health_;
-    std::vector<MonoTime> sent_;  // within the last kForget
+    std::optional<Health> sent_health_;       // what the reader has last heard, from any node
+    MonoTime better_since_ = kForever;        // than that
+    MonoTime cleared_ = kNever;               // the newest all-clear
+    std::size_t relapses_ = 0;                // in a row, each within kSteady of an all-clear
+    std::set<std::string> shut_down_;         // hosts
+    MonoTime quiet_until_ = kNever;           // because of them
+    std::vector<MonoTime> sent_;              // within the last kForget
 };
 
 }  // namespace hb::message

@@ -27,6 +27,7 @@ class Outbox {
     // Begins a try, which ends with tried().
     [[nodiscard]] const Message& take();
     void tried(bool has_arrived, MonoTime now);
+    void withdraw() { is_trying_ = false; }  // the try was given up, and does not count
     [[nodiscard]] bool has_lost_any() const { return has_lost_any_; }
 
   private:

@@ -35,7 +35,7 @@ const Kind* kind_of(std::string_view id) {
         {"group-state", {"group"}},           {"group-failed", {"group"}},
         {"group-reason", {"group-reason"}},   {"group-runs", {"group-runs"}},
         {"group-removed", {"group-removed"}}, {"group-role", {"group-role"}},
-        {"group-stopped", {"group-stopped"}},
+        {"group-stopped", {"group-stopped"}}, {"group-served", {"group-served"}},
     };
     const auto found = kKinds.find(id);
     return found == kKinds.end() ? nullptr : &found->second;
@@ -150,11 +150,20 @@ bool ToldProblems::see(const ClusterStatus& status) {
         if (group.down_for &&
             (group.is_outage || named.contains(group.name) || down_.contains(group.name)))
             down[group.name] = group.is_outage;
-    // Elsewhere, a group is unknown only in passing, or an outage says so.
+    // Without a problem of its own, a group outside maintenance is unknown only in passing.
+    const auto has_problem = [&](const GroupSummary& group) {
+        return std::ranges::any_of(problems, [&](const Problem& problem) {
+            return problem.about == group.name && problem_row(problem.id).is_outage;
+        });
+    };
     std::vector<GroupName> unknown;
     for (const GroupSummary& group : status.groups)
-        if (group.maintenance && verdict.of(group).serving == Serving::kUnknown)
+        if (verdict.of(group).serving == Serving::kUnknown &&
+            (group.maintenance || has_problem(group)))
             unknown.push_back(group.name);
+    std::vector<std::string> shut_down;
+    for (const NodeSummary& node : status.nodes)
+        if (node.is_shut_down) shut_down.push_back(node.name);
     // Texts may have figures that change all the time. Alerts need the present cause of a group
     // that is down, though, and must tell a standby from the stop that follows it.
     const auto is_same = [](const Problem& a, const Problem& b) {
@@ -162,20 +171,22 @@ bool ToldProblems::see(const ClusterStatus& status) {
         return a.id == b.id && a.about == b.about && a.harm == b.harm &&
                (!text_matters || (a.text == b.text && a.remedy == b.remedy));
     };
-    const bool is_news =
-        down != down_ || unknown != unknown_ || !std::ranges::equal(problems, problems_, is_same);
+    const bool is_news = down != down_ || unknown != unknown_ || shut_down != shut_down_ ||
+                         !std::ranges::equal(problems, problems_, is_same);
     problems_ = std::move(problems);
     down_ = std::move(down);
     unknown_ = std::move(unknown);
+    shut_down_ = std::move(shut_down);
     return is_news;
 }
 
 std::string ToldProblems::line(const Stamp& stamp) const {
-    return problems_line(problems_, stamp, down_, unknown_);
+    return problems_line(problems_, stamp, down_, unknown_, shut_down_);
 }
 
 std::string problems_line(const Problems& problems, const Stamp& stamp, const DownGroups& down,
-                          const std::vector<GroupName>& unknown) {
+                          const std::vector<GroupName>& unknown,
+                          const std::vector<std::string>& shut_down) {
     Json json = head("problems", stamp);
     json["problems"] = Json::array();
     for (const Problem& problem : problems)
@@ -192,6 +203,9 @@ std::string problems_line(const Problems& problems, const Stamp& stamp, const Do
     json["unknown"] = Json::array();
     for (const GroupName& group : unknown)
         json["unknown"].push_back({{"group", group}});
+    json["shut_down"] = Json::array();
+    for (const std::string& node : shut_down)
+        json["shut_down"].push_back({{"node", node}});
     return text_of(json);
 }
 

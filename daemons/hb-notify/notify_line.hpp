@@ -33,6 +33,7 @@ class ToldProblems {
     Problems problems_;
     DownGroups down_;
     std::vector<GroupName> unknown_;
+    std::vector<std::string> shut_down_;
 };
 
 // Nothing: not of interest to programs.
@@ -42,7 +43,8 @@ class ToldProblems {
 [[nodiscard]] std::string view_line(const ClusterStatus& status, const Stamp& stamp);
 [[nodiscard]] std::string problems_line(const Problems& problems, const Stamp& stamp,
                                         const DownGroups& down = {},
-                                        const std::vector<GroupName>& unknown = {});
+                                        const std::vector<GroupName>& unknown = {},
+                                        const std::vector<std::string>& shut_down = {});
 [[nodiscard]] std::string lost_line(std::uint64_t lost, const Stamp& stamp);
 
 }  // namespace hb::notify

@@ -149,7 +149,8 @@ Banner banner_of(const ClusterStatus& status, const Verdict& verdict, std::int64
     // The groups may well run on the nodes that this one cannot reach.
     if (!status.view) return {"bad", "Starting", ""};
     if (!verdict.sees_cluster)
-        return {"bad", status.quorum ? "No quorum" : "No contact with the peer", ""};
+        return {verdict.is_critical() ? "bad" : "odd",
+                status.quorum ? "No quorum" : "No contact with the peer", ""};
     std::vector<std::string_view> away;
     std::int64_t since_ms = now_ms;
     for (const GroupSummary& group : status.groups) {

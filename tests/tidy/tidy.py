@@ -47,7 +47,7 @@ EVENTS = [
 ]
 # For listeners, `notify` programs and the status page only.
 NOT_LOGGED = {'group-state', 'group-failed', 'group-reason', 'group-removed', 'group-role', 'group-runs-there', 'unwatched',
-              'frames-refused', 'program-back', 'group-unserved', 'group-stopped'}
+              'frames-refused', 'program-back', 'group-unserved', 'group-stopped', 'group-served'}
 
 
 def check_event_ids(sources, complain):

@@ -38,17 +38,52 @@ std::optional<GroupService::Start> GroupService::see(NodeId node, const GroupRep
     }
     unseen_.erase(node);
     std::optional<Start> start;
-    if (!is_running)
+    if (!is_running) {
+        blame_check(node, now);
         leave({node, now, false});
-    else if (!on_.contains(node))
+    } else if (!on_.contains(node)) {
         start = start_on(node, reloaded, now);
+    }
     if (said.order.is_stopped || said.is_restarting) gone_.reset();  // as ordered
     return start;
 }
 
 void GroupService::see_silence(NodeId node, MonoTime last_heard) {
     unseen_.insert(node);
+    failed_checks_.erase(node);
     leave({node, last_heard, true});
+}
+
+void GroupService::see_conditions(NodeId node, const Conditions& conditions, MonoTime now) {
+    suffering_.erase(node);
+    if (conditions.first(Impact::kInterrupted) == nullptr) return;
+    suffering_.insert(node);
+    blame_check(node, now);
+}
+
+// A node repeats its results, and only the first copy tells the time.
+void GroupService::see_failed_check(NodeId node, const FailedCheck& check, MonoTime now) {
+    if (failed_checks_.emplace(node, check).second && suffering_.contains(node))
+        blame_check(node, now);
+}
+
+void GroupService::see_no_failed_check(NodeId node, MonoTime first_pass, MonoTime now) {
+    if (failed_checks_.erase(node) == 0 || !spell_ || !on_.contains(node)) return;
+    spell_->first_pass = first_pass;
+    spell_->check_recovered = now;
+}
+
+void GroupService::blame_check(NodeId node, MonoTime now) {
+    const auto check = failed_checks_.find(node);
+    if (check == failed_checks_.end() || !on_.contains(node) || expected_since_ == kForever) return;
+    const MonoTime since = std::max({check->second.last_pass, runs_since_, expected_since_});
+    Spell& spell = begin_spell(now);
+    spell.since = spell.sure_since = std::min(spell.since, since);
+    spell.started = spell.first_pass = kForever;
+    spell.has_gap = spell.is_failure = true;
+    if (spell.last_pass) return;
+    spell.last_pass = since;
+    spell.mishap = {check->second.kind, node};
 }
 
 void GroupService::leave(const Gone& gone) {
@@ -67,6 +102,7 @@ GroupService::Start GroupService::start_on(NodeId node, MonoTime reloaded, MonoT
         Spell& spell = begin_spell(now);
         spell.sure_since = spell.since;
         spell.started = now;
+        start.last_pass = spell.last_pass;
         spell.has_gap = true;
         spell.has_moved = gone_->from != node;
         const bool follows_admin =
@@ -74,6 +110,7 @@ GroupService::Start GroupService::start_on(NodeId node, MonoTime reloaded, MonoT
         if (!spell.has_moved && !follows_admin) count_as_failure();
     }
     gone_.reset();
+    runs_since_ = now;
     return start;
 }
 
@@ -104,7 +141,14 @@ std::optional<Pause> GroupService::look(const GroupSummary& group, const GroupVe
     if (!found.is_down()) return is_asking ? std::nullopt : end_spell(now);
     Spell& spell = begin_spell(now);
     spell.started = kForever;
-    const Duration patience = found.outage == "data-waits" ? kSlowWrites : kStepTime;
+    // The report follows the check at once, so something else keeps the clients out.
+    if (now >= spell.check_recovered + kStepTime) spell.first_pass = kForever;
+    const bool writes_wait = found.outage == "data-waits";
+    if (!spell.mishap && group.owner && writes_wait)
+        spell.mishap = {Mishap::Kind::kWritesWaited, *group.owner};
+    if (!spell.mishap && group.owner && found.outage == "resource-restarting")
+        spell.mishap = {Mishap::Kind::kFailed, *group.owner};
+    const Duration patience = writes_wait ? kSlowWrites : kStepTime;
     spell.fails_from =
         group.state == GroupState::kRunning ? std::min(spell.fails_from, now + patience) : kForever;
     if (group.state == GroupState::kFailed || group.cause.kind == CauseKind::kStartFailed ||
@@ -128,15 +172,21 @@ void GroupService::look_at_place(const GroupSummary& group, MonoTime now) {
 }
 
 GroupService::Spell& GroupService::begin_spell(MonoTime now) {
-    if (!spell_) spell_ = Spell{.since = now, .sure_since = now};
+    if (!spell_)
+        spell_ = Spell{.since = now, .sure_since = now, .follows_service = runs_since_ != kNever};
     if (gone_) spell_->since = std::min(spell_->since, std::max(gone_->since, expected_since_));
-    if (gone_ && gone_->with_its_node) count_as_failure();
+    if (gone_ && gone_->with_its_node) {
+        count_as_failure();
+        if (!spell_->mishap) spell_->mishap = {Mishap::Kind::kLost, gone_->from};
+    }
     return *spell_;
 }
 
 std::optional<Pause> GroupService::end_spell(MonoTime now) {
     if (!spell_) return std::nullopt;
-    const Pause pause = pause_until(std::min(spell_->started, now));
+    const MonoTime end =
+        spell_->started != kForever ? spell_->started : std::max(spell_->first_pass, spell_->since);
+    const Pause pause = pause_until(std::min(end, now));
     // The first start of a group interrupts nothing.
     const bool counts = spell_->has_gap || !pause.is_planned;
     spell_.reset();
@@ -155,7 +205,7 @@ MonoTime GroupService::outage_from() const {
 }
 
 Pause GroupService::pause_until(MonoTime until) const {
-    return {spell_->since, until, until < outage_from()};
+    return {spell_->since, until, until < outage_from(), spell_->follows_service, spell_->mishap};
 }
 
 void GroupService::describe(GroupSummary& group, const GroupVerdict& found, MonoTime now) const {

@@ -3,6 +3,7 @@
 // (docs/reference/status.md).
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 
@@ -11,11 +12,20 @@
 
 namespace hb::membership {
 
+// What a pause began with.
+struct Mishap {
+    enum class Kind : std::uint8_t { kLost, kHung, kFailed, kCheckFailed, kWritesWaited };
+    Kind kind{};
+    NodeId node{};
+};
+
 // A time in which clients were without a group.
 struct Pause {
     MonoTime since{};
     MonoTime until{};
     bool is_planned = false;
+    bool follows_service = false;  // this process had seen the group run before
+    std::optional<Mishap> mishap = {};
 };
 
 class GroupService {
@@ -28,6 +38,11 @@ class GroupService {
     struct Start {
         std::optional<Gone> after;     // none: it is the first start, or an admin ordered the stop
         std::optional<Pause> earlier;  // the previous start ended it, and no look has come since
+        std::optional<MonoTime> last_pass = {};  // of the check whose failure caused the stop
+    };
+    struct FailedCheck {
+        MonoTime last_pass{};
+        Mishap::Kind kind{};
     };
 
     // Ask this before see().
@@ -36,6 +51,11 @@ class GroupService {
     [[nodiscard]] std::optional<Start> see(NodeId node, const GroupReport& said, MonoTime reloaded,
                                            MonoTime now);
     void see_silence(NodeId node, MonoTime last_heard);
+    // A failed check dates an outage back to its last pass. It never proves one: the node's report
+    // has to show that the service suffers, or has stopped. Call see_conditions() before see().
+    void see_conditions(NodeId node, const Conditions& conditions, MonoTime now);
+    void see_failed_check(NodeId node, const FailedCheck& check, MonoTime now);
+    void see_no_failed_check(NodeId node, MonoTime first_pass, MonoTime now);
 
     // Only the time between these two counts. excuse() and look() return the pause that they end.
     void expect(MonoTime now);
@@ -56,9 +76,14 @@ class GroupService {
         MonoTime sure_since{};           // later, until a start confirms what the reports suggest
         MonoTime started = kForever;     // unless it has been down after that
         MonoTime fails_from = kForever;  // it runs without serving, and that is a failure from then
-        bool has_gap = false;            // between a stop and a start
+        bool has_gap = false;            // between a stop and a start, or two passes of a check
         bool has_moved = false;
         bool is_failure = false;
+        bool follows_service = false;
+        std::optional<Mishap> mishap = {};
+        std::optional<MonoTime> last_pass = {};
+        MonoTime first_pass = kForever;  // of the check that has recovered in place
+        MonoTime check_recovered = kNever;
     };
     struct Run {
         TransitionId transition;
@@ -66,10 +91,14 @@ class GroupService {
     };
     [[nodiscard]] Start start_on(NodeId node, MonoTime reloaded, MonoTime now);
     void leave(const Gone& gone);
+    void blame_check(NodeId node, MonoTime now);
     void look_at_place(const GroupSummary& group, MonoTime now);
     Spell& begin_spell(MonoTime now);
     [[nodiscard]] std::optional<Pause> end_spell(MonoTime now);
 
+    MonoTime runs_since_ = kNever;  // its newest start
+    std::map<NodeId, FailedCheck> failed_checks_;
+    NodeSet suffering_;                 // their reports say that the service would not work there
     NodeSet on_;                        // more than one node after a split brain
     NodeSet unseen_;                    // these were lost, and have not reported on the group since
     std::optional<Gone> gone_;          // only while it runs on no node

@@ -7,6 +7,9 @@
 #include <utility>
 
 #include "common/base/limits.hpp"
+#include "common/model/cause_table.hpp"
+#include "common/status/failing_checks.hpp"
+#include "common/status/incident.hpp"
 
 namespace hb::membership {
 namespace {
@@ -34,6 +37,40 @@ void add_gap(Event& event, Duration length, const std::string& after, const char
     event.fields.emplace_back("HB_INTERVAL_MS", std::to_string(to_ms(length)));
 }
 
+std::string mishap_text(const Mishap& mishap, const std::string& group, const std::string& node) {
+    switch (mishap.kind) {
+        case Mishap::Kind::kLost:
+            return fmt::format("{} was lost with {}", group, node);
+        case Mishap::Kind::kHung:
+            return fmt::format("{} hung on {}", group, node);
+        case Mishap::Kind::kFailed:
+            return fmt::format("{} failed on {}", group, node);
+        case Mishap::Kind::kCheckFailed:
+            return fmt::format("{} failed its health check on {}", group, node);
+        case Mishap::Kind::kWritesWaited:
+            return fmt::format("writes to {} were blocked on {}", group, node);
+    }
+    return {};
+}
+
+// "nginx hung on node1; node2 serves it again after 8 s"
+std::string recovery_text(const ClusterStatus& status, const GroupSummary& group,
+                          const Pause& pause) {
+    const auto name = [&](NodeId node) { return status.nodes.at(rank(node)).name; };
+    const std::string owner = name(*group.owner);
+    const Cause& cause = group.cause;
+    const Duration length = pause.until - pause.since;
+    // The cause of the group's place may be older than this outage.
+    const bool has_fled =
+        cause_row(cause.kind).ground != Ground::kHarmless && group.age && *group.age <= kStepTime;
+    std::string why = group.shown() + " was down";
+    if (pause.mishap)
+        why = mishap_text(*pause.mishap, group.shown(), name(pause.mishap->node));
+    else if (has_fled)
+        why += ", because " + describe(cause.kind, owner, cause.node ? name(*cause.node) : "");
+    return fmt::format("{}; {} serves it again after {}", why, owner, people_time(length));
+}
+
 }  // namespace
 
 History::History(NodeId self, const config::Settings& settings,
@@ -55,6 +92,13 @@ void History::configure(const config::Settings& settings) {
         group.shown.clear();
     for (const config::Group& group : settings.groups)
         groups_[group.name].shown = group.label.empty() ? group.name : group.label;
+    checks_.clear();
+    const std::vector<std::string> names = names_of_checks(settings.health);
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        const config::HealthCheck& line = settings.health[i];
+        checks_[names[i]] = {settings.groups_of(line), line.kind == config::CheckKind::kService,
+                             line.timeout};
+    }
 }
 
 void History::see_reload(const config::Settings& settings, MonoTime now) {
@@ -75,6 +119,8 @@ History::Events History::see(NodeId node, const Report& report, Instant now) {
     for (const auto& [name, said] : report.groups) {
         const auto found = before.find(name);
         const GroupReport* const known = found == before.end() ? nullptr : &found->second;
+        if (known == nullptr || known->conditions != said.conditions)
+            groups_[name].service.see_conditions(node, said.conditions, now.mono);
         if (known == nullptr || is_silent(node) || !tells_nothing_new(*known, said))
             see_change(node, name, known, said, now, events);
     }
@@ -82,6 +128,37 @@ History::Events History::see(NodeId node, const Report& report, Instant now) {
     silent_.erase(node);
     recorder_.see(node, report);
     return events;
+}
+
+void History::see_checks(NodeId node, const ChecksTopic& said, MonoTime now) {
+    using Kind = Mishap::Kind;
+    std::map<GroupName, GroupService::FailedCheck> failed;
+    std::map<GroupName, const CheckState*> last_to_pass;
+    for (const CheckState& check : said.checks) {
+        const auto line = checks_.find(check.check);
+        if (line == checks_.end() || check.is_untried) continue;
+        // A check that has stopped its group rests, and its failure may never have been published.
+        const bool fails = check.fails || (check.idle && check.decided_in > Duration::zero());
+        const Kind kind = !line->second.asks_service                    ? Kind::kCheckFailed
+                          : check.took >= line->second.timeout * 9 / 10 ? Kind::kHung
+                                                                        : Kind::kFailed;
+        const GroupService::FailedCheck one{now - check.decided_in, kind};
+        for (const GroupName& group : line->second.groups) {
+            if (fails && (!failed.contains(group) || one.last_pass < failed[group].last_pass))
+                failed[group] = one;
+            const CheckState*& last = last_to_pass[group];
+            if (last == nullptr || check.since > last->since) last = &check;
+        }
+    }
+    for (auto& [name, group] : groups_) {
+        if (const auto found = failed.find(name); found != failed.end()) {
+            group.service.see_failed_check(node, found->second, now);
+            continue;
+        }
+        const auto last = last_to_pass.find(name);
+        group.service.see_no_failed_check(
+            node, last == last_to_pass.end() ? now : now - last->second->decided_in, now);
+    }
 }
 
 void History::see_change(NodeId node, const GroupName& name, const GroupReport* before,
@@ -116,8 +193,12 @@ void History::see_change(NodeId node, const GroupName& name, const GroupReport* 
         if (const auto& gone = start->after) {
             const Duration gap = now.mono - gone->since;
             const std::string& from = nodes_.at(rank(gone->from));
+            if (start->last_pass) runs.fields.emplace_back(kPlannedField, "no");
             if (gone->with_its_node)
                 add_gap(runs, gap, from + " was lost", "loss");
+            else if (start->last_pass)
+                add_gap(runs, now.mono - *start->last_pass, "its last good health check",
+                        gone->from != node ? "move" : "stop");
             else if (gone->from != node)
                 add_gap(runs, gap, from + " released it", "move");
             else
@@ -179,6 +260,22 @@ Verdict History::judge_with_grace(ClusterStatus& status, MonoTime now) {
     return judge(status, std::move(findings));
 }
 
+// A service that was restarted has not recovered before its check has passed. After the loss of a
+// node, `group-runs` has said all that there is to say.
+void History::note_recovery(Group& known, const ClusterStatus& status, GroupSummary& group,
+                            const GroupVerdict& found) {
+    std::optional<Pause>& pause = known.untold;
+    if (pause && (!found.is_served() || pause->is_planned || !pause->follows_service ||
+                  (pause->mishap && pause->mishap->kind == Mishap::Kind::kLost)))
+        pause.reset();
+    if (pause && !group.on(*group.owner).has(ConditionKind::kUnchecked)) {
+        known.recovery = {known.recovery.number + 1, pause->until - pause->since,
+                          recovery_text(status, group, *pause)};
+        pause.reset();
+    }
+    group.recovery = known.recovery;
+}
+
 void History::look(ClusterStatus& status, Instant now) {
     next_ = kForever;
     Verdict judged = judge_with_grace(status, now.mono);
@@ -194,12 +291,16 @@ void History::look(ClusterStatus& status, Instant now) {
     const bool can_hand_over = std::ranges::any_of(status.nodes, could_be_handed_a_group);
     std::map<GroupName, Pause> outages;
     for (GroupSummary& group : status.groups) {
-        GroupService& service = groups_[names_.real(group.name)].service;
+        Group& known = groups_[names_.real(group.name)];
+        GroupService& service = known.service;
         const GroupVerdict& found = judged.of(group);
-        recorder_.see_end(group.name, service.look(group, found, now.mono));
+        const std::optional<Pause> ended = service.look(group, found, now.mono);
+        recorder_.see_end(group.name, ended);
+        if (ended) known.untold = ended;
         if (found.is_served()) recorder_.see_served(group.name);
         if (ends_blackout) service.count_as_failure();
         service.describe(group, found, now.mono);
+        note_recovery(known, status, group, found);
         group.is_outage = group.is_outage || (group.down_for && !can_hand_over);
         if (const auto from = service.taken_from(); from && group.state == GroupState::kRunning)
             add_remark(group, fmt::format("the group failed over when {} became unreachable",

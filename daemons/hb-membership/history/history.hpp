@@ -41,6 +41,7 @@ class History {
 
     // Takes every report that is news, in order, also those of this node.
     Events see(NodeId node, const Report& report, Instant now);
+    void see_checks(NodeId node, const ChecksTopic& said, MonoTime now);
     // The node is back with its next report, because it may have rebooted meanwhile.
     void see_silence(NodeId node, MonoTime last_heard, Instant now);
     [[nodiscard]] bool is_silent(NodeId node) const { return silent_.contains(node); }
@@ -67,7 +68,16 @@ class History {
         std::string shown;  // empty: our haresources does not have it, but some report does
         GroupMoments moments;
         GroupService service;
+        Recovery recovery;
+        std::optional<Pause> untold;  // an outage that has ended, unless the next check fails
     };
+    struct Check {
+        std::vector<GroupName> groups;
+        bool asks_service = false;
+        Duration timeout{};
+    };
+    static void note_recovery(Group& known, const ClusterStatus& status, GroupSummary& group,
+                              const GroupVerdict& found);
     void configure(const config::Settings& settings);
     void see_change(NodeId node, const GroupName& name, const GroupReport* before,
                     const GroupReport& said, Instant now, Events& events);
@@ -81,6 +91,7 @@ class History {
     std::map<NodeId, GroupMap<GroupReport>> reports_;
     NodeSet silent_;  // their next report is news, whatever it says
     std::map<GroupName, Group> groups_;
+    std::map<std::string, Check> checks_;         // by the names under which the nodes report them
     std::map<std::uint64_t, MonoTime> problems_;  // since when each one with a grace has been there
     bool has_served_ = false;  // until then a group that is down is no step of a change
     MonoTime reloaded_ = kNever;

@@ -88,6 +88,7 @@ struct GroupGate {
     std::string rule;                // of the gate
     bool is_fencing = false;         // `reason` tells how far that is
     std::optional<NodeId> stranger;  // a member without this group, named in the log
+    bool is_answered = false;        // as in GroupReport
     bool waits_for_data = false;     // the gate is open, and T9.6 is not met
     std::optional<ViewId> held_in;   // the last view in which a member had the group
 };

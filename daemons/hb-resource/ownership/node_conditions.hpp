@@ -30,6 +30,7 @@ class NodeConditions {
     void health_is(const ipc::GroupsHealth& m);
     void bgp_is(const BgpState& m);
     void host_is_stopping() { is_host_stopping_ = true; }
+    [[nodiscard]] bool is_host_stopping() const { return is_host_stopping_; }
     // By a reload: the groups with a health check.
     void checks_change(const std::set<GroupName>& before, const std::set<GroupName>& now);
     [[nodiscard]] const std::optional<BgpState>& bgp() const { return bgp_; }

@@ -63,6 +63,7 @@ Report Publication::make(MonoTime now) const {
     r.view = known_.view ? std::optional(known_.view->id) : known_.remembered_view;
     r.standby = known_.is_on_standby();
     r.leaving = known_.departure.is_said();
+    r.is_host_stopping = conditions_.is_host_stopping();
     r.isolated = contact_.is_isolated();
     r.thaws = pauses_;
     r.quorum_ignored = contact_.quorum_ignored();
@@ -104,6 +105,7 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.reason = cut_for_report(addresses.problem.empty() ? g.status().reason : addresses.problem);
     r.gate_reason = cut_for_report(g.gate.reason);
     if (!r.gate_reason.empty()) r.gate_rule = g.gate.rule;
+    r.is_answered = g.gate.is_answered;
     r.weak_evidence = g.status().weak_evidence;
     r.given_up = FailedStarts::is_given_up(g);
     r.failures = g.starts.failures;

@@ -60,6 +60,7 @@ void Starting::start_what_may(MonoTime now) {
         const bool has_waited_for_data = g.gate.rule == kDataRule;
         gates_[g].rule.clear();
         gates_[g].waits_for_data = false;
+        gates_[g].is_answered = !signs.answered.empty() && wants_to_start(g) && is_answered(g, now);
         if (!wants_to_start(g)) {
             // T3: the group has no owner that could say why it waits.
             gates_[g].reason =
@@ -194,6 +195,15 @@ SignsOfLife Starting::signs_of_life(MonoTime now) const {
         }
     }
     return signs;
+}
+
+// Only the status uses this. A group without an address goes by those of the other groups.
+bool Starting::is_answered(const Group& g, MonoTime now) const {
+    const auto answers = [&](const PlacedAddress& place) {
+        const std::optional<MonoTime> answered = claims_.questions().answered(place);
+        return answered && now - *answered < known_.long_deadtime(now);
+    };
+    return g.addresses.places.empty() || std::ranges::any_of(g.addresses.places, answers);
 }
 
 GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTime now) const {

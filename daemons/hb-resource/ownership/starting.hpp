@@ -54,6 +54,7 @@ class Starting {
     [[nodiscard]] GatePeer gate_peer(NodeId id, const PeerFacts& p, const Group& g,
                                      MonoTime now) const;
     [[nodiscard]] SignsOfLife signs_of_life(MonoTime now) const;
+    [[nodiscard]] bool is_answered(const Group& g, MonoTime now) const;
     [[nodiscard]] GateVerdict ask_gate(const Group& g, const SignsOfLife& signs,
                                        MonoTime now) const;
     [[nodiscard]] MonoTime gate_may_open(const Group& g, MonoTime from) const;

@@ -51,6 +51,19 @@ TEST_F(HealthCoreTest, TheFirstAnswerDecidesThenSeveralInARow) {
     EXPECT_EQ(answer(""), kWell);
 }
 
+TEST_F(HealthCoreTest, AVerdictSaysWhenTheServiceStoppedOrBeganToWork) {
+    std::vector<Duration> said;
+    MonoTime now = kBegin;
+    for (const char* problem : {"", "refused", "", "refused", "refused", "refused", "", ""}) {
+        std::vector<HealthAction> out;
+        core_.handle(CheckDone{0, problem}, now += 1s, out);
+        for (const HealthAction& action : out)
+            if (const auto* say = std::get_if<ChecksSay>(&action))
+                said.push_back(say->checks.at(0).decided_in);
+    }
+    EXPECT_EQ(said, (std::vector<Duration>{0s, 3s, 1s}));
+}
+
 TEST_F(HealthCoreTest, ANewResourceDaemonIsToldEverything) {
     std::vector<HealthAction> out;
     core_.handle(ResourceHere{}, kBegin, out);

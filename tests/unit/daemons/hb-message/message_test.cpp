@@ -186,7 +186,9 @@ TEST(MessageCore, AProblemThatItDoesNotKnowIsToldWithItsEnd) {
     core.take(kNoProblem, kBegin + 20s);
     core.take(kProblem, kBegin + 20s);
     core.take(kNoProblem, kBegin + 20s);
-    EXPECT_EQ(core.due(kBegin + 21s).value().subject, "resolved: node1 could not start web");
+    const Message end = core.due(kBegin + 21s).value();
+    EXPECT_EQ(end.health, Health::kGood);
+    EXPECT_THAT(end.subject, HasSubstr("resolved: node1 could not start web"));
 }
 
 TEST(MessageCore, ARiskDoesNotDisplaceAMessageThatCannotBeDelivered) {
@@ -220,6 +222,7 @@ TEST(MessageCore, ANodeThatIsStartingClaimsNoOutage) {
     EXPECT_EQ(core.due(kBegin + 1s).value().health, Health::kAtRisk);
     core.take(kLeader, kBegin + 30s);
     core.take(kNoProblem, kBegin + 30s);
+    EXPECT_EQ(core.due(kBegin + 31s).value().health, Health::kGood) << "every risk gets its end";
     EXPECT_EQ(core.next_deadline(), kForever);
 }
 
@@ -334,7 +337,7 @@ TEST(MessageCore, WhoFlapsIsToldInSummaries) {
         core.take(is_dead ? kDead : kBack, now);
         if (core.due(now + 2s)) ++messages;
     }
-    EXPECT_LE(messages, 4U + 2 * 6U) << "bad news may follow each summary";
+    EXPECT_LE(messages, 6U + 3 * 6U) << "bad news and its all-clear may follow each summary";
     EXPECT_GE(messages, 5U);
     now += 3h;
     core.take(kRuns, now);
@@ -363,6 +366,41 @@ TEST(MessageCore, BadNewsDoesNotWaitForTheSummary) {
         core.take(down({"g", "h"}), kBegin + 40s);
         EXPECT_TRUE(core.due(kBegin + 50s)) << "a second group, after " << news;
     }
+}
+
+TEST(MessageCore, AnAllClearDoesNotWaitForTheSummary) {
+    MessageCore core = after_three_moves();
+    for (MonoTime now = kBegin; now < kBegin + 20min; now += 2min) {
+        core.take(kBlocked, now);
+        ASSERT_EQ(core.due(now + 10s).value().health, Health::kOutage);
+        core.take(kNoProblem, now + 20s);
+        ASSERT_EQ(core.due(now + 21s).value().health, Health::kGood);
+    }
+}
+
+TEST(MessageCore, TheSubjectAgreesWithTheHealth) {
+    MessageCore core;
+    core.take(kBlocked, kBegin);
+    const std::string verdict = core.due(kBegin + 10s).value().subject;
+    core.take(kRuns, kBegin + 20s);
+    EXPECT_EQ(core.due(kBegin + 21s).value().subject, verdict) << "it has started, and is down";
+    core.take(kProblem, kBegin + 30s);
+    const Message better = core.due(kBegin + 31s).value();
+    EXPECT_EQ(better.health, Health::kAtRisk);
+    EXPECT_THAT(better.subject, HasSubstr("node1 could not start web"));
+}
+
+TEST(MessageCore, AnOutageThatIsOverBeforeItsDeliveryIsNotSentAsOne) {
+    MessageCore core;
+    core.take(kBlocked, kBegin);
+    const Message waiting = core.due(kBegin + 10s).value();
+    EXPECT_FALSE(core.correction_of(waiting));
+    core.take(kNoProblem, kBegin + 1min);
+    const Message instead = core.correction_of(waiting).value();
+    EXPECT_EQ(instead.health, Health::kGood);
+    EXPECT_NE(instead.subject, waiting.subject);
+    EXPECT_THAT(instead.body, HasSubstr(waiting.events));
+    EXPECT_FALSE(core.correction_of(instead));
 }
 
 TEST(MessageCore, AnOrderlyStopIsNoBadNews) {

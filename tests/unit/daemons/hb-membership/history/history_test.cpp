@@ -15,11 +15,15 @@ using message::Health;
 constexpr NodeId kHere = node_id(0), kPeer = node_id(1);
 const Incarnation kLife{10, 1};
 
+config::HealthCheck service_check() {
+    return {.kind = config::CheckKind::kService, .target = "web.service", .name = "probe"};
+}
+
 // Seen by the coordinator, which has the witness's vote while it is alone.
 class WatchedPair {
   public:
     explicit WatchedPair(NodeId first, message::Reader reader = message::Reader::kPerson)
-        : owner(first), view(view_with(first)), views(compose(), reader) {
+        : owner(first), view(view_with(first)), views(compose(), reader, {service_check()}) {
         for (const NodeId id : {kHere, kPeer})
             views.see(id, *node(id).report);
         lasts(1min);
@@ -29,7 +33,7 @@ class WatchedPair {
     GroupReport& group(NodeId id) { return node(id).report->groups["web"]; }
     [[nodiscard]] ClusterStatus compose() const {
         ClusterStatus status = compose_status(view, {{"web", kHere}}, {});
-        if (!status.nodes[1].in_view) status.witness.emplace().vote = kHere;
+        if (!status.nodes[1].in_view) status.witness = witness;
         return status;
     }
     void lasts(Duration time) { views.lasts(compose(), time); }
@@ -37,6 +41,26 @@ class WatchedPair {
         group(owner).state = state;
         views.see(owner, *node(owner).report);
         lasts(time);
+    }
+    void check_says(NodeId id, bool fails, Duration decided_in) {
+        const CheckState check{
+            .check = "probe", .answered = true, .fails = fails, .decided_in = decided_in};
+        views.history.see_checks(id, {{check}}, views.now);
+    }
+    void shuts_peer_down() {
+        node(kPeer).report->is_host_stopping = node(kPeer).leaving = true;
+        if (owner == kPeer) {
+            is(kStopping, 2ms);
+            is(kStopped, 0s);
+            hands_over(CauseKind::kOwnerLeaves);
+            is(kRunning, 5ms);
+        }
+        loses_peer(0s);
+    }
+    [[nodiscard]] std::int64_t recorded_outage_ms() const {
+        const std::vector<Interruption>& ended = views.status.outages->ended;
+        EXPECT_EQ(ended.size(), 1U);
+        return ended.at(0).is_planned ? 0 : ended.at(0).to_ms - ended.at(0).from_ms;
     }
     void hands_over(CauseKind cause) {
         owner = owner == kHere ? kPeer : kHere;
@@ -53,7 +77,7 @@ class WatchedPair {
     }
     void gets_peer_back() {
         node(kPeer).status = NodeStatus::kActive;
-        node(kPeer).leaving = false;
+        node(kPeer).leaving = node(kPeer).report->is_host_stopping = false;
         view.accepted->members.push_back({kPeer, kLife});
         group(kPeer).state = kStopped;
         views.see(kPeer, *node(kPeer).report);
@@ -66,6 +90,7 @@ class WatchedPair {
     }
 
     NodeId owner;
+    std::optional<WitnessSummary> witness = WitnessSummary{.vote = kHere};  // while it is alone
     StatusView view;
     hb::test::HistoryViews views;
 
@@ -203,6 +228,120 @@ TEST(OneHistory, AnOrderlyRebootAlertsAnOutageOnlyIfTheHandoverFails) {
         EXPECT_EQ(pair.has_alerted_outage(), fails);
         EXPECT_EQ(pair.views.status.outages->ongoing.has_value(), fails);
     }
+}
+
+TEST(OneHistory, AfterAFailedCheckAMoveCountsFromTheLastPass) {
+    WatchedPair pair(kPeer);
+    pair.check_says(kPeer, true, 8s);
+    pair.group(kPeer).conditions.add({ConditionKind::kIll, "no answer"});
+    pair.is(kStopping, 1ms);
+    pair.is(kStopped, 2ms);
+    pair.hands_over(CauseKind::kHealth);
+    pair.is(kRunning, 5s);
+    EXPECT_EQ(pair.recorded_outage_ms(), 8003);
+    const std::vector<Incident>& events = pair.views.events;
+    EXPECT_EQ(interval_ms_of(events.at(events.size() - 2).event), 8003);
+    EXPECT_EQ(pair.views.status.groups[0].recovery.after, 8003ms);
+    ASSERT_EQ(pair.views.messages.size(), 1U);
+    EXPECT_EQ(pair.views.messages[0].subject, pair.views.status.groups[0].recovery.text);
+}
+
+TEST(OneHistory, ARestartInPlaceCountsFromTheLastPassEvenIfNoLookSeesIt) {
+    WatchedPair pair(kHere);
+    pair.check_says(kHere, true, 6s);
+    pair.group(kHere).conditions = {{ConditionKind::kRestarting, "it is restarted"}};
+    pair.views.see(kHere, *pair.node(kHere).report);
+    pair.views.now += 40ms;
+    pair.group(kHere).conditions = {{ConditionKind::kUnchecked}};
+    pair.check_says(kHere, false, 0s);
+    pair.is(kRunning, 1500ms);
+    EXPECT_TRUE(pair.views.messages.empty()) << "no check has passed yet";
+    pair.group(kHere).conditions = {};
+    pair.is(kRunning, 5s);
+    EXPECT_EQ(pair.recorded_outage_ms(), 6040);
+    ASSERT_EQ(pair.views.messages.size(), 1U);
+    EXPECT_EQ(pair.views.messages[0].health, Health::kGood);
+}
+
+TEST(OneHistory, AServiceThatStaysIsDownFromItsLastPassToItsNext) {
+    WatchedPair pair(kHere);
+    const std::int64_t from_ms = pair.views.wall_ms() - 6000;
+    pair.group(kHere).conditions.add({ConditionKind::kIll, "no answer"});
+    pair.is(kRunning, 0s);
+    pair.check_says(kHere, true, 6s);
+    pair.lasts(1min);
+    pair.check_says(kHere, true, 6s);  // as every minute
+    pair.lasts(1min);
+    expect_down_since(pair, from_ms);
+    pair.check_says(kHere, false, 2s);
+    pair.group(kHere).conditions = {};
+    pair.is(kRunning, 1min);
+    EXPECT_EQ(pair.recorded_outage_ms(), 124'000);
+    ASSERT_EQ(pair.views.messages.size(), 2U);
+    EXPECT_EQ(pair.views.messages[1].health, Health::kGood);
+    EXPECT_EQ(pair.views.messages[1].subject, pair.views.status.groups[0].recovery.text);
+}
+
+TEST(OneHistory, ACheckThatFailsOnASpareNodeDatesNothing) {
+    WatchedPair pair(kHere);
+    pair.check_says(kPeer, true, 6s);
+    pair.group(kPeer).conditions.add({ConditionKind::kIll, "no answer"});
+    pair.views.see(kPeer, *pair.node(kPeer).report);
+    pair.lasts(1h);
+    EXPECT_FALSE(pair.views.status.outages->ongoing);
+    EXPECT_TRUE(pair.views.status.outages->ended.empty());
+}
+
+TEST(OneHistory, ALostOwnerIsARiskWhileItShowsSignsOfLife) {
+    enum { kNoSign, kAddress, kAddressDespiteVote, kWitness, kWitnessOfIdlePeer, kSigns };
+    for (int sign = 0; sign < kSigns; ++sign) {
+        SCOPED_TRACE(sign);
+        WatchedPair pair(kPeer);
+        pair.group(kHere).is_answered = sign == kAddress || sign == kAddressDespiteVote;
+        if (sign < kAddressDespiteVote) pair.witness.reset();
+        if (sign >= kWitness) pair.witness->hears_both = true;
+        if (sign == kWitness) pair.witness->vote = kPeer;
+        pair.loses_peer(3s);
+        pair.lasts(10min);
+        const bool is_outage = sign == kNoSign || sign == kWitnessOfIdlePeer;
+        EXPECT_FALSE(pair.views.messages.empty());
+        EXPECT_EQ(pair.has_alerted_outage(), is_outage);
+        EXPECT_EQ(judge(pair.views.status).is_critical(), is_outage);
+        EXPECT_EQ(pair.views.status.outages->ongoing.has_value(), sign == kWitnessOfIdlePeer);
+        if (is_outage) continue;
+        pair.group(kHere).is_answered = false;
+        pair.witness.reset();
+        pair.lasts(message::MessageCore::kLasting);
+        EXPECT_TRUE(pair.has_alerted_outage()) << "the signs have ended";
+    }
+}
+
+TEST(OneHistory, AnOrderlyRebootIsNotToldUnlessTheHostStaysAway) {
+    for (const NodeId first : {kHere, kPeer}) {
+        WatchedPair pair(first);
+        pair.shuts_peer_down();
+        pair.lasts(message::MessageCore::kReboot - 1s);
+        pair.gets_peer_back();
+        pair.lasts(1h);
+        EXPECT_TRUE(pair.views.messages.empty());
+        pair.shuts_peer_down();
+        pair.lasts(message::MessageCore::kReboot + 1s);
+        ASSERT_EQ(pair.views.messages.size(), 1U);
+        EXPECT_EQ(pair.views.messages[0].health, Health::kAtRisk);
+        EXPECT_EQ(pair.views.messages[0].subject, judge(pair.views.status).problems.at(0).text);
+        pair.gets_peer_back();
+        ASSERT_EQ(pair.views.messages.size(), 2U);
+        EXPECT_EQ(pair.views.messages[1].health, Health::kGood);
+    }
+}
+
+TEST(OneHistory, ARebootHidesNoOutage) {
+    WatchedPair pair(kHere);
+    pair.shuts_peer_down();
+    pair.lasts(20s);
+    pair.group(kHere).conditions.add({ConditionKind::kIll, "no answer"});
+    pair.is(kRunning, message::MessageCore::kLasting);
+    EXPECT_TRUE(pair.has_alerted_outage());
 }
 
 TEST(OneHistory, ANodeThatStopsAlertsAnOutageOnlyIfItIsTheLast) {

@@ -32,9 +32,10 @@ inline membership::History history_of(const std::vector<GroupName>& groups,
 class HistoryViews {
   public:
     explicit HistoryViews(const ClusterStatus& well,
-                          message::Reader reader = message::Reader::kPerson)
+                          message::Reader reader = message::Reader::kPerson,
+                          const std::vector<config::HealthCheck>& checks = {})
         : status(well),
-          history(well.self, settings_of(well), std::nullopt, false, instant()),
+          history(well.self, settings_of(well, checks), std::nullopt, false, instant()),
           sender(reader) {
         sender.take(notify::snapshot_line(well, stamp()), now);
         lasts(well, 1min);
@@ -75,8 +76,10 @@ class HistoryViews {
     web::Incidents incidents;
 
   private:
-    static config::Settings settings_of(const ClusterStatus& well) {
+    static config::Settings settings_of(const ClusterStatus& well,
+                                        const std::vector<config::HealthCheck>& checks) {
         config::Settings settings;
+        settings.health = checks;
         for (const NodeSummary& node : well.nodes)
             settings.nodes.push_back(node.name);
         for (const GroupSummary& group : well.groups)

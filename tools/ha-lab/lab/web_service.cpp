@@ -118,9 +118,11 @@ LabTime first_answer(const NetNamespace& client, const std::string& address,
 }
 
 Visitor::Visitor(const NetNamespace& client, const std::string& address) {
-    last_answered_ = first_answer(client, address, " 200 ");
     thread_ = std::jthread(
         [this, &client, address](const std::stop_token& stop) { visit(client, address, stop); });
+    const LabTime give_up = LabClock::now() + kGiveUp;
+    for (; last_answer().empty(); std::this_thread::sleep_for(10ms))
+        if (LabClock::now() > give_up) throw LabError(address + " does not answer");
 }
 
 std::string Visitor::last_answer() const {
@@ -142,9 +144,11 @@ void Visitor::note(const std::string& answer) {
         ++report_.failed;
         return;
     }
-    last_answer_ = answer.substr(body + kEndOfHead.size());
     const LabTime now = LabClock::now();
-    report_.outage = std::max<Duration>(report_.outage, now - std::exchange(last_answered_, now));
+    if (!last_answer_.empty())
+        report_.outage = std::max<Duration>(report_.outage, now - last_answered_);
+    last_answered_ = now;
+    last_answer_ = answer.substr(body + kEndOfHead.size());
 }
 
 void Visitor::visit(const NetNamespace& client, const std::string& address,
@@ -158,7 +162,7 @@ void Visitor::visit(const NetNamespace& client, const std::string& address,
         }
         for (const Asked& ended : take_ended(open, next))
             note(ended.answer);
-        for (; !open.empty() && LabClock::now() > open.front().at + 10s; open.pop_front())
+        for (; !open.empty() && LabClock::now() > open.front().at + 5s; open.pop_front())
             note("");
     }
 }

@@ -18,7 +18,7 @@ LabTime first_answer(const NetNamespace& client, const std::string& address,
                      const std::string& word);
 
 // It asks for the front page every 10 ms, each time by a new connection, and never tries again. A
-// request fails if it is refused or reset, or has no answer after 10 s.
+// request fails if it is refused or reset, or has no answer after 5 s.
 class Visitor {
   public:
     struct Report {

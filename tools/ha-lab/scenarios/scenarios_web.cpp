@@ -1,5 +1,6 @@
 // The README's pair as a client sees it. The hosts of the lab have no systemd, so the story writes
 // the lines of `hactl init --on-both` itself, with a check of the port, and starts the web servers.
+// They are no nginx, so the story has no clients that keep their connections: see web_pair_test.py.
 #include <fmt/format.h>
 
 #include "tools/ha-lab/lab/python_server.hpp"
@@ -14,9 +15,10 @@ constexpr std::size_t kMegabyte = 1'000'000;
 constexpr std::size_t kLargeFile = 30 * kMegabyte;
 
 constexpr const char* kWebServer = R"(
-import http.server, socket, socketserver, sys
+import http.server, socket, socketserver, sys, time
 class Pages(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
+        time.sleep(0.2)
         body = bytes(int(sys.argv[1])) if self.path == '/large' else socket.gethostname().encode()
         self.send_response(200)
         self.send_header('Content-Length', len(body))
@@ -43,7 +45,8 @@ std::size_t tell_visits(Narrator& n, Visitor& visitor, unsigned owner) {
 }
 
 void move_during_download(Narrator& n) {
-    n.step("A client asks every 10 ms, and another one downloads 30 MB from node1.");
+    n.step(
+        "Every 10 ms, a new client asks for a page that takes 0.2 s. Another one downloads 30 MB.");
     Visitor visitor(n.lab().client(), kVip);
     Download download(n.lab().client(), kVip, "/large");
     n.keeps(download.read_up_to(kLargeFile / 5), "the download has not begun");

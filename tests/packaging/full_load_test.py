@@ -12,7 +12,7 @@ import tempfile
 import time
 
 from admin_hosts import c, check, machine
-from web_clients import Load, has_failed
+from web_clients import PATIENCE, Load, has_failed
 from web_hosts import arguments, make_hosts
 
 SPINNER = 'while True: pass'
@@ -64,7 +64,7 @@ def full_load_moves_nothing(hosts):
             check(not has_failed(request) and request.server == owner, f'{owner} has not answered {request}')
             answered, slowest = answered + 1, max(slowest, request.ended - request.began)
 
-    with Load(c.ADDRESS, 20) as load, hogs(hosts):
+    with Load(c.ADDRESS, patience=PATIENCE) as load, hogs(hosts):
         owner, began, before = load.wait_served(*hosts.nodes).server, time.monotonic(), idle_and_all_ticks()
         while time.monotonic() < began + 60 * hosts.given.minutes:
             time.sleep(5)

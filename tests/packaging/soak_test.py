@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """A pair with a witness, nginx and PostgreSQL runs for two hours, with clients and a planned event every minute.
 
-No commit may be lost, no request may fail, and no alert may call anything wrong. No event restarts the suite, so that
-its memory, descriptors and state have time to grow. The last line is "N passed, N failed"; exit code 77, with the
-reason, where this machine cannot do it.
+No commit may be lost, no alert may call anything wrong, and the web clients are judged as in web_moves.py. No event
+restarts the suite, so that its memory, descriptors and state have time to grow. The last line is "N passed, N failed";
+exit code 77, with the reason, where this machine cannot do it.
 """
 import collections
 import contextlib
@@ -17,8 +17,9 @@ import threading
 import time
 
 from admin_hosts import OUTSIDE, PACKAGES, SUITE, c, check, install, machine, status
+from web_clients import PATIENCE
 from web_hosts import arguments, make_hosts
-from web_moves import Moves, other
+from web_moves import Drains, other
 from year_test import NEW, SCHEMA, WRITER, sql
 
 import recipes
@@ -58,8 +59,9 @@ def set_up(hosts):
     threading.Thread(target=server.serve_forever, daemon=True).start()
     recipes.append(first, '/etc/ha.d/haresources', f'node1 nginx = {WEB}/24')
     recipes.append(first, '/etc/ha.d/ha.cf', f'''drain 60s
+drain_reload on
 health nginx http http://127.0.0.1/name
-files nginx /etc/nginx on=all test='nginx -t' reload='systemctl reload nginx'
+files nginx /etc/nginx on=all test='nginx -t' reload=nginx.service
 notify /usr/lib/ha-suite/hb-message webhook http://{hosts.client_address}:{WEBHOOK_PORT}/''')
     first.run('hactl', 'apply', '--restart')
     hosts.wait_well()
@@ -171,7 +173,7 @@ def hours_of_planned_events_leave_no_trace(hosts):
     set_up(hosts)
     count = hosts.given.events
     quarters = [collections.defaultdict(list) for _ in range(4)]
-    with Moves(hosts, WEB, 20) as moves:
+    with Drains(hosts, WEB, patience=PATIENCE) as moves:
         for number, event in zip(range(count), itertools.cycle(EVENTS)):
             next_one = time.monotonic() + hosts.given.seconds
             event(hosts, moves)
@@ -179,7 +181,8 @@ def hours_of_planned_events_leave_no_trace(hosts):
             commits = check_commits(hosts)
             time.sleep(max(0, next_one - time.monotonic()))
             take_figures(hosts, quarters[4 * number // count])
-            moves.judge_requests()
+            moves.count()
+            moves.judge()
             alarms = [alert for alert in Webhook.alerts if alert['health'] != 'good']
             check(not alarms, f'there were alarms by {event.__name__}: {alarms}')
     print(f'       {count} events, {commits} commits, {len(Webhook.alerts)} alerts with good news')

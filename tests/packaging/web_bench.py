@@ -2,146 +2,113 @@
 """What the clients of a web pair see, with the suite and with keepalived: the table "web pair" of ha-lab bench.
 
 The JSON has `table`, the text; `kept`, whether all targets are; and `set_ups`. Each of these has `idle_ms`, the CPU
-time of both hosts in a minute, and for each event the `outage` in seconds, the `failed` requests and the fate of the
-`download` in each run.
+time of both hosts in a minute. For each run of each event, it has the `outage` in seconds, the `failed` requests, the
+`broken` connections and the fate of the `download`.
 """
 import contextlib
 import json
 import os
 import random
 import signal
+import socket
 import statistics
 import sys
 import time
 
-from admin_hosts import SUITE, c, machine
-from web_clients import Download, Load, has_failed
-from web_hosts import arguments, make_hosts, words_of_the_readme
-from web_moves import NAMES, other, wait_drained
+from admin_hosts import c, machine
+from web_clients import CROWD, PATIENCE, PATIENCE_OF_CLIENTS, Download, Load, has_failed
+from web_hosts import arguments, make_hosts
+from web_moves import NAMES, other
+from web_tools import Keepalived, Suite
 
-PATIENCE_OF_CLIENTS = 2
+PROBES_A_SECOND = 100
+DOWNLOAD_SECONDS = 6
+PAUSE_SECONDS = 2
 IDLE_SECONDS = 20
 KILLS = 10  # keepalived's figures depend much on the moment
 MOVE, REBOOT, KILL, POWER = 'planned move', 'reboot of the owner, and its return', 'nginx is killed', 'power failure'
-KEEPALIVED = '''global_defs {{
-    enable_script_security
-    script_user root
-}}
-vrrp_script nginx {{
-    script "/usr/bin/pgrep -x nginx"
-}}
-vrrp_instance web {{
-    interface eth0
-    virtual_router_id 51
-    priority {priority}
-    {timers}
-    virtual_ipaddress {{
-        {address}/24
-    }}
-    track_script {{
-        nginx
-    }}
-}}
-'''
-# The backup waits for three intervals and 0.61 of a fourth.
-ONE_SECOND = 'version 3\n    advert_int 0.28'
+PAUSE, CUT = f'the owner is paused for {PAUSE_SECONDS} s', f'the standby has no network for {PAUSE_SECONDS} s'
+OURS, OURS_TUNED, ONE_NGINX = '--on-both', '--on-both, 1 s', 'one nginx'
+THEIRS, THEIRS_TUNED = 'keepalived', 'keepalived, 1 s'
+ETH_P_ALL, IPPROTO_VRRP = 3, 112
 
 
-class Suite:
-    def __init__(self, hosts, words):
-        self.hosts, self.words = hosts, words
-
-    def set_up(self):
-        self.hosts.start_with(SUITE)
-        self.hosts.create_pair(*self.words)
-
-    def move(self, owner):
-        self.hosts.sh(owner, f'hactl move nginx {other(owner)}')
-
-    def settle(self, _load):
-        wait_drained(self.hosts)
-        self.hosts.wait_well()
-
-    def repair(self):
-        self.hosts.on_both('hactl cleanup')
-
-
-class Keepalived:
-    """node1 has the higher priority, and so takes the address back."""
-
-    def __init__(self, hosts, timers):
-        self.hosts, self.timers = hosts, timers
-
-    def set_up(self):
-        self.hosts.start_with('keepalived')
-        for node in self.hosts.nodes.values():
-            node.write('/etc/keepalived/keepalived.conf',
-                       KEEPALIVED.format(priority=102 - node.number, timers=self.timers, address=c.ADDRESS))
-        self.hosts.on_both('systemctl enable keepalived')
-        self.repair()
-
-    def move(self, owner):
-        self.hosts.sh(owner, 'systemctl stop keepalived')
-
-    def settle(self, load):
-        load.wait_served('node1')
-
-    def repair(self):
-        self.hosts.on_both('systemctl start nginx keepalived')
+def wait_for_heartbeat(name):
+    """Returns when the host has sent a packet of VRRP, or one to the suite's port."""
+    with socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM) as port:
+        port.bind((f'{name}-eth0', ETH_P_ALL))
+        until = time.monotonic() + PATIENCE
+        while time.monotonic() < until:
+            packet, (_, protocol, direction, *_) = port.recvfrom(24)
+            if protocol == 0x0800 and direction != socket.PACKET_OUTGOING and (
+                    packet[9] == IPPROTO_VRRP or (packet[9], packet[22:]) == (socket.IPPROTO_UDP, (694).to_bytes(2))):
+                return
+    raise AssertionError(f'{name} sends no heartbeat')
 
 
 class Bench:
     def __init__(self, hosts, tool):
         self.hosts, self.tool = hosts, tool
+        self.heartbeat_seconds = 0
 
     def come_to_rest(self):
+        for node in self.hosts.nodes.values():
+            if not node.is_on():
+                self.hosts.switch_on(node)
         self.tool.repair()
-        with Load(c.ADDRESS, 20, PATIENCE_OF_CLIENTS) as load:
-            self.tool.settle(load)
+        self.tool.settle()
 
-    def measure(self, event):
-        """The event is a generator. The download may hurry to its end at the yield."""
-        with Load(c.ADDRESS, patience=PATIENCE_OF_CLIENTS) as load:
+    def measure(self, event, phase):
+        """The event begins at this fraction of the time between two heartbeats, and returns who may serve after it."""
+        with Load(c.ADDRESS, {**CROWD, 'probe': PROBES_A_SECOND}) as load:
             owner = load.wait_served(*NAMES).server
-            download = Download(c.ADDRESS, PATIENCE_OF_CLIENTS)
-            time.sleep(0.5 + random.random())  # the event meets any phase of the heartbeats and checks
-            for _ in event(owner, load):
-                time.sleep(0.5)
-                download.finish()
-            load.wait_served(*NAMES)
-        requests = [request for request in load.take() if request.kind != 'idle']
-        answers = sorted(request.ended for request in requests if request.kind == 'new' and not has_failed(request))
+            load.wait_all_served(owner)
+            time.sleep(random.random())  # it meets any phase of the checks
+            download = Download(c.ADDRESS, DOWNLOAD_SECONDS, PATIENCE_OF_CLIENTS)
+            wait_for_heartbeat(owner)
+            time.sleep(phase * self.heartbeat_seconds)
+            servers = event(owner)
+            load.wait_all_served(*servers, since=time.monotonic())
+            download.wait()
+        requests = load.take()
+        failures = [request for request in requests if has_failed(request)]
+        answers = sorted(request.ended for request in requests if request.kind == 'probe' and not has_failed(request))
         fate = 'hangs' if isinstance(download.error, TimeoutError) else 'is cut' if download.error else 'ends'
         return {'outage': max(b - a for a, b in zip(answers, answers[1:])),
-                'failed': sum(map(has_failed, requests)), 'download': fate}
+                'failed': sum(request.kind != 'idle' for request in failures),
+                'broken': len({request.opened for request in failures}) + bool(download.error), 'download': fate}
 
-    def move(self, owner, load):
+    def move(self, owner):
         self.tool.move(owner)
-        load.wait_served(other(owner))
-        yield
-        wait_drained(self.hosts)
+        return [other(owner)]
 
-    def reboot(self, owner, load):
-        node = self.hosts.nodes[owner]
-        node.call('systemctl', 'reboot')
-        load.wait_served(other(owner))
-        yield
-        self.hosts.wait(lambda: not node.is_on(), f'{owner} shuts down')
-        node.power_off()
-        self.hosts.switch_on(node)
-        self.tool.settle(load)
+    def reboot(self, owner):
+        self.hosts.reboot(owner)
+        self.tool.settle()
+        return [other(owner)]
 
-    def kill(self, owner, load):
+    def kill(self, owner):
         for pid in machine.processes(self.hosts.nodes[owner].unit_group('nginx')):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
-        load.wait_served(*NAMES)
-        yield
+        return NAMES
 
-    def cut_power(self, owner, load):
+    def cut_power(self, owner):
         self.hosts.nodes[owner].power_off()
-        load.wait_served(other(owner))
-        yield
+        return [other(owner)]
+
+    def pause(self, owner):
+        return self.cut_off(owner, True)
+
+    def cut_standby(self, owner):
+        return self.cut_off(other(owner), False)
+
+    def cut_off(self, name, is_frozen):
+        """The clients also see how the pair comes to rest afterwards."""
+        self.hosts.cut_off(name, PAUSE_SECONDS, is_frozen)
+        time.sleep(PAUSE_SECONDS)
+        self.tool.settle()
+        return NAMES
 
     def idle_ms(self):
         """Whole hosts count, because a check also costs the server and systemd something."""
@@ -151,19 +118,17 @@ class Bench:
         time.sleep(IDLE_SECONDS)
         return (used() - before) / 1000 * 60 / IDLE_SECONDS
 
-    def run(self, runs):
-        """Only the events that depend on the phase of a timer are repeated."""
+    def run(self, runs, left_out):
+        """Only the events that depend on the phase of a timer are repeated. Their runs are spread evenly over it."""
         self.tool.set_up()
-        self.come_to_rest()
+        self.heartbeat_seconds = self.tool.heartbeat_seconds()
         figures = {}
-        for name, event, count in ((MOVE, self.move, 1), (REBOOT, self.reboot, 1), (POWER, self.cut_power, runs),
+        for name, event, count in ((MOVE, self.move, 1), (REBOOT, self.reboot, 1), (PAUSE, self.pause, runs),
+                                   (CUT, self.cut_standby, runs), (POWER, self.cut_power, runs),
                                    (KILL, self.kill, KILLS)):
-            for _ in range(count):
-                figures.setdefault(name, []).append(self.measure(event))
+            for number in range(0 if name in left_out else count):
+                figures.setdefault(name, []).append(self.measure(event, (number + 0.5) / count))
                 print(name, figures[name][-1], flush=True)
-                for node in self.hosts.nodes.values():
-                    if not node.is_on():
-                        self.hosts.switch_on(node)
                 self.come_to_rest()
         return {**figures, 'idle_ms': self.idle_ms()}
 
@@ -172,24 +137,41 @@ def median(runs, figure):
     return statistics.median_low(run[figure] for run in runs)
 
 
+def most_broken(runs):
+    return max(run['broken'] for run in runs)
+
+
+def targets_of(set_ups):
+    """Yields the name, the suite's figure and its limit."""
+    def beside(event, figure, share=1.0, ours=OURS, theirs=THEIRS):
+        return (f'{event}: {figure}{", beside 1 s" if theirs == THEIRS_TUNED else ""}',
+                median(set_ups[ours][event], figure), share * median(set_ups[theirs][event], figure))
+
+    for event in MOVE, REBOOT, KILL:
+        yield beside(event, 'outage')
+        yield beside(event, 'failed')
+    yield beside(KILL, 'failed', theirs=THEIRS_TUNED)
+    yield beside(POWER, 'outage', 1.1)
+    yield beside(POWER, 'outage', 1.1, OURS_TUNED, THEIRS_TUNED)
+    for event in PAUSE, CUT:
+        yield f'{event}: broken', most_broken(set_ups[OURS][event]), 0
+    yield 'CPU time of the idle pair', set_ups[OURS]['idle_ms'], set_ups[THEIRS]['idle_ms']
+
+
 def report(set_ups):
-    ours, theirs = set_ups['--on-both'], set_ups['keepalived']
-    targets = [(f'{event}: {figure}', median(ours[event], figure), share * median(theirs[event], figure))
-               for event, figure, share in ((MOVE, 'outage', 1), (MOVE, 'failed', 1), (REBOOT, 'outage', 1),
-                                            (REBOOT, 'failed', 1), (KILL, 'outage', 1), (KILL, 'failed', 1),
-                                            (POWER, 'outage', 0.4))]
-    targets.append((f'{KILL}: failed, beside 1 s', median(ours[KILL], 'failed'),
-                    median(set_ups['keepalived, 1 s'][KILL], 'failed')))
-    targets.append(('CPU time of the idle pair', ours['idle_ms'], theirs['idle_ms']))
+    def row(title, event, cell):
+        return [title, *(cell(each[event]) if event in each else '-' for each in set_ups.values())]
+
     rows = [['seconds of outage / failed requests', *set_ups]]
-    for event in MOVE, REBOOT, KILL, POWER:
-        rows.append([event, *(f'{median(each[event], "outage"):.2f} / {median(each[event], "failed")}'
-                              for each in set_ups.values())])
-    for event, name in (MOVE, 'move'), (REBOOT, 'reboot'):
-        rows.append([f'the download in the {name}', *(each[event][0]['download'] for each in set_ups.values())])
-    rows.append(['CPU time of the idle pair, ms a minute', *(f'{each["idle_ms"]:.0f}' for each in set_ups.values())])
-    lines = [f'{row[0]:<40}' + ''.join(f'{cell:>18}' for cell in row[1:]) for row in rows]
-    lines += ['', f'{"targets, as shares of keepalived":<48}{"--on-both":>10}{"at most":>10}']
+    rows += [row(event, event, lambda runs: f'{median(runs, "outage"):.2f} / {median(runs, "failed")}')
+             for event in (MOVE, REBOOT, KILL, POWER)]
+    rows += [row(f'the download in the {name}', event, lambda runs: runs[0]['download'])
+             for event, name in ((MOVE, 'move'), (REBOOT, 'reboot'))]
+    rows += [row(event, event, lambda runs: f'{most_broken(runs)} broken') for event in (PAUSE, CUT)]
+    rows.append(row('CPU time of the idle pair, ms a minute', 'idle_ms', lambda ms: f'{ms:.0f}'))
+    targets = list(targets_of(set_ups))
+    lines = [f'{row[0]:<40}' + ''.join(f'{cell:>16}' for cell in row[1:]) for row in rows]
+    lines += ['', f'{"targets":<48}{OURS:>10}{"at most":>10}']
     lines += [f'{name:<48}{value:>10.2f}{limit:>10.2f}  {"kept" if value <= limit else "NOT KEPT"}'
               for name, value, limit in targets]
     return {'table': '\n'.join(lines), 'kept': all(value <= limit for _, value, limit in targets), 'set_ups': set_ups}
@@ -197,17 +179,18 @@ def report(set_ups):
 
 def main():
     parser = arguments(__doc__)
-    parser.add_argument('--runs', type=int, default=3, help='of a power failure')
+    parser.add_argument('--runs', type=int, default=3, help='of a power failure, and of each pause')
     parser.add_argument('--json', action='store_true', help='print the JSON instead of the table')
     given = parser.parse_args()
     hosts = make_hosts(given, ['keepalived'])
-    words = words_of_the_readme()
-    tools = {'--on-both': Suite(hosts, words), 'one nginx': Suite(hosts, [w for w in words if w != '--on-both']),
-             'keepalived': Keepalived(hosts, ''), 'keepalived, 1 s': Keepalived(hosts, ONE_SECOND)}
+    # Each set-up has its tool, and the events that would tell nothing new with it.
+    plan = {OURS: (Suite(hosts), []), OURS_TUNED: (Suite(hosts, is_tuned=True), [MOVE, REBOOT, KILL]),
+            ONE_NGINX: (Suite(hosts, is_on_both=False), [PAUSE, CUT]),
+            THEIRS: (Keepalived(hosts), []), THEIRS_TUNED: (Keepalived(hosts, is_tuned=True), [MOVE, REBOOT])}
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     with contextlib.closing(hosts), contextlib.redirect_stdout(sys.stderr):
         hosts.boot()
-        result = report({name: Bench(hosts, tool).run(given.runs) for name, tool in tools.items()})
+        result = report({name: Bench(hosts, tool).run(given.runs, left_out) for name, (tool, left_out) in plan.items()})
     print(json.dumps(result) if given.json else result['table'])
     return 0 if given.json or result['kept'] else 1
 

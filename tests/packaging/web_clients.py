@@ -1,16 +1,10 @@
 """The clients of a web pair, and the site that they use. They run in the test's own network namespace."""
-import base64
 import collections
-import contextlib
-import hashlib
 import http.client
-import math
 import pathlib
 import re
 import select
 import socket
-import socketserver
-import ssl
 import struct
 import subprocess
 import sys
@@ -21,22 +15,44 @@ import time
 import web_load
 
 PATIENCE = 60
-DOWNLOAD_SIZE = 12 << 20
-ECHO_PORT = 8000
+# This outlasts a pause of 2 s, after which TCP sends again at 3 s.
+PATIENCE_OF_CLIENTS = 5
+# The kinds are those of web_load.py.
+CROWD = {'new': 10, 'busy': 10, 'http2': 12, 'pausing': 40}
+KEEPING = ('busy', 'http2', 'pausing')
+# This is far more than the buffers of both kernels hold.
+DOWNLOAD_SIZE = 16 << 20
+APP_PORT = 8000
 CERTIFICATE = '/etc/ssl/private/web.pem'
 
 
-def site(back_end, listens=('443 ssl', '[::]:443 ssl')):
-    """For nginx, whose directory has the files `name` and `big`. The back end of the WebSockets is the test."""
-    return f'''server {{
+def site(app='127.0.0.1', listens=('80', '[::]:80', '443 ssl http2', '[::]:443 ssl http2')):
+    """For nginx, whose directory has the files `name` and `big`. `app` is the address of web_app.py.
+
+    nginx ends no connection for its age here, so no client leaves a host unless an event makes it leave.
+    """
+    return f'''upstream app {{
+    server {app}:{APP_PORT};
+    keepalive 64;
+}}
+server {{
     {' '.join(f'listen {words};' for words in listens)}
+    server_name web;
     ssl_certificate {CERTIFICATE};
     ssl_certificate_key {CERTIFICATE};
+    keepalive_requests 100000000;
+    keepalive_time 1d;
+    access_log off;
     root /var/www/html;
     add_header X-Node $hostname always;
+    proxy_http_version 1.1;
+    location /page {{
+        proxy_pass http://app;
+        proxy_set_header X-Node $hostname;
+        proxy_set_header Connection "";
+    }}
     location /socket {{
-        proxy_pass http://{back_end}:{ECHO_PORT};
-        proxy_http_version 1.1;
+        proxy_pass http://app;
         proxy_set_header Upgrade $http_upgrade;
         proxy_set_header Connection upgrade;
     }}
@@ -54,17 +70,19 @@ def make_certificate():
 
 
 def has_failed(request):
-    return not request.server.startswith('node')
+    return not web_load.is_host(request.server)
 
 
 class Load:
-    """The requests of web_load.py. They have a process of their own, so that the test does not hold them up."""
+    """The clients of web_load.py. They have a process of their own, so that the test does not hold them up."""
 
-    def __init__(self, address, rate=200, patience=PATIENCE, life=math.inf):
-        self.process = subprocess.Popen([sys.executable, web_load.__file__, address, *map(str, (rate, patience, life))],
-                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    def __init__(self, address, crowd=CROWD, patience=PATIENCE_OF_CLIENTS):
+        self.crowd = crowd
+        self.process = subprocess.Popen(
+            [sys.executable, web_load.__file__, address, str(patience), *(f'{kind}={crowd[kind]}' for kind in crowd)],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.requests = collections.deque()
-        self.newest = None  # the answered request on a new connection that began last
+        self.newest = {}  # for each kind and client, the answered request that began last
         self.reader = threading.Thread(target=self.read, daemon=True)
         self.reader.start()
 
@@ -80,35 +98,43 @@ class Load:
 
     def read(self):
         for line in self.process.stdout:
-            kind, *times, server = line.split()
-            request = web_load.Request(kind, *map(float, times), server)
+            kind, client, *times, server = line.split()
+            request = web_load.Request(kind, int(client), *map(float, times), server)
             self.requests.append(request)
-            if kind == 'new' and not has_failed(request) and (not self.newest or request.began > self.newest.began):
-                self.newest = request
+            if not has_failed(request) and request.began >= self.newest.get(request[:2], request).began:
+                self.newest[request[:2]] = request
 
     def take(self):
         """Returns the requests that have ended since the last call."""
         return [self.requests.popleft() for _ in range(len(self.requests))]
 
-    def wait_served(self, *names, patience=2 * PATIENCE):
-        """Returns a request on a new connection that began after this call, and that one of these hosts answered."""
-        since = time.monotonic()
-        while not ((request := self.newest) and request.began > since and request.server in names):
-            if time.monotonic() > since + patience:
-                raise AssertionError(f'not within {patience} s: {" or ".join(names)} serves new connections')
-            time.sleep(0.02)
+    def wait_answered(self, client, names, since):
+        until = time.monotonic() + 2 * PATIENCE
+        while not ((request := self.newest.get(client)) and request.began > since and request.server in names):
+            if time.monotonic() > until:
+                raise AssertionError(f'not within {2 * PATIENCE} s: {" or ".join(names)} answers the client {client}')
+            time.sleep(0.05)
         return request
+
+    def wait_served(self, *names):
+        """Returns a request on a new connection that began after this call, and that one of these hosts answered."""
+        return self.wait_answered(('new', 0), names, time.monotonic())
+
+    def wait_all_served(self, *names, since=0.0):
+        """Waits until these hosts have answered a request of each client that keeps its connection."""
+        for kind in KEEPING:
+            for client in range(self.crowd.get(kind, 0)):
+                self.wait_answered((kind, client), names, since)
 
 
 class Stream:
-    """A TLS connection that is in use until finish(). If it breaks, `error` and `broken_at` say how and when."""
+    """A TLS connection that is in use until `ended_at`. If it breaks, `error` says how."""
+    STEP = 0.1  # seconds
 
     def __init__(self, address, request, patience):
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         plain = socket.socket(socket.AF_INET6 if ':' in address else socket.AF_INET)
         plain.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 16)
-        self.socket = context.wrap_socket(plain)
+        self.socket = web_load.tls_for('http/1.1').wrap_socket(plain)
         self.socket.settimeout(PATIENCE)
         try:
             self.socket.connect((address, 443))
@@ -119,7 +145,7 @@ class Stream:
         except (OSError, IndexError) as error:
             raise AssertionError(f'the {self} cannot begin: {error!r}') from error
         self.socket.settimeout(patience)
-        self.error = self.broken_at = None
+        self.error = self.ended_at = None
         self.is_wanted = True
         self.thread = threading.Thread(target=self.run, daemon=True)
         self.thread.start()
@@ -135,70 +161,50 @@ class Stream:
     def run(self):
         with self.socket, self.input:
             try:
-                while self.is_wanted:
-                    self.go_on()
-                    time.sleep(0.05)
-                self.end()
+                self.use()
             except (OSError, EOFError) as error:
-                self.error, self.broken_at = error, time.monotonic()
+                self.error = error
+            self.ended_at = time.monotonic()
 
-    def finish(self):
-        self.is_wanted = False
+    def wait(self):
         self.thread.join()
+
+    def close(self):
+        self.is_wanted = False
+        self.wait()
 
 
 class Download(Stream):
-    """It is slow, and leaves more for its end than the buffers of both kernels can hold."""
+    """It reads the file at an even pace, and so takes at least `seconds`. It does not make up for a delay."""
 
-    def __init__(self, address, patience=PATIENCE):
+    def __init__(self, address, seconds, patience=PATIENCE):
+        self.part = int(DOWNLOAD_SIZE * self.STEP / seconds)
         self.left = DOWNLOAD_SIZE
         super().__init__(address, 'GET /big HTTP/1.1', patience)
 
-    def go_on(self):
-        self.left -= len(self.read(1 << 13 if self.left > DOWNLOAD_SIZE // 2 else 1))
-
-    def end(self):
-        self.read(self.left)
+    def use(self):
+        while self.left and self.is_wanted:
+            time.sleep(self.STEP)
+            self.left -= len(self.read(min(self.part, self.left)))
 
 
 class WebSocket(Stream):
-    """Its messages are short, and masked with zeros."""
+    """It exchanges messages until close(). They are short, and masked with zeros."""
 
-    def __init__(self, address, patience=PATIENCE):
-        self.count = 0
+    def __init__(self, address):
         super().__init__(address, 'GET /socket HTTP/1.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n'
-                                  'Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==', patience)
+                                  'Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==', PATIENCE)
 
     def exchange(self, opcode, message):
         self.socket.sendall(bytes([0x80 | opcode, 0x80 | len(message), 0, 0, 0, 0]) + message)
         if (echo := self.read(2 + len(message))) != bytes([0x80 | opcode, len(message)]) + message:
             raise OSError(f'{echo} is no echo of {message}')
 
-    def go_on(self):
-        self.count += 1
-        self.exchange(1, str(self.count).encode())
-
-    def end(self):
-        self.go_on()
+    def use(self):
+        while self.is_wanted:
+            self.exchange(1, str(time.monotonic()).encode())
+            time.sleep(self.STEP)
         self.exchange(8, struct.pack('!H', 1000))
-
-
-class Echo(socketserver.StreamRequestHandler):
-    def handle(self):
-        with contextlib.suppress(OSError):
-            self.rfile.readline()
-            key = http.client.parse_headers(self.rfile)['Sec-WebSocket-Key'] + '258EAFA5-E914-47DA-95CA-C5AB0DC85B11'
-            proof = base64.b64encode(hashlib.sha1(key.encode()).digest())
-            self.wfile.write(b'HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n'
-                             b'Sec-WebSocket-Accept: %b\r\n\r\n' % proof)
-            while len(head := self.rfile.read(6)) == 6:
-                self.wfile.write(bytes([head[0], head[1] & 0x7f]) + self.rfile.read(head[1] & 0x7f))
-
-
-def start_back_end(address):
-    server = socketserver.ThreadingTCPServer((address, ECHO_PORT), Echo)
-    server.daemon_threads = True
-    threading.Thread(target=server.serve_forever, daemon=True).start()
 
 
 def who_answers(interface, own_address, address):

@@ -3,11 +3,13 @@ import argparse
 import pathlib
 import shlex
 import sys
+import time
 
 from admin_hosts import SUITE, AdminHosts, at_once, c, install, machine, prepare, shell
 from hosts_test import debs_in
 
 import recipes
+import web_app
 import web_clients
 
 ADDRESS_V6 = 'fd77::100'
@@ -16,6 +18,20 @@ NETWORK = '''[Service]
 ExecStartPre=ip link set eth0 address 52:54:00:00:00:0{0}
 ExecStartPre=ip link set eth1 address 52:54:00:00:01:0{0}
 ExecStart=ip address add fd77::{0}/64 dev eth0 nodad
+'''
+APP = f'''[Service]
+ExecStart=python3 /usr/local/lib/web_app.py 127.0.0.1 {web_clients.APP_PORT}
+[Install]
+WantedBy=multi-user.target
+'''
+# Its back end is the nginx of the same host, which has to outlast the drain of a shutdown.
+HAPROXY = f'''frontend web
+    bind :80
+    bind :443 ssl crt {web_clients.CERTIFICATE} alpn h2,http/1.1
+    no log
+    default_backend nginx
+backend nginx
+    server nginx 127.0.0.1:8080
 '''
 
 
@@ -37,13 +53,14 @@ class WebPair(AdminHosts):
         machine.run('ip', 'link', 'set', self.interface, 'address', '52:54:00:00:00:09')
         machine.run('ip', 'address', 'add', f'{self.client_address}/24', 'dev', self.interface)
         machine.run('ip', 'address', 'add', 'fd77::9/64', 'dev', self.interface, 'nodad')
-        web_clients.start_back_end(self.client_address)
 
     def make_host(self, name, number):
         host = super().make_host(name, number)
         host.write('/etc/systemd/system/test-network.service.d/cards.conf', NETWORK.format(number))
         host.write(web_clients.CERTIFICATE, self.certificate, 0o600)
-        host.write('/etc/nginx/sites-enabled/tls', web_clients.site(self.client_address))
+        host.write('/etc/nginx/sites-enabled/tls', web_clients.site())
+        host.write('/usr/local/lib/web_app.py', pathlib.Path(web_app.__file__).read_text(encoding='utf-8'))
+        host.write('/etc/systemd/system/web-app.service', APP)
         with open(host.root / 'var/www/html/big', 'wb') as big:
             big.truncate(web_clients.DOWNLOAD_SIZE)
         return host
@@ -51,11 +68,20 @@ class WebPair(AdminHosts):
     def sh(self, name, text):
         return shell(self.nodes[name], text)
 
-    def start_with(self, packages):
-        """Fresh hosts, on which nginx runs as apt leaves it."""
+    def start_with(self, packages, server='nginx'):
+        """Fresh hosts, on which the application runs, and nginx as apt leaves it or behind HAProxy."""
         self.start_afresh()
         at_once(self.nodes.values(), lambda node: install(node, f'{packages} nftables'))
-        self.on_both('systemctl enable --now nginx')
+        self.on_both('systemctl enable --now web-app nginx')
+        if server == 'haproxy':
+            for node in self.nodes.values():
+                node.write('/etc/nginx/sites-enabled/tls', web_clients.site(listens=['127.0.0.1:8080']))
+                node.write('/root/frontend', HAPROXY)
+            at_once(self.nodes.values(), lambda node: install(node, 'haproxy'))
+            self.on_both('rm /etc/nginx/sites-enabled/default; cat /root/frontend >>/etc/haproxy/haproxy.cfg; '
+                         'systemctl restart nginx; systemctl restart haproxy')
+        self.wait(lambda: all(node.call('curl', '-fHHost:web', 'http://127.0.0.1/page')[0] == 0
+                              for node in self.nodes.values()), 'both hosts serve the page')
 
     def follow_the_readme(self):
         self.start_with(SUITE)
@@ -68,6 +94,17 @@ class WebPair(AdminHosts):
         self.wait(lambda: not node.is_on(), f'{name} shuts down')
         node.power_off()
         self.switch_on(node)
+
+    def cut_off(self, name, seconds, is_frozen=False):
+        """The switches drop its packets, and its cards keep their carrier. If it is frozen too, this is a snapshot."""
+        def change(words, frozen):
+            machine.run('sh', '-ec', ';'.join(f'ip link set {name}-{cable} {words.format(cable)}'
+                                              for cable in machine.CABLES))
+            (self.nodes[name].cgroup / 'cgroup.freeze').write_text(str(int(frozen)))
+
+        change('nomaster', is_frozen)
+        time.sleep(seconds)
+        change('master br-{}', False)
 
     def edit(self, file, script):
         """Changes a file of the cluster with sed."""
@@ -84,11 +121,15 @@ def arguments(about):
     return parser
 
 
-def make_hosts(given, others=()):
+def make_root(given, others=()):
     """`others` are the packages that the test will install. Exits with 77 where this machine cannot do it."""
     if reason := machine.why_not():
         print(f'skipped: {reason}')
         sys.exit(77)
-    root = prepare(given.roots, debs_in(given.packages), ['nftables', *others])
+    return prepare(given.roots, debs_in(given.packages), ['nftables', *others])
+
+
+def make_hosts(given, others=()):
+    root = make_root(given, others)
     machine.enter_namespaces()
     return WebPair(root, given)

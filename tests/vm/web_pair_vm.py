@@ -4,10 +4,11 @@
     web_pair_vm.py BUILD_DIRECTORY KERNEL_DIRECTORY
 
 The suite's packages are in BUILD_DIRECTORY/debs. Because the hosts are emulated, they begin as a pair with long
-timers, and get a tenth of the requests. The last line is "N passed, N failed".
+timers, and get fewer clients. The last line is "N passed, N failed".
 """
 import os
 import pathlib
+import subprocess
 import sys
 import tempfile
 
@@ -17,22 +18,25 @@ from debian_pair import PATIENCE
 from drbd_pair import NODES, SERVICE, call, eventually
 
 sys.path += [str(debian_pair.TREE / 'tests' / folder) for folder in ('packaging', 'systemd')]
+import web_app  # noqa: E402
 import web_clients  # noqa: E402
 from cases import check  # noqa: E402
-from web_moves import Moves  # noqa: E402
+from web_moves import Drains, DrainsToTheDeadline  # noqa: E402
 
 ADDRESSES = ('10.0.0.5', 'fd00::5')
 CLIENT = '10.0.0.9'
-RATE = 20
+CLIENTS = {'crowd': {'new': 2, 'busy': 4, 'http2': 4, 'pausing': 16}, 'patience': web_clients.PATIENCE}
+DOWNLOAD_SECONDS = 60
 SHORT_DRAIN = 10
 BOOT_MODULES = ['virtio_pci', 'virtio_net', 'virtio_blk', 'crc32c_generic', 'ext4', 'tun']
 FILES = {
     '/etc/ha.d/ha.cf': 'node node1 node2\nkeepalive 2\ndeadtime 30\ninitdead 60\nbcast eth0\nauto_failback off\n'
-                       'drain 300s\n',
+                       'drain 300s\ndrain_reload on\n'
+                       'files nginx /etc/nginx test="nginx -t" reload=nginx.service on=all\n',
     '/etc/ha.d/haresources': f'node1 nginx = {ADDRESSES[0]}/24 IPv6addr::{ADDRESSES[1]}/64/eth0\n',
 }
 PREPARE = f'''uname -n >/var/www/html/name; truncate --size={web_clients.DOWNLOAD_SIZE} /var/www/html/big
-ip address add fd00::$(uname -n | tr -dc 0-9)/64 dev eth0 nodad; systemctl start nginx'''
+ip address add fd00::$(uname -n | tr -dc 0-9)/64 dev eth0 nodad; systemctl restart nginx'''
 WELL = f'hactl status --check --wait --timeout {drbd_pair.PATIENCE // 2}'
 
 
@@ -54,9 +58,9 @@ class WebPair(debian_pair.DebianPair):
     def wait(self, holds, why):
         check(eventually(holds, 1, PATIENCE), f'not within {PATIENCE} s: {why}')
 
-    def moves_twice(self, address, **options):
+    def moves_twice(self, kind, address, seconds):
         try:
-            with Moves(self, address, RATE, **options) as moves:
+            with kind(self, address, seconds, **CLIENTS) as moves:
                 moves.move('nginx')
                 moves.move('nginx')
         except AssertionError as problem:
@@ -70,10 +74,11 @@ def story(pair):
     yield 'both run nginx', all(pair.pastes(name, PREPARE) for name in NODES)
     yield 'all is well', all(pair.does(name, WELL) for name in NODES)
     for address in ADDRESSES:
-        yield f'moves of {address} break no connection', pair.moves_twice(address)
-    yield 'the deadline is shortened', pair.pastes(
-        'node1', f'sed -i "s/^drain .*/drain {SHORT_DRAIN}s/" /etc/ha.d/ha.cf; hactl apply')
-    yield 'clients that stay are reset at the deadline', pair.moves_twice(ADDRESSES[0], drain=SHORT_DRAIN)
+        yield f'moves of {address} let the clients go', pair.moves_twice(Drains, address, DOWNLOAD_SECONDS)
+    yield 'the deadline is shortened, and the server no longer told', pair.pastes(
+        'node1', f'sed -i "/^drain_/d; s/^drain .*/drain {SHORT_DRAIN}s/" /etc/ha.d/ha.cf; hactl apply')
+    yield 'clients that stay are reset at the deadline', pair.moves_twice(
+        DrainsToTheDeadline, ADDRESSES[0], SHORT_DRAIN)
     yield 'all is still well', pair.does('node1', WELL)
 
 
@@ -87,7 +92,9 @@ def main():
                                   BOOT_MODULES, site.items(), ['kernel/net', 'kernel/lib', 'kernel/crypto'])
         drbd_pair.make_network()
         drbd_pair.ip(f'address add {CLIENT}/24 dev net{SERVICE}', f'address add fd00::9/64 dev net{SERVICE} nodad')
-        web_clients.start_back_end(CLIENT)
+        # The application runs here, because the emulated hosts are too slow for it.
+        subprocess.Popen(['setpriv', '--pdeathsig', 'KILL', sys.executable, web_app.__file__, CLIENT,
+                          str(web_clients.APP_PORT)])
         with WebPair(image, FILES) as pair:
             return debian_pair.play(pair, story(pair), 'nft list ruleset; ip address; timeout 60 hactl status')
 

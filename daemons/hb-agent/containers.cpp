@@ -339,6 +339,12 @@ Answer validate_containers(const Call& call) {
                             "settings than the stack's files give. If a variable of your shell has "
                             "set them, put it into {}/.env",
                             name, stack->place().home)};
+    if (const std::string service = stack->service_that_always_pulls(); !service.empty())
+        return {Code::kNotConfigured,
+                fmt::format("a start pulls only the images that are missing, whatever the "
+                            "pull_policy of {} says. Pull new images on all nodes yourself, and "
+                            "remove that setting",
+                            service)};
     return {};
 }
 

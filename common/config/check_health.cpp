@@ -72,14 +72,9 @@ bool is_command_about(const std::string& command, const std::string& service) {
             }));
 }
 
-bool is_loopback_server(const CheckedServer& server) {
-    const std::string address = server.address.to_string();
-    return address.starts_with("127.") || address == "::1";
-}
-
 bool is_usual_port_of(const HealthCheck& check, const std::string& service) {
     const auto server = server_of(check);
-    if (!server || !is_loopback_server(*server)) return false;
+    if (!server || !server->is_loopback()) return false;
     return std::ranges::any_of(kUsualPorts, [&](const UsualPort& usual) {
         const std::vector<std::string_view> names = split(usual.services, ' ');
         return usual.port == server->port && std::ranges::find(names, service) != names.end();
@@ -156,11 +151,15 @@ std::string virtual_address_warning(const Settings& settings, const HealthCheck&
                                    const auto spec = address_of(r);
                                    return spec && spec->address == server->address;
                                }).group;
-    if (group == nullptr || check.on_owner) return {};
+    if (group == nullptr || check.on_owner || check.probe != PortProbe::kConnect) return {};
     const std::string address = server->address.to_string();
     HealthCheck local = check;
     server->address = *IpAddress::parse(server->address.is_v4() ? "127.0.0.1" : "::1");
-    local.target = target_at(check, *server);
+    // A service that binds the floating address does not answer on the loopback address.
+    if (check.kind == CheckKind::kService)
+        local.probe = PortProbe::kQueue;
+    else
+        local.target = target_at(check, *server);
     const bool is_managed = moving_server(settings, *group, check) != nullptr &&
                             !asks_service_on_all_hosts(settings, check);
     return fmt::format(
@@ -316,8 +315,8 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
                         line_on_owner(check, *group)));
     // The files do not say on which port a service listens, so this is no more than a note.
     const auto server = server_of(check);
-    if (check.on_owner || check.kind == CheckKind::kService || !server ||
-        !is_loopback_server(*server) || asks_service_on_all_hosts(settings, check))
+    if (check.on_owner || check.kind == CheckKind::kService || !server || !server->is_loopback() ||
+        asks_service_on_all_hosts(settings, check))
         return;
     for (const Group& group : settings.groups)
         if (const Resource* const resource = moving_server(settings, group, check))

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "common/base/text.hpp"
 #include "common/config/command_words.hpp"
@@ -13,6 +14,7 @@ namespace hb::config {
 namespace {
 
 constexpr std::uint16_t kDnsPort = 53, kHttpPort = 80, kHttpsPort = 443;
+constexpr std::array<std::string_view, 4> kProbeWords = {"connect", "queue", "listen", "dns"};
 
 // No other name is known without DNS.
 std::optional<IpAddress> address_or_localhost(std::string_view host) {
@@ -58,6 +60,11 @@ std::string CheckedServer::endpoint() const {
     return fmt::format("{}:{}", host(), port);
 }
 
+bool CheckedServer::is_loopback() const {
+    const std::string text = address.to_string();
+    return text.starts_with("127.") || text == "::1";
+}
+
 std::optional<CheckedServer> parse_server(std::string_view text, std::uint16_t default_port) {
     if (const std::size_t colon = text.rfind(':'); colon != std::string_view::npos) {
         const auto address = address_in_brackets(text.substr(0, colon));
@@ -82,6 +89,40 @@ std::optional<CheckedServer> server_of(const HealthCheck& check) {
 std::string checked_unit(const HealthCheck& check) {
     if (check.kind == CheckKind::kService) return check.target.substr(0, check.target.find(' '));
     return check.kind == CheckKind::kUnit ? check.target : "";
+}
+
+std::string checked_socket(const HealthCheck& check) {
+    const std::size_t blank = check.target.find(' ');
+    if (check.kind != CheckKind::kService || blank == std::string::npos) return {};
+    const std::string path = check.target.substr(blank + 1);
+    return is_socket_path(path) ? path : "";
+}
+
+bool is_socket_path(std::string_view path) {
+    constexpr std::size_t kMostPathBytes = 107;
+    return path.starts_with('/') && path.size() <= kMostPathBytes &&
+           std::ranges::all_of(path, [](char c) {
+               return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+                      std::string_view("/._-@+").contains(c);
+           });
+}
+
+std::string_view probe_word(PortProbe probe) {
+    return kProbeWords.at(static_cast<std::size_t>(probe));
+}
+
+std::optional<PortProbe> probe_named(std::string_view word) {
+    const auto found = std::ranges::find(kProbeWords, word);
+    if (found == kProbeWords.end()) return std::nullopt;
+    return static_cast<PortProbe>(found - kProbeWords.begin());
+}
+
+bool needs_probes(const HealthCheck& check) {
+    return check.probe != PortProbe::kConnect || !checked_socket(check).empty();
+}
+
+bool is_http_port(std::uint16_t port) {
+    return port == kHttpPort || port == kHttpsPort;
 }
 
 bool is_check_of(const HealthCheck& check, const Group& group) {

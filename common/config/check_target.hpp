@@ -19,6 +19,7 @@ struct CheckedServer {
 
     [[nodiscard]] std::string host() const;      // "127.0.0.1", "[::1]"
     [[nodiscard]] std::string endpoint() const;  // "127.0.0.1:80", "[::1]:80"
+    [[nodiscard]] bool is_loopback() const;
 };
 
 // "ADDRESS:PORT", or "ADDRESS" if there is a default port.
@@ -28,6 +29,17 @@ struct CheckedServer {
 [[nodiscard]] std::optional<CheckedServer> server_of(const HealthCheck& check);
 // Of a `unit` or `service` check; otherwise empty.
 [[nodiscard]] std::string checked_unit(const HealthCheck& check);
+// The path of a `service` check that names a Unix socket; otherwise empty.
+[[nodiscard]] std::string checked_socket(const HealthCheck& check);
+// Whether a `service` check can name that socket.
+[[nodiscard]] bool is_socket_path(std::string_view path);
+// As the option probe= has it.
+[[nodiscard]] std::string_view probe_word(PortProbe probe);
+[[nodiscard]] std::optional<PortProbe> probe_named(std::string_view word);
+// Whether the releases up to 0.4.0 would refuse the line.
+[[nodiscard]] bool needs_probes(const HealthCheck& check);
+// 80 or 443.
+[[nodiscard]] bool is_http_port(std::uint16_t port);
 // Whether the check names that group, or all groups.
 [[nodiscard]] bool is_check_of(const HealthCheck& check, const Group& group);
 // The target of the same check at another server.

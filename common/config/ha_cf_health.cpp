@@ -74,6 +74,7 @@ std::string_view foreign_option(const HealthCheck& check) {
     if (!check.statuses.empty() && !check.asks_http()) return "status";
     if (!check.proxy.empty() && !check.asks_http()) return "proxy";
     if (!check.environment.empty() && !check.runs_program()) return "env";
+    if (check.probe != PortProbe::kConnect && check.kind != CheckKind::kService) return "probe";
     return "";
 }
 
@@ -134,9 +135,12 @@ std::string_view wrong_target(const HealthCheck& check) {
         case CheckKind::kUnit:
             return is_unit(target) ? "" : "the name of a systemd unit, such as nginx.service";
         case CheckKind::kService:
-            return is_unit(checked_unit(check)) && (server_of(check) || !target.contains(' '))
+            if (check.probe != PortProbe::kConnect && !server_of(check))
+                return "UNIT ADDRESS:PORT if it has the option probe=";
+            return is_unit(checked_unit(check)) && (server_of(check) || !target.contains(' ') ||
+                                                    !checked_socket(check).empty())
                        ? ""
-                       : "UNIT [ADDRESS:PORT], such as nginx.service 127.0.0.1:80";
+                       : "UNIT [ADDRESS:PORT|/SOCKET], such as nginx.service 127.0.0.1:80";
         case CheckKind::kFile:
         case CheckKind::kScript:
         case CheckKind::kNagios:
@@ -213,6 +217,7 @@ std::string line_with(const HealthCheck& check, const std::string& pace) {
     option("verify", check.unverified ? "no" : "");
     option("status", statuses_text(check.statuses));
     option("proxy", check.proxy);
+    option("probe", check.probe == PortProbe::kConnect ? "" : std::string(probe_word(check.probe)));
     option("name", quoted_if_needed(check.name));
     for (const std::string& variable : check.environment)
         option("env", variable);
@@ -240,9 +245,9 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
         if (!read) return refuse(read.error().text);
         to = static_cast<std::uint32_t>(*read);
     };
-    constexpr std::array<std::string_view, 14> kOptions = {
-        "interval", "timeout", "fall", "rise", "word", "host",   "verify",
-        "user",     "delay",   "name", "env",  "on",   "status", "proxy"};
+    constexpr std::array<std::string_view, 15> kOptions = {
+        "interval", "timeout", "fall", "rise", "word",   "host",  "verify", "user",
+        "delay",    "name",    "env",  "on",   "status", "proxy", "probe"};
     if (name == "interval")
         time(check.interval);
     else if (name == "timeout")
@@ -285,6 +290,12 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
         bad_value(
             s, word.at,
             "the option proxy= must have the form http://ADDRESS:PORT or socks5://ADDRESS:PORT");
+    else if (name == "probe" && probe_named(value))
+        check.probe = *probe_named(value);
+    else if (name == "probe")
+        bad_value(s, word.at,
+                  fmt::format("the option probe= must be connect, queue, listen or dns, not '{}'",
+                              printable(value)));
     else if (name == "user" && !value.empty())
         check.user = value;
     else if (name == "host" && is_dns_name(value))

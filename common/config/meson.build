@@ -12,6 +12,7 @@ common_sources += files(
   'container_groups.cpp',
   'proofs.cpp',
   'shared_disks.cpp',
+  'coverage.cpp',
   'data_guards.cpp',
   'data_spec.cpp',
   'diagnostic.cpp',

@@ -132,8 +132,9 @@ Result<void> for_each_tcp_socket(std::uint32_t states, const TakeSocket& take, s
 
 Result<void> for_each_unix_socket(std::uint32_t states, const TakeUnixSocket& take,
                                   std::size_t most) {
-    const unix_diag_req request{
-        .sdiag_family = AF_UNIX, .udiag_states = states, .udiag_show = UDIAG_SHOW_VFS};
+    const unix_diag_req request{.sdiag_family = AF_UNIX,
+                                .udiag_states = states,
+                                .udiag_show = UDIAG_SHOW_VFS | UDIAG_SHOW_RQLEN};
     const auto take_socket = [&](nlmsghdr& message) {
         if (nlmsg_valid_hdr(&message, sizeof(unix_diag_msg)) != 0)
             take(*static_cast<const unix_diag_msg*>(nlmsg_data(&message)), message);

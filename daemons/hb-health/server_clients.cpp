@@ -4,11 +4,6 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
-
-// These come after the C library's, which define some of the same types.
-#include <netlink/attr.h>
-#include <netlink/msg.h>
 
 #include <algorithm>
 #include <array>
@@ -17,6 +12,7 @@
 #include <utility>
 
 #include "common/net/tcp_table.hpp"
+#include "daemons/hb-health/socket_attributes.hpp"
 
 namespace hb::health {
 namespace {
@@ -29,14 +25,6 @@ struct TcpByteCounts {
     std::uint64_t acked;
     std::uint64_t received;
 };
-
-// Returns zeros if the message lacks the attribute.
-template <typename Value>
-Value socket_attribute(nlmsghdr& message, int header_bytes, int type) {
-    Value value{};
-    nla_memcpy(&value, nlmsg_find_attr(&message, header_bytes, type), sizeof value);
-    return value;
-}
 
 // Idle clients do not show that their server was stopped by a signal, or frozen.
 bool is_suspended(const std::string& control_group) {
@@ -101,17 +89,13 @@ ClientSockets ServerClients::tcp_clients() const {
 
 // The kernel counts no bytes for these, so only a new connection shows progress.
 ClientSockets ServerClients::unix_clients() const {
-    constexpr unsigned kMinorBits = 20;  // in the kernel's own form of a device number
     ClientSockets all;
     struct stat file{};
     if (::stat(unix_socket_.c_str(), &file) != 0) return all;
     std::size_t count = 0;
     const auto take = [&](const unix_diag_msg& socket, nlmsghdr& message) {
         ++count;
-        const auto bound = socket_attribute<unix_diag_vfs>(message, sizeof socket, UNIX_DIAG_VFS);
-        if (bound.udiag_vfs_ino != static_cast<std::uint32_t>(file.st_ino) ||
-            bound.udiag_vfs_dev != (major(file.st_dev) << kMinorBits | minor(file.st_dev)))
-            return;
+        if (!is_bound_to_file(message, file)) return;
         all.by_inode[socket.udiag_ino].has_left =
             socket_attribute<std::uint8_t>(message, sizeof socket, UNIX_DIAG_SHUTDOWN) != 0;
     };

@@ -1,5 +1,6 @@
 // The checks `unit` and `service`. With a port, the second one asks whether the server takes a
 // connection. It sends no byte, so it reaches no application and leaves no line in an access log.
+// With a probe, or with a Unix socket, it asks the kernel first and connects seldom or never.
 // systemd is asked only if the port is closed or slow.
 #pragma once
 

@@ -11,6 +11,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/check_resources.hpp"
 #include "common/config/compare.hpp"
+#include "common/config/coverage.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/resolved.hpp"
 #include "common/config/services.hpp"
@@ -77,7 +78,8 @@ std::vector<ServiceSummary> service_summaries(const config::Settings& settings,
                                               const config::Group& group) {
     std::vector<ServiceSummary> summaries;
     for (const config::Service& service : config::services_of(settings, group))
-        summaries.push_back({service.name, service.runs_on_all_hosts()});
+        summaries.push_back({service.name, service.runs_on_all_hosts(),
+                             config::coverage_of(settings, group, service).text});
     return summaries;
 }
 

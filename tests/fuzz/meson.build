@@ -28,8 +28,8 @@ foreach folder, names : {
   'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page', 'page_cards', 'page_history'],
   'daemons/hb-witness': ['witness_core'],
   'tools/control': ['line_cipher'],
-  'tools/hactl': ['change/first_files', 'setup/join_talk', 'diagnose/log_file', 'diagnose/net_packets',
-    'diagnose/timeline'],
+  'tools/hactl': ['change/first_checks', 'change/first_files', 'setup/join_talk', 'diagnose/log_file',
+    'diagnose/net_packets', 'diagnose/timeline'],
   'tools/keepalived': ['balancer', 'check_command', 'conf_tree', 'groups', 'ha_cf_lines', 'import', 'keywords',
     'ledger', 'remarks', 'router', 'routing_words', 'scripts', 'tracking'],
 }

@@ -67,35 +67,6 @@ std::string first_timers(const Wanted& wanted) {
                        to_string(deadtime / 2));
 }
 
-// A service on both hosts gets 1.5 s for a restart, and 8 s if it is only slow.
-std::string first_service_lines(const Wanted& wanted, const std::string& group) {
-    std::string lines;
-    if (!wanted.on_both.empty())
-        lines +=
-            "\n# Each host checks its own service. The address moves if only the other one "
-            "passes.\n";
-    for (const std::string& unit : wanted.on_both) {
-        const auto port = wanted.ports.find(unit);
-        if (wanted.has_older_host || port == wanted.ports.end())
-            lines += fmt::format("health {} {} {}\n", group,
-                                 wanted.has_older_host ? "unit" : "service", unit);
-        else
-            lines += fmt::format("health {} interval=500ms timeout=2s fall=4 service {} {}\n",
-                                 group, unit, port->second);
-    }
-    for (const auto& [unit, port] : wanted.ports)
-        if (std::ranges::count(wanted.on_both, unit) == 0)
-            lines += fmt::format(
-                "\n# The owner restarts the service if it takes no connections.\n{}{}\n",
-                wanted.has_older_host ? "#" : "", owner_health_line(group, unit, port));
-    if (wanted.moves_only_address())
-        lines += fmt::format(
-            "\n# In a planned move, open connections get this long to finish on the old "
-            "host.\n{}drain 30s\n",
-            wanted.has_older_host ? "#" : "");
-    return lines;
-}
-
 struct LinkEnd {
     std::string interface;
     IpAddress address;
@@ -184,6 +155,16 @@ std::string deadtime_advice(const Wanted& wanted) {
                             "for longer.");
 }
 
+std::string service_lines(const Wanted& wanted, const std::string& group) {
+    std::string lines = health_lines(wanted, group);
+    if (wanted.moves_only_address())
+        lines += fmt::format(
+            "\n# In a planned move, open connections get this long to finish on the old "
+            "host.\n{}drain 30s\n",
+            wanted.has_older_host ? "#" : "");
+    return lines;
+}
+
 std::string ucast_line(const std::string& interface, const IpAddress& address,
                        const std::string& node) {
     return fmt::format("ucast{} {} {}  # {}\n", address.is_v4() ? "" : "6", interface,
@@ -241,7 +222,7 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here, cons
                "\n" + kNoLabelLines +
                (witness.empty() ? ""
                                 : fmt::format("\n{}\nwitness {}\n", kWitnessComment, witness)) +
-               first_service_lines(wanted, label.empty() ? words.front() : label);
+               service_lines(wanted, label.empty() ? words.front() : label);
     };
     return FirstFiles{
         .ha_cf = ha_cf(&SharedNetwork::here),

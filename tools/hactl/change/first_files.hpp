@@ -8,6 +8,7 @@
 
 #include "common/base/result.hpp"
 #include "common/net/local_interfaces.hpp"
+#include "tools/hactl/change/first_checks.hpp"
 
 namespace hb::hactl {
 
@@ -36,8 +37,9 @@ struct Wanted {
     bool is_virtual = false;                // the hosts may be paused for seconds
     std::vector<std::string> on_both = {};  // units that run on both hosts
     std::size_t before_address = 0;         // so many resources come before it instead
-    std::map<std::string, std::string> ports = {};  // by unit: ADDRESS:PORT, where its check passes
+    std::map<std::string, FirstCheck> ports = {};  // by unit: the check that has passed
     bool has_older_host = false;  // the other one knows neither `drain` nor `service` checks
+    bool lacks_probes = false;    // it knows neither probe= nor a check of a Unix socket
 
     [[nodiscard]] bool moves_only_address() const {
         return !on_both.empty() && resources.empty() && replicated.empty();
@@ -48,6 +50,9 @@ struct Wanted {
 [[nodiscard]] Duration first_deadtime(const Wanted& wanted);
 // One line that tells the admin what that deadtime means, and when to choose another.
 [[nodiscard]] std::string deadtime_advice(const Wanted& wanted);
+
+// The lines of ha.cf for the group's services, with their comments.
+[[nodiscard]] std::string service_lines(const Wanted& wanted, const std::string& group);
 
 enum class FirstLinks : std::uint8_t {
     kUnicast,

@@ -14,6 +14,7 @@
 #include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/host/check_agents.hpp"
+#include "tools/hactl/host/service_remarks.hpp"
 #include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
@@ -36,6 +37,18 @@ class Report {
         if (diagnostic.severity == config::Severity::kError) errors_++;
         if (diagnostic.severity == config::Severity::kWarning) warnings_++;
     }
+    void say(const ServiceRemark& remark) {
+        if (to_ != nullptr) fmt::print(to_, "{}", remark.text());
+        std::vector<std::string> blind_spots;
+        for (const config::BlindSpot spot : remark.coverage.blind_spots)
+            blind_spots.emplace_back(keyword_of(spot));
+        services_.push_back({{"group", remark.group},
+                             {"service", remark.service.name},
+                             {"runs_on", remark.service.moves() ? "owner" : "all"},
+                             {"checked", keyword_of(remark.coverage.how)},
+                             {"blind_spots", blind_spots},
+                             {"text", remark.coverage.text}});
+    }
     void conclude(const std::string& of, const std::string& good, const std::string& bad) {
         const auto count = [](std::size_t n, const char* what) {
             return fmt::format("{} {}{}", n, what, n == 1 ? "" : "s");
@@ -47,13 +60,15 @@ class Report {
     }
     [[nodiscard]] bool good() const { return errors_ == 0; }
     [[nodiscard]] std::string json() const {
-        return nlohmann::ordered_json{{"version", 1}, {"ok", good()}, {"findings", findings_}}.dump(
-            2, ' ', false, nlohmann::json::error_handler_t::replace);
+        return nlohmann::ordered_json{
+            {"version", 1}, {"ok", good()}, {"findings", findings_}, {"services", services_}}
+            .dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
     }
 
   private:
     std::FILE* to_;
     nlohmann::ordered_json findings_ = nlohmann::ordered_json::array();
+    nlohmann::ordered_json services_ = nlohmann::ordered_json::array();
     std::size_t errors_ = 0;
     std::size_t warnings_ = 0;
 };
@@ -167,6 +182,11 @@ ExitCode run_check(Options options) {
     for (const config::Diagnostic& diagnostic : loaded.diagnostics)
         report.say(diagnostic);
     say_what_is_not_covered(loaded, report);
+    if (loaded.ok())
+        for (const ServiceRemark& remark :
+             service_remarks(loaded.settings, options.config_dir,
+                             options.node.empty() ? UnitPorts::kSuggested : UnitPorts::kUnknown))
+            report.say(remark);
     report.conclude(
         has_candidate ? options.path : options.config_dir,
         has_candidate

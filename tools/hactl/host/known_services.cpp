@@ -84,8 +84,7 @@ bool is_checked_everywhere(const WebServer& service, const config::HealthCheck& 
     const auto is_enabled = [&](const WebServer& one) { return is_started_at_boot(one, places); };
     if (!check.asks_http()) return false;
     const auto server = config::server_of(check);
-    const std::string address = server ? server->address.to_string() : "";
-    return (address.starts_with("127.") || address == "::1") && is_enabled(service) &&
+    return server && server->is_loopback() && is_enabled(service) &&
            std::ranges::count_if(kKnownWebServers, is_enabled) == 1;
 }
 

@@ -19,6 +19,7 @@
 #include "tools/hactl/host/known_services.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/web_advice.hpp"
+#include "tools/hactl/host/wrapper_units.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -91,6 +92,7 @@ void probe_this_host(const config::Loaded& loaded, const std::string& config_dir
     if (!loaded.ok()) return;
     suggest_files_lines(loaded.settings, {config::agent_directories(config_dir)}, to);
     advise_on_web_servers(loaded.settings, to);
+    warn_of_wrappers(loaded.settings, config_dir, to);
     check_units_on_both(loaded, to);
     if (has_data_in_web_pair(loaded.settings) && runs_in_virtual_machine())
         warn_of_short_deadtime(loaded, to);

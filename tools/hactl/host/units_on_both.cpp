@@ -35,24 +35,6 @@ Result<void> add_drop_in(const std::string& unit) {
     return failure(unit + " has not got its drop-in");
 }
 
-// They have the form "socket:[INODE]".
-std::set<std::string> open_files_of(const std::string& unit) {
-    namespace fs = std::filesystem;
-    std::set<std::string> files;
-    const std::string cgroup = unit_property(unit, "ControlGroup");
-    if (cgroup.empty()) return files;
-    std::error_code gone;
-    for (fs::directory_iterator process("/proc", gone), end; process != end;
-         process.increment(gone)) {
-        if (!text_of_file(process->path() / "cgroup").value_or("").contains(":" + cgroup + "\n"))
-            continue;
-        for (fs::directory_iterator file(process->path() / "fd", gone); file != end;
-             file.increment(gone))
-            files.insert(fs::read_symlink(file->path(), gone));
-    }
-    return files;
-}
-
 // Returns null unless a service on all hosts is checked on the port of certbot's own server.
 const config::Service* on_challenge_port(const std::vector<config::Service>& services) {
     static constexpr std::uint16_t kChallengePort = 80;
@@ -74,6 +56,23 @@ std::string unit_property(const std::string& unit, const std::string& name) {
 
 bool unit_runs(const std::string& unit) {
     return has_systemd() && systemctl("is-active", unit);
+}
+
+std::set<std::string> open_files_of(const std::string& unit) {
+    namespace fs = std::filesystem;
+    std::set<std::string> files;
+    const std::string cgroup = unit_property(unit, "ControlGroup");
+    if (cgroup.empty()) return files;
+    std::error_code gone;
+    for (fs::directory_iterator process("/proc", gone), end; process != end;
+         process.increment(gone)) {
+        const std::string groups = text_of_file(process->path() / "cgroup").value_or("");
+        if (!groups.contains(":" + cgroup + "\n") && !groups.contains(":" + cgroup + "/")) continue;
+        for (fs::directory_iterator file(process->path() / "fd", gone); file != end;
+             file.increment(gone))
+            files.insert(fs::read_symlink(file->path(), gone));
+    }
+    return files;
 }
 
 std::vector<TcpConnection> listeners_of(const std::string& unit) {
@@ -123,8 +122,10 @@ std::vector<std::string> keep_units_running(const std::vector<std::string>& unit
     for (const std::string& unit : units) {
         warn(add_drop_in(unit));
         runtime::run_program({"systemctl", "daemon-reload"});
-        if (!systemctl("is-enabled", unit) && !systemctl("enable", unit))
-            warn(failure(unit + " cannot be enabled"));
+        // An instance that a generator has enabled starts at boot only if its wrapper does.
+        const bool is_enabled = systemctl("is-enabled", unit) &&
+                                unit_property(unit, "UnitFileState") != "enabled-runtime";
+        if (!is_enabled && !systemctl("enable", unit)) warn(failure(unit + " cannot be enabled"));
         // For a unit that runs already, this starts its hold.
         if (warn(start_unit(unit)))
             fmt::print("{} runs on this host, and starts at boot.\n", unit);

@@ -16,6 +16,8 @@ namespace hb::hactl {
 // Asks systemd. The answer is empty if systemd does not run.
 [[nodiscard]] std::string unit_property(const std::string& unit, const std::string& name);
 [[nodiscard]] bool unit_runs(const std::string& unit);
+// Of all its processes. A socket has the form "socket:[INODE]".
+[[nodiscard]] std::set<std::string> open_files_of(const std::string& unit);
 // Where the unit's processes listen on this host. No client is filled in.
 [[nodiscard]] std::vector<TcpConnection> listeners_of(const std::string& unit);
 // The ports of those listeners, and those that the service's checks name.

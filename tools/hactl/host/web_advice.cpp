@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/resolved.hpp"
 #include "common/config/services.hpp"
@@ -16,12 +15,6 @@ namespace {
 
 bool is_web_server(const config::Resource& resource) {
     return config::web_server_named(config::unit_of(resource)) != nullptr;
-}
-
-bool has_health_check(const config::Settings& settings, const config::Group& group) {
-    return std::ranges::any_of(settings.health, [&](const config::HealthCheck& check) {
-        return config::is_check_of(check, group);
-    });
 }
 
 }  // namespace
@@ -46,12 +39,6 @@ void advise_on_web_servers(const config::Settings& settings, config::Diagnostics
                     fmt::format("{} could run on all nodes, so that a move or a reboot breaks no "
                                 "connection. See 'Changing over' in docs/guide/web-pair.md",
                                 server->name));
-        if (server->name == server->unit && !has_health_check(settings, group))
-            to.note(server->position,
-                    fmt::format("nothing would notice if {} hung. To change that, add this line to "
-                                "ha.cf, with the server's port: {}",
-                                server->name,
-                                owner_health_line(group.shown(), server->name, "127.0.0.1:80")));
     }
 }
 

@@ -1,26 +1,12 @@
 // What `hactl check` has to say about the form of a web server's cluster. Pure.
 #pragma once
 
-#include <fmt/format.h>
-
-#include <string>
-
 #include "common/config/host/load.hpp"
 
 namespace hb::hactl {
 
 // A snapshot or a migration can pause a virtual machine for nearly this long.
 inline constexpr Duration kVirtualDeadtime = 5s;
-
-// The line for a unit that the group starts. A restart ends all connections, so it waits until the
-// server has been deaf for ten seconds. It is inline because the fuzzers link no code of this
-// folder.
-[[nodiscard]] inline std::string owner_health_line(const std::string& group,
-                                                   const std::string& unit,
-                                                   const std::string& endpoint) {
-    return fmt::format("health {} on=owner interval=2s fall=5 service {} {}", group, unit,
-                       endpoint);
-}
 
 // Whether the group consists of web servers and addresses, and so could do with the addresses
 // alone.

@@ -1,9 +1,12 @@
 #include "tools/hactl/setup/first_services.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <optional>
 
+#include "common/base/version.hpp"
 #include "common/config/check_target.hpp"
 #include "common/config/host/bound_addresses.hpp"
 #include "common/config/parser.hpp"
@@ -14,7 +17,9 @@
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/check_trial.hpp"
 #include "tools/hactl/host/this_host.hpp"
+#include "tools/hactl/host/unit_sockets.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
+#include "tools/hactl/host/wrapper_units.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -32,40 +37,22 @@ bool test_misses_address(const config::WebServer& server, const IpAddress& addre
            said.contains(config::CheckedServer{address}.host() + ":");
 }
 
-bool is_file_system_word(const std::string& word) {
+std::optional<config::Resource> resource_of_word(const std::string& word) {
     config::Settings settings;
     config::Diagnostics reported_later;
     config::parse_haresources("node " + word, settings, reported_later);
-    return std::ranges::any_of(settings.groups, [](const config::Group& group) {
-        return std::ranges::count(group.resources, config::ResourceRole::kFileSystem,
-                                  config::role_of) > 0;
-    });
+    if (settings.groups.empty() || settings.groups.front().resources.empty()) return std::nullopt;
+    return settings.groups.front().resources.front();
+}
+
+bool is_file_system_word(const std::string& word) {
+    const std::optional<config::Resource> resource = resource_of_word(word);
+    return resource && config::role_of(*resource) == config::ResourceRole::kFileSystem;
 }
 
 // PHP's process manager listens on a local socket.
 bool never_needs_address(const std::string& word) {
     return is_file_system_word(word) || word.ends_with("-fpm.service");
-}
-
-bool is_web_port(const config::CheckedServer& server) {
-    return server.port == 80 || server.port == 443;
-}
-
-// Only these are the same on both hosts. The usual ports come first.
-std::vector<config::CheckedServer> loopback_listeners(const std::string& unit) {
-    const IpAddress v4 = IpAddress::parse("127.0.0.1").value();
-    const IpAddress v6 = IpAddress::parse("::1").value();
-    std::vector<config::CheckedServer> servers;
-    for (const TcpConnection& own : listeners_of(unit)) {
-        const bool is_any = own.address.bytes == IpAddress{}.bytes;
-        // An IPv6 socket may take IPv4 too.
-        if (is_any || own.address == v4) servers.push_back({v4, own.port});
-        if (is_any ? !own.address.is_v4() : own.address == v6) servers.push_back({v6, own.port});
-    }
-    std::ranges::sort(servers, {}, [](const config::CheckedServer& server) {
-        return std::tuple(!is_web_port(server), server.port, !server.address.is_v4());
-    });
-    return servers;
 }
 
 bool check_passes(const std::string& words) {
@@ -78,32 +65,51 @@ bool check_passes(const std::string& words) {
     return result.problem.empty() && !result.lacks_port;
 }
 
-// Only web servers take an empty connection in silence. A database would count it as an error,
-// also behind a proxy.
-std::string port_that_passes(const std::string& unit) {
-    for (const config::CheckedServer& server : loopback_listeners(unit)) {
-        const std::string at = server.endpoint();
-        const bool is_web = is_web_port(server) ||
-                            (config::web_server_named(unit) != nullptr &&
-                             check_passes(fmt::format("status=200-599 http http://{}/", at)));
-        if (is_web && check_passes(fmt::format("service {} {}", unit, at))) return at;
-    }
-    return {};
+bool trial_passes(const std::string& unit, const FirstCheck& check) {
+    return check_passes(
+        fmt::format("probe={} service {} {}", config::probe_word(check.probe), unit, check.at));
 }
 
-// Returns the empty text if no check of a port has passed.
-Result<std::string> try_service(const std::string& unit, bool may_start) {
-    if (unit_runs(unit)) return port_that_passes(unit);
-    if (!may_start || !has_systemd()) return std::string();
+std::optional<FirstCheck> check_that_passes(const std::string& unit, const IpAddress& address) {
+    for (const FirstCheck& check : possible_checks(unit, sockets_of(unit), {address})) {
+        if (!trial_passes(unit, check)) continue;
+        const auto server = config::parse_server(check.at);
+        if (check.probe != config::PortProbe::kQueue || !server->is_loopback()) return check;
+        // This connection is the one that the check would make when clients wait.
+        const FirstCheck connecting{check.at};
+        if (!trial_passes(unit, connecting)) continue;
+        // A port that expects the PROXY protocol gives no answer, and may log each connection.
+        const bool is_silent =
+            may_take_empty_connections(unit, check) &&
+            check_passes(fmt::format("status=200-599 http http://{}/", check.at));
+        return is_silent ? connecting : check;
+    }
+    return std::nullopt;
+}
+
+// Returns nothing if no check of a port or socket has passed.
+Result<std::optional<FirstCheck>> try_service(const std::string& unit, const IpAddress& address,
+                                              bool may_start) {
+    if (unit_runs(unit)) return check_that_passes(unit, address);
+    if (!may_start || !has_systemd()) return std::nullopt;
     const Uninterrupted until_it_is_stopped;
     const Result<void> started = start_unit(unit);
-    if (started) poll_until(kListensWithin, [&] { return !loopback_listeners(unit).empty(); });
-    std::string port = started ? port_that_passes(unit) : "";
+    if (started)
+        poll_until(kListensWithin,
+                   [&] { return !possible_checks(unit, sockets_of(unit), {address}).empty(); });
+    std::optional<FirstCheck> check = started ? check_that_passes(unit, address) : std::nullopt;
     std::string said;
     for (const char* verb : {"stop", "reset-failed"})
         runtime::run_program({"systemctl", verb, "--", unit}, &said);
     if (!started) return std::unexpected(started.error());
-    return port;
+    return check;
+}
+
+// Returns the empty text unless systemd runs the resource as a service.
+std::string service_unit_of(const std::string& word, const std::string& config_dir) {
+    const std::optional<config::Resource> resource = resource_of_word(word);
+    const std::string unit = resource ? unit_run_for(*resource, config_dir) : "";
+    return unit.ends_with(".service") ? unit : "";
 }
 
 }  // namespace
@@ -135,9 +141,9 @@ std::vector<std::string> binding_problems(const Wanted& wanted, const IpAddress&
 
 Result<void> try_services(Wanted& wanted, const IpAddress& address, bool may_start) {
     for (const std::string& unit : wanted.on_both) {
-        const Result<std::string> port = try_service(unit, may_start);
-        if (!port) return std::unexpected(port.error());
-        if (!port->empty()) wanted.ports[unit] = *port;
+        const auto check = try_service(unit, address, may_start);
+        if (!check) return std::unexpected(check.error());
+        if (*check) wanted.ports[unit] = **check;
         const config::WebServer* const server = config::web_server_named(unit);
         if (server != nullptr && config::allows_absent_address(address) &&
             !binding_file(*server, address).empty())
@@ -150,17 +156,38 @@ Result<void> try_services(Wanted& wanted, const IpAddress& address, bool may_sta
         const std::string& word = wanted.resources[i];
         may_start = may_start && i < wanted.before_address && !is_file_system_word(word);
         const config::WebServer* const server = config::web_server_named(word);
-        if (server == nullptr) continue;
-        const std::string unit = fmt::format("{}.service", server->name);
-        if (const std::string port = try_service(unit, may_start).value_or(""); !port.empty())
-            wanted.ports[unit] = port;
-        else
-            fmt::print(
-                "ha.cf gets no health check, because {} does not answer on this host's loopback "
-                "address now. 'hactl check' will suggest one.\n",
-                word);
+        const std::string unit = server != nullptr ? fmt::format("{}.service", server->name)
+                                                   : service_unit_of(word, kConfigDir);
+        if (unit.empty()) continue;
+        if (const auto check = try_service(unit, address, may_start).value_or(std::nullopt))
+            wanted.ports[unit] = *check;
     }
     return {};
+}
+
+void replace_wrappers(Wanted& wanted, const config::Settings& existing,
+                      const std::string& config_dir) {
+    const auto is_configured = [&](const std::string& unit) {
+        return std::ranges::count(config::moving_services(existing), unit, &config::Service::unit) >
+                   0 ||
+               std::ranges::count(existing.health, unit, config::checked_unit) > 0;
+    };
+    for (std::vector<std::string>* const words : {&wanted.on_both, &wanted.resources}) {
+        std::vector<std::string> real;
+        for (const std::string& word : *words) {
+            const std::string unit = service_unit_of(word, config_dir);
+            const std::vector<std::string> instances =
+                is_configured(unit) ? std::vector<std::string>() : instances_behind(unit);
+            if (instances.empty())
+                real.push_back(word);
+            else
+                fmt::print("{} has no process of its own, so the cluster uses {} in its place.\n",
+                           unit, fmt::join(instances, " and "));
+            for (const std::string& instance : instances)
+                if (std::ranges::count(*words, instance) == 0) real.push_back(instance);
+        }
+        *words = std::move(real);
+    }
 }
 
 }  // namespace hb::hactl

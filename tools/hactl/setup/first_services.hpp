@@ -15,9 +15,13 @@ namespace hb::hactl {
 [[nodiscard]] std::vector<std::string> binding_problems(const Wanted& wanted,
                                                         const IpAddress& address);
 
-// Notes in `wanted.ports` where a check of each service has passed, and prints what it could not
-// see. With `may_start`, a stopped service runs for that moment. Fails if one of --on-both does
-// not.
+// Notes in `wanted.ports` which check of each service has passed. With `may_start`, a stopped
+// service runs for that moment. Fails if one of --on-both does not.
 [[nodiscard]] Result<void> try_services(Wanted& wanted, const IpAddress& address, bool may_start);
+
+// Puts the real units in the place of a wrapper such as postfix.service, and says so. A wrapper
+// that the existing files name stays.
+void replace_wrappers(Wanted& wanted, const config::Settings& existing,
+                      const std::string& config_dir);
 
 }  // namespace hb::hactl

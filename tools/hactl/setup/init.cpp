@@ -24,6 +24,7 @@
 #include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/host/check_agents.hpp"
 #include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/service_remarks.hpp"
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
@@ -118,6 +119,7 @@ class FirstHost {
                 if (const auto fits = check_release(other, settings_); !fits && !is_new())
                     return std::unexpected(fits.error());
                 wanted_.has_older_host = !other.knows_web_pairs;
+                wanted_.lacks_probes = !other.knows_probes;
                 if (is_new()) plan_files_lines(other.keeps_group_files ? "" : other.facts.name);
                 return files_for(other.facts, other.tries_unicast ? FirstLinks::kUnicast
                                                                   : FirstLinks::kBroadcast);
@@ -338,6 +340,7 @@ class FirstHost {
                 why_renewal_would_fail(config::parse_ha_cf(files.at("ha.cf").text).settings);
             !why.empty())
             fmt::print("Warning: {}.\n", why);
+        if (is_made) say_how_services_are_checked(other);
         if (is_made && wanted_.has_older_host) warn_of_older_host(other);
         if (is_made) fmt::print("{}", deadtime_advice(wanted_));
         if (is_made) fmt::print("{}", files_lines_.said);
@@ -350,6 +353,19 @@ class FirstHost {
                 wanted_.witness, here_.name, other, witness_key_);
         std::fflush(stdout);
         return {};
+    }
+
+    void say_how_services_are_checked(const std::string& other) const {
+        config::Parsed made = config::parse_ha_cf(files_.at("ha.cf").text);
+        config::parse_haresources(files_.at("haresources").text, made.settings, made.diagnostics);
+        for (const ServiceRemark& remark :
+             service_remarks(made.settings, session_.config_dir, UnitPorts::kTried))
+            fmt::print("{}", remark.text());
+        if (!wanted_.has_older_host && has_check_for_later(wanted_))
+            fmt::print(
+                "Warning: {} runs an older version of ha-suite, which does not know the check that "
+                "would find a hang. After its upgrade, uncomment that 'health' line in ha.cf.\n",
+                other);
     }
 
     void warn_of_older_host(const std::string& host) const {
@@ -428,6 +444,8 @@ ExitCode run_init(const Session& session) {
         fail(ExitCode::kUsage,
              "--address is missing: give the floating IP address, such as 10.0.0.5/24");
     wanted.replicated = must(with_instance(session.replicated), ExitCode::kBadConfig);
+    replace_wrappers(wanted, config::load_directory(session.config_dir).settings,
+                     session.config_dir);
     FirstHost first(session, std::move(wanted), must(facts_of_this_host(session.config_dir)),
                     there.contains("ha.cf") ? there : Files{});
     if (!session.decide([&] { return first.plan(); })) return ExitCode::kDone;

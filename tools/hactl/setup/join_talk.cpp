@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/text.hpp"
+#include "common/config/check_target.hpp"
 
 namespace hb::hactl {
 
@@ -68,6 +69,7 @@ std::string joiner_message(const HostFacts& facts) {
                        {"tries_unicast", true},
                        {"keeps_group_files", true},
                        {"knows_web_pairs", true},
+                       {"knows_probes", true},
                        {"follows_changes", true}});
 }
 
@@ -79,7 +81,8 @@ Result<Joiner> parse_joiner(std::string_view message) try {
                   talk.value("follows_changes", false),
                   talk.value("tries_unicast", false),
                   talk.value("keeps_group_files", false),
-                  talk.value("knows_web_pairs", false)};
+                  talk.value("knows_web_pairs", false),
+                  talk.value("knows_probes", false)};
     if (!is_one_word(joiner.facts.name))
         return failure(
             "the name of the joining host must be a single word. Check it with 'uname -n'");
@@ -100,6 +103,10 @@ Result<void> check_release(const Joiner& joiner, const config::Settings& setting
             joiner.facts.name +
             " runs an older version of ha-suite, which does not know the 'service' checks "
             "in ha.cf. Upgrade ha-suite on that host");
+    if (!joiner.knows_probes && std::ranges::any_of(settings.health, config::needs_probes))
+        return failure(joiner.facts.name +
+                       " runs an older version of ha-suite, which does not know the 'health' lines "
+                       "with probe= or with a socket in ha.cf. Upgrade ha-suite on that host");
     if (joiner.keeps_group_files || settings.files.empty()) return {};
     return failure(joiner.facts.name +
                    " runs an older version of ha-suite, which does not know the 'files' lines in "

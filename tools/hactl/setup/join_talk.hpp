@@ -12,6 +12,7 @@
 // It does not say "keeps_group_files": true either, and would refuse a `files` line in ha.cf.
 // With its files, the first host sends "group_files" (own_files.hpp), which 0.3.0 does not know.
 // Nor does 0.3.0 say "knows_web_pairs": true, and it would refuse `drain` and a `service` check.
+// 0.4.0 does not say "knows_probes": true, and would refuse probe= and a check of a Unix socket.
 //
 // Pure. A message of another form is an error, and what is printed of one is plain text.
 #pragma once
@@ -49,6 +50,7 @@ struct Joiner {
     bool tries_unicast = true;
     bool keeps_group_files = true;
     bool knows_web_pairs = true;
+    bool knows_probes = true;
 };
 [[nodiscard]] std::string joiner_message(const HostFacts& facts);
 [[nodiscard]] Result<Joiner> parse_joiner(std::string_view message);

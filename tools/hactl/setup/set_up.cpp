@@ -28,6 +28,7 @@
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
+#include "tools/hactl/host/wrapper_units.hpp"
 #include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {
@@ -265,6 +266,8 @@ ExitCode start_suite(const Session& session, const config::Settings& settings,
     // A service that moves is the suite's to start, on one host.
     for (const std::string& unit : moving_units(settings))
         disable_unit(unit);
+    for (const std::string& wrapper : wrappers_around(moving_units(settings)))
+        disable_unit(wrapper);
     stop_database_units(settings);
     if (runtime::run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0)
         fail(ExitCode::kNotRunning, "ha-suite did not start: see journalctl -u ha-suite");

@@ -283,6 +283,8 @@ std::string show(const ClusterStatus& status, const Look& look) {
     for (const GroupSummary& group : status.groups) {
         add(group.shown(), group_text(status, group, verdict));
         if (!group.reason.empty() && !verdict.of(group).is_explained) add("", group.reason);
+        for (const ServiceSummary& service : group.services)
+            if (look.details && !service.checked.empty()) add("", service.checked);
     }
     if (status.groups.empty()) text += "  none: haresources is empty\n";
     if (!status.data.empty()) text += "\nReplicated data\n";

@@ -29,7 +29,7 @@ namespace hb::hactl {
 struct Look {
     unsigned columns = 0;
     bool colour = false;
-    bool details = false;  // of the problems, and of the membership
+    bool details = false;  // of the problems, the membership and the services
 };
 
 // Begins with the verdict.

@@ -26,10 +26,24 @@ TEST(HealthLines, OneThatAsksAServiceOnAllHostsIsNotToldToRunOnTheOwner) {
               "");
 }
 
+TEST(HealthLines, AProbeNeedsAServiceWithAPort) {
+    for (const char* good : {"proxy probe=queue service haproxy 10.0.0.6:6443",
+                             "proxy probe=dns service unbound [fd00::6]:53",
+                             "proxy probe=connect service php-fpm /run/php/php8.2-fpm.sock"})
+        EXPECT_EQ(said_of_health(good), "") << good;
+    for (const char* bad :
+         {"proxy probe=queue tcp 127.0.0.1:80", "proxy probe=queue service haproxy",
+          "proxy probe=dns service unbound /run/a.sock", "proxy probe=ping service a 127.0.0.1:1",
+          "proxy service php-fpm run/a.sock", "proxy service php-fpm /run/a.sock more"})
+        EXPECT_THAT(said_of_health(bad), testing::HasSubstr(": error: ")) << bad;
+}
+
 TEST(HealthLines, OneThatCannotDoItsJobGetsABetterLine) {
     for (const auto& [line, better] : std::vector<std::pair<std::string, std::string>>{
              {"proxy fall=2 http http://10.0.0.6:8080/",
               "proxy fall=2 http http://127.0.0.1:8080/"},
+             {"proxy service haproxy 10.0.0.6:6443",
+              "proxy probe=queue service haproxy.service 10.0.0.6:6443"},
              {"proxy tcp [fd00::6]:80", "proxy tcp [::1]:80"},
              {"proxy dns 10.0.0.6 example.org.", "proxy dns 127.0.0.1 example.org."},
              {"web tcp 10.0.0.5:80", "web on=owner tcp 10.0.0.5:80"},

@@ -110,7 +110,7 @@ TEST(FirstFiles, AWebServerComesBeforeItsAddressAndIsCheckedOnTheOwner) {
     Wanted wanted{.address = "10.0.0.5/24",
                   .resources = {"nginx.service", "app.service"},
                   .before_address = 1,
-                  .ports = {{"nginx.service", "127.0.0.1:80"}}};
+                  .ports = {{"nginx.service", {"127.0.0.1:80"}}}};
     const config::Settings made = first_settings(wanted);
     EXPECT_THAT(config::addresses_after_web_server(made.groups.at(0)),
                 testing::ElementsAre("10.0.0.5"));
@@ -124,7 +124,7 @@ TEST(FirstFiles, OnlyTheAddressMovesIfTheServiceRunsOnBothHosts) {
     Wanted wanted{.address = "10.0.0.5/24",
                   .is_virtual = true,
                   .on_both = {"nginx.service", "app.service"},
-                  .ports = {{"nginx.service", "[::1]:443"}}};
+                  .ports = {{"nginx.service", {"[::1]:443"}}}};
     const config::Settings made = first_settings(wanted);
     EXPECT_EQ(made.groups.at(0).label, "nginx");
     EXPECT_EQ(made.groups[0].resources.size(), 1U);
@@ -174,8 +174,6 @@ TEST(FirstFiles, OnlyAWebServerThatMovesGetsAdvice) {
         return found.sorted().size();
     };
     Wanted wanted{.address = "10.0.0.5/24", .resources = {"haproxy.service"}};
-    EXPECT_EQ(notes(wanted), 2U);
-    wanted.ports = {{"haproxy.service", "127.0.0.1:80"}};
     EXPECT_EQ(notes(wanted), 1U);
     wanted.resources.emplace_back("app.service");
     EXPECT_EQ(notes(wanted), 0U);

@@ -120,6 +120,18 @@ void Cluster::set_ill(NodeId n, bool ill) {
     tell([&](Checker& c) { c.impaired(n); });
 }
 
+void Cluster::set_load(Load load) {
+    if (load == load_) return;
+    world_.say("world", "the load {}",
+               load == Load::kUsual   ? "is usual"
+               : load == Load::kFills ? "FILLS the server"
+                                      : "CHOKES the server");
+    disturbed();
+    if (std::exchange(load_, load) == Load::kChokes) choked_until_ = world_.now();
+    for (const auto& n : nodes_)
+        tell([&](Checker& c) { c.impaired(n->id()); });
+}
+
 void Cluster::set_all_cables(NodeId n, bool connected) {
     world_.say(config_.node_name(n), "all cables {}", connected ? "in" : "OUT");
     disturbed();

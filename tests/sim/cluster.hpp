@@ -30,6 +30,13 @@ struct Violation {
     WorldTime when{};
 };
 
+// What the clients of the first group do to the server of the node that holds it.
+enum class Load : std::uint8_t {
+    kUsual,
+    kFills,   // it takes no new connection, and serves those that it has
+    kChokes,  // it looks hung
+};
+
 class Cluster {
   public:
     Cluster(World& world, ClusterConfig config);
@@ -58,6 +65,11 @@ class Cluster {
     // stays down.
     void repair(bool keep_start_failures = false);
     void set_ill(NodeId n, bool ill);
+    void set_load(Load load);
+    [[nodiscard]] Load load() const { return load_; }
+    [[nodiscard]] bool has_choked_since(WorldTime then) const {
+        return load_ == Load::kChokes || (choked_until_ && *choked_until_ >= then);
+    }
     void set_service_cable(NodeId n, bool sends, bool receives, bool carrier_follows = false);
     void mend_ping_hosts();
     void stranger_asks();
@@ -126,6 +138,8 @@ class Cluster {
     std::uint64_t disturbances_ = 0;
     WorldTime last_disturbance_{};
     WorldTime last_fault_{};
+    Load load_ = Load::kUsual;
+    std::optional<WorldTime> choked_until_;
 };
 
 }  // namespace hb::sim

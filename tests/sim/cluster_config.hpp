@@ -71,6 +71,7 @@ struct WorldRulesDropped {
     bool g9_nodes_only = false;      // any host that asks counts as a node that wants the address
     bool t10_shows = false;          // a script that says "stopped" after its start is not believed
     bool t4_made = false;            // a check that could not be made counts as failed
+    bool t4_full = false;            // a server that is full counts as hung
     bool owner_check = false;        // a check with on=owner passes whatever its service does
     std::set<std::string> findings;  // the verdict does not have those with these ids
 };

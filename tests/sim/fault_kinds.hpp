@@ -70,7 +70,7 @@ enum class FaultKind : std::uint8_t {
     kWitnessFrozen,
     kWitnessDisk,  // full for a long while
     kWitnessLine,  // a reload of one node removes it, or brings it back
-    kIll,          // the services of one node, or of all, fail for a while, and perhaps again
+    kIll,          // the services of one node, or of all, fail for a while, or are overloaded
     kOldFiles,     // a node boots with an earlier ha.cf and haresources,
     kOldState,     // ... with an earlier state directory,
     kOldNode,      // ... or with both

@@ -538,6 +538,7 @@ void Faults::end(bool keep_start_failures) {
         cluster_.node(r).want_all_groups();
         cluster_.node(r).set_ill(false);
     }
+    cluster_.set_load(Load::kUsual);
     ended_ = true;
     Prng& prng = cluster_.world().prng();
     for (std::size_t l = 0; l < cluster_.network().links(); l++)

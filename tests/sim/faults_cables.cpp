@@ -238,6 +238,10 @@ void Faults::witness(FaultKind kind) {
 void Faults::illness() {
     is_played();
     Prng& prng = cluster_.world().prng();
+    if (prng.chance(300)) {
+        cluster_.set_load(prng.chance(300) ? Load::kFills : Load::kChokes);
+        return undo(4 * a_while(), [this] { cluster_.set_load(Load::kUsual); });
+    }
     const bool of_all = prng.chance(200);
     const NodeId a = any_node();
     Duration when{};

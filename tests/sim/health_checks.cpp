@@ -15,6 +15,16 @@ void HealthChecks::start(const config::HealthCheck& check, Done done) {
         if (!on_owner) return node.is_ill();
         return node.kernel().service_hangs(0) && !node.cluster().config().drop_world.owner_check;
     };
+    if (const Load load = node_.cluster().load();
+        load != Load::kUsual && node_.kernel().holds(0) && !check.on_owner && !fails()) {
+        const bool is_full = load == Load::kFills && !node_.cluster().config().drop_world.t4_full;
+        node_.post(Kind::kHealth, node_.life(Kind::kHealth), check.timeout,
+                   [is_full, done = std::move(done)](auto&&...) {
+                       done({.problem = "it takes no connection",
+                             .stall = is_full ? health::Stall::kServes : health::Stall::kHangs});
+                   });
+        return;
+    }
     const bool hangs = fails() && node_.cluster().world().prng().chance(200);
     const Duration takes =
         hangs ? check.timeout : node_.cluster().world().prng().between(100us, check.timeout / 2);

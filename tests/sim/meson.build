@@ -9,7 +9,7 @@ sim_lib = static_library(
   'checkers/owner_checker.cpp', 'checkers/promise.cpp', 'checkers/reach_checker.cpp',
   'checkers/rest_checker.cpp', 'checkers/route_checker.cpp', 'checkers/start_checker.cpp',
   'checkers/transition_checker.cpp', 'checkers/truth_checker.cpp', 'checkers/verdict_trial.cpp',
-  'checkers/view_checker.cpp',
+  'checkers/timeout_checker.cpp', 'checkers/view_checker.cpp',
   'cluster.cpp', 'cluster_config.cpp', 'comm_process.cpp', 'fence_agents.cpp', 'fence_device.cpp',
   'health_checks.cpp', 'kernel_agents.cpp', 'master_files.cpp', 'master_process.cpp',
   'membership_process.cpp', 'node.cpp', 'node_suite.cpp', 'old_heartbeat.cpp', 'process.cpp',

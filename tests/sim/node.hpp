@@ -114,6 +114,7 @@ class Node {
         if (is_ill_ && !ill) ill_until_ = world_.now();
         is_ill_ = ill;
     }
+    [[nodiscard]] bool was_ever_ill() const { return is_ill_ || ill_until_ > WorldTime{}; }
     [[nodiscard]] bool was_ill_since(WorldTime then) const { return is_ill_ || ill_until_ >= then; }
     [[nodiscard]] Freeze freeze_state() const { return machine_.freeze; }
     [[nodiscard]] bool kernel_answers() const {

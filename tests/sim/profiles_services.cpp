@@ -123,4 +123,36 @@ Profile address_follows_a_role() {
     return p;
 }
 
+Profile load_follows_the_address() {
+    Profile p = address_follows_a_role();
+    p.nodes_high = 3;
+    p.failback = true;
+    p.script = [](Cluster& cluster, Faults&) {
+        const Duration a_long_while = cluster.config().deadtime * 8;
+        const auto owner = [&]() -> Node& {
+            std::size_t r = 0;
+            while (r + 1 < cluster.size() && !cluster.node(r).kernel().holds(0))
+                r++;
+            return cluster.node(r);
+        };
+        const auto must_leave = [&](const Node& node, const char* why) {
+            let_pass(cluster, a_long_while);
+            if (node.kernel().holds(0)) cluster.violated("T4 a failure still moves the group", why);
+        };
+        wait_until(cluster, [&] { return !not_at_rest(cluster); });
+        cluster.set_load(Load::kFills);
+        let_pass(cluster, a_long_while);
+        cluster.set_load(Load::kChokes);
+        must_leave(owner(), "the first timeout has not moved it");
+        Node& second = owner();
+        second.kill(Kind::kResource);
+        let_pass(cluster, a_long_while);
+        cluster.set_ill(second.id(), true);
+        must_leave(second, "a closed port has not moved it");
+        cluster.set_ill(second.id(), false);
+        cluster.set_load(Load::kUsual);
+    };
+    return p;
+}
+
 }  // namespace hb::sim::profiles

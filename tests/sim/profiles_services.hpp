@@ -13,5 +13,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile owner_dies_after_crashes();
 // The check of a group of addresses passes on one node at a time, as with a database's primary.
 [[nodiscard]] Profile address_follows_a_role();
+// Clients fill the owner's server, and then choke it. At last the server dies.
+[[nodiscard]] Profile load_follows_the_address();
 
 }  // namespace hb::sim::profiles

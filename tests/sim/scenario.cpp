@@ -16,6 +16,7 @@
 #include "tests/sim/checkers/route_checker.hpp"
 #include "tests/sim/checkers/start_checker.hpp"
 #include "tests/sim/checkers/stop_checker.hpp"
+#include "tests/sim/checkers/timeout_checker.hpp"
 #include "tests/sim/checkers/transition_checker.hpp"
 #include "tests/sim/checkers/truth_checker.hpp"
 #include "tests/sim/checkers/verdict_trial.hpp"
@@ -122,6 +123,7 @@ ReachChecker& add_checkers(Cluster& cluster) {
     cluster.add(std::make_unique<FilesChecker>(cluster));
     cluster.add(std::make_unique<DataChecker>(cluster));
     cluster.add(std::make_unique<RouteChecker>(cluster));
+    cluster.add(std::make_unique<TimeoutChecker>(cluster));
     auto reach = std::make_unique<ReachChecker>(cluster);
     ReachChecker& result = *reach;
     cluster.add(std::move(reach));

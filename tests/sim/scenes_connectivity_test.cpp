@@ -125,6 +125,46 @@ TEST_F(Scene, AHealthCheckThatFailsMovesAndNothingGoesWhereItFails) {
     EXPECT_EQ(owner(), "a");
 }
 
+TEST_F(Scene, TheLatchEndsAfterTenMinutesOfPassesAndNotOfAFullServer) {
+    settled(2, [](ClusterConfig& c) { c.health = c.auto_failback = true; });
+    cluster_->set_load(Load::kChokes);
+    run_for(20s);
+    EXPECT_EQ(owner(), "b");
+    EXPECT_TRUE(node('a').membership()->status().groups.at(0).course->stays_after_timeout);
+    cluster_->set_load(Load::kFills);
+    run_for(1min);
+    cluster_->set_load(Load::kUsual);
+    run_for(590s);
+    EXPECT_EQ(owner(), "b");
+    run_for(20s);
+    EXPECT_EQ(owner(), "a");
+    cluster_->set_load(Load::kChokes);
+    run_for(20s);
+    EXPECT_EQ(owner(), "b") << "this timeout is a first one again";
+}
+
+TEST_F(Scene, AnAdminsMoveOrCleanupEndsTheLatch) {
+    settled(2, [](ClusterConfig& c) { c.health = true; });
+    const auto choke = [this] {
+        cluster_->set_load(Load::kChokes);
+        run_for(30s);
+        cluster_->set_load(Load::kUsual);
+        run_for(2s);
+        return owner();
+    };
+    EXPECT_EQ(choke(), "b");
+    EXPECT_EQ(choke(), "b");
+    cluster_->wish(id('a'), ipc::RequestKind::kMove, ipc::Scope::kAll, {}, false, id('a'));
+    run_for(2s);
+    EXPECT_EQ(owner(), "a");
+    EXPECT_EQ(choke(), "b");
+    cluster_->wish(id('b'), ipc::RequestKind::kCleanup);
+    run_for(1s);
+    node('b').kill(Kind::kResource);
+    run_for(2s);
+    EXPECT_EQ(choke(), "a") << "the row that has set the latch does not set it again";
+}
+
 // ... or deadping, from the last request that was answered on.
 TEST_F(Scene, FewerPingNodesMoveAfterDeadping) {
     settled(2, [](ClusterConfig& c) {

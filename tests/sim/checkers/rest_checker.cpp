@@ -94,7 +94,7 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
         if (g.state == GroupState::kFailed) blocked = true;
         if (g.state == GroupState::kRunning && !n->kernel().all_up(index))
             return fmt::format("{} of {} runs in part", spec.name, n->name());
-        if (g.pinned && g.state == GroupState::kRunning) pinned = true;
+        if ((g.pinned || g.is_latched) && g.state == GroupState::kRunning) pinned = true;
         // Where no ping node ever answered anybody, nobody can tell that it is isolated.
         const bool isolated = report->isolated && !config.mute_pings;
         if (!report->standby && !g.conditions.has(ConditionKind::kStartFailed) && !isolated &&

@@ -239,8 +239,8 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
     // machine stood still.
     const WorldTime lately = cluster_.world().now() - 3 * config.deadtime;
     const Node& from = cluster_.node(before->owner);
-    if (by_health && !from.was_ill_since(lately) && from.thawed_at() < lately &&
-        cluster_.node(self).thawed_at() < lately)
+    if (by_health && !from.was_ill_since(lately) && !cluster_.has_choked_since(lately) &&
+        from.thawed_at() < lately && cluster_.node(self).thawed_at() < lately)
         return "its services have worked there all the time";
     if (by_carrier && !loser.group->conditions.is_unreachable()) return "its owner has a carrier";
     if (row.cause.kind == CauseKind::kNoRoute)

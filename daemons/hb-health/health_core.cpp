@@ -144,8 +144,8 @@ void HealthCore::done(CheckDone m, MonoTime now, std::vector<HealthAction>& out)
     if (std::exchange(state.is_outdated, false)) return;
     const auto counters = counters_of(kept);
     kept.took = now - state.began;
-    kept.said = plain_text(m.result.problem.empty() ? m.result.output : m.result.problem,
-                           limits::kReasonBytes);
+    kept.said = shortened(m.result.problem.empty() ? m.result.output : m.result.problem,
+                          limits::kReasonBytes);
     bool has_news = now - people_told_ >= kTellPeople;
     if (m.result.is_known) {
         state.heard = now;

@@ -21,6 +21,7 @@ struct ConditionWording {
 
 constexpr ConditionWording kConditionWordings[] = {
     {ConditionKind::kRestarting, "resource-restarting", "run 'journalctl -u ha-suite' on {node}"},
+    {ConditionKind::kWorkerFails, "resource-restarting", "run 'journalctl -u ha-suite' on {node}"},
     {ConditionKind::kCrashed, "resource-restarting",
      "look for the cause in the server's log on {node}"},
     {ConditionKind::kFailed, "resource-failed",
@@ -135,7 +136,9 @@ void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeI
     const bool runs = group.state == GroupState::kRunning;
     const ConditionWording* const wording =
         wording_of(one, node == group.owner, status.nodes.size() == 2);
-    if (wording == nullptr || (one.kind == ConditionKind::kRestarting && !runs)) return;
+    const bool is_restart =
+        one.kind == ConditionKind::kRestarting || one.kind == ConditionKind::kWorkerFails;
+    if (wording == nullptr || (is_restart && !runs)) return;
     // Without a holder in sight, this is the silence of the address, which `group-down` names.
     if (one.kind == ConditionKind::kFailed && group.cause.kind == CauseKind::kOwnerSilent) return;
     const auto name = [&](NodeId id) { return status.nodes.at(rank(id)).name; };
@@ -152,9 +155,13 @@ void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeI
     Problem problem =
         make_problem(wording->id, wording->is_of_host ? name(node) : group.name,
                      filled(wording->text), filled(fitting_remedy(*wording, status, group)));
+    if (one.kind == ConditionKind::kWorkerFails) {
+        problem.is_outage = false;
+        problem.harm = Harm::kWeakened;
+    }
     problem.on(node, runs && node != group.owner);
     if (problem.is_outage) problem.explain(group.reason);
-    if (one.kind == ConditionKind::kRestarting)
+    if (is_restart)
         problem.allow(kStepTime, filled("a resource of {group} is being restarted on {node}"));
     if (one.kind == ConditionKind::kCrashed)
         problem.allow(kStepTime, filled("the replica of {group} is taking over from {node}"));

@@ -98,11 +98,12 @@ struct PortsSeen {
     Ports good = {};       // the group's own processes listen on them, or they were reached
     Ports bad = {};        // of those in the plan
     bool listens = false;  // the group's own processes accept connections on some port
-    MonoTime reloaded_at = kNever;  // or restarted, through systemd and not by the suite
-    Ports wide_ports = {};          // on the owner, as in GroupReport
-    Ports taken = {};               // on a spare node, by other programs
-    Ports missed = {};              // on a spare node: the last try has failed
-    Ports visited = {};             // on the owner, as in GroupReport
+    MonoTime reloaded_at = kNever;       // or restarted, through systemd and not by the suite
+    Ports wide_ports = {};               // on the owner, as in GroupReport
+    Ports taken = {};                    // on a spare node, by other programs
+    Ports missed = {};                   // on a spare node: the last try has failed
+    Ports visited = {};                  // on the owner, as in GroupReport
+    std::set<std::string> servers = {};  // on the owner: the resources that listen, at any address
     bool operator==(const PortsSeen&) const = default;
 };
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 
 #include "common/base/time.hpp"
@@ -40,6 +41,8 @@ struct GroupTrouble {
     GroupName group;
     std::string text;
     ConditionKind kind = ConditionKind::kRemark;
+    // With kRestarting: only these units at the end of the group are affected.
+    std::set<std::string> last_units = {};
     bool operator==(const GroupTrouble&) const = default;
 };
 

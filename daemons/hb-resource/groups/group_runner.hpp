@@ -238,7 +238,7 @@ class GroupRunner {
     void crashed(std::size_t resource, const std::string& problem, MonoTime now,
                  std::vector<RunnerAction>& out);
     void failed(std::size_t resource, const std::string& problem, MonoTime now,
-                std::vector<RunnerAction>& out);
+                std::vector<RunnerAction>& out, std::set<std::string> last_units = {});
     void wear_out(std::string problem, MonoTime now, std::vector<RunnerAction>& out);
     void give_up(std::size_t resource, const std::string& problem, MonoTime now,
                  std::vector<RunnerAction>& out);
@@ -259,6 +259,7 @@ class GroupRunner {
     void begin_restart(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
     // ---- group_runner_units.cpp
     [[nodiscard]] bool is_last_unit(std::size_t resource) const;
+    [[nodiscard]] std::set<std::string> last_units_from(std::size_t resource) const;
     [[nodiscard]] bool may_do_without(std::size_t resource) const {
         return !has_fit_peer_ && is_last_unit(resource);
     }

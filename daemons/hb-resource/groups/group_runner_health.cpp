@@ -175,7 +175,12 @@ void GroupRunner::crashed(std::size_t resource, const std::string& problem, Mono
     const bool has_restart = monitor_.has_restart_left(resource, now);
     if (may_do_without(resource) && (!has_restart || !missing_.empty()))
         return do_without(resource, problem, now, out);
-    if (has_restart) return failed(resource, problem, now, out);
+    if (has_restart) {
+        // The restart would also take down an address that follows the unit.
+        std::set<std::string> units = last_units_from(resource);
+        if (resource + units.size() < settings_.resources.size()) units.clear();
+        return failed(resource, problem, now, out, std::move(units));
+    }
     const bool is_database = settings_.resources[resource].is_database;
     if (has_fit_peer_ || !is_database) {
         would_start_ = is_database || is_last_unit(resource);
@@ -195,7 +200,7 @@ void GroupRunner::crashed(std::size_t resource, const std::string& problem, Mono
 }
 
 void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoTime now,
-                         std::vector<RunnerAction>& out) {
+                         std::vector<RunnerAction>& out, std::set<std::string> last_units) {
     const bool again = monitor_.may_restart(resource, now);
     const std::size_t count = monitor_.restarts(resource);
     out.emplace_back(Event{
@@ -212,7 +217,7 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
             GroupTrouble{settings_.group,
                          fmt::format("{} failed ({}) and was restarted (attempt {} of {})",
                                      word(resource), problem, count, settings_.restarts),
-                         ConditionKind::kRestarting});
+                         ConditionKind::kRestarting, std::move(last_units)});
         return begin_restart(resource, now, out);
     }
     wear_out(fmt::format("{} failed after {} restart{} ({})", word(resource), count,
@@ -371,8 +376,8 @@ void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& ou
 void GroupRunner::tell_remaining_trouble(std::vector<RunnerAction>& out) const {
     const auto has_trouble = [](const auto& unit) { return !unit.second.trouble.empty(); };
     if (const auto first = std::ranges::find_if(missing_, has_trouble); first != missing_.end()) {
-        out.emplace_back(
-            GroupTrouble{settings_.group, first->second.trouble, ConditionKind::kRestarting});
+        out.emplace_back(GroupTrouble{settings_.group, first->second.trouble,
+                                      ConditionKind::kRestarting, last_units_from(first->first)});
         return;
     }
     out.emplace_back(

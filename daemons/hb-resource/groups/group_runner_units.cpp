@@ -29,6 +29,14 @@ bool GroupRunner::is_last_unit(std::size_t resource) const {
            std::ranges::all_of(all | std::views::drop(resource), may_follow);
 }
 
+std::set<std::string> GroupRunner::last_units_from(std::size_t resource) const {
+    std::set<std::string> units;
+    if (!is_last_unit(resource)) return units;
+    for (const RunnerResource& one : settings_.resources | std::views::drop(resource))
+        if (one.is_unit) units.insert(one.word);
+    return units;
+}
+
 // The units after it may need it, so they wait for it as in any other start.
 void GroupRunner::start_without(std::size_t resource, MonoTime now,
                                 std::vector<RunnerAction>& out) {

@@ -105,7 +105,8 @@ void HostTests::tell() noexcept {
                              service.wide_ports,
                              service.record.taken(),
                              service.record.missed(),
-                             service.record.visited()};
+                             service.record.visited(),
+                             service.servers};
         if (std::exchange(service.told, seen) != seen) news.emplace_back(seen);
     }
     for (const OwnershipInput& finding : news)
@@ -241,6 +242,8 @@ void HostTests::look_at_listeners(const ServicePlan& plan,
     Ports open;
     service.wide_ports.clear();
     for (const TcpListener& one : listeners) {
+        if (const auto word = cgroups.words.find(one.cgroup); word != cgroups.words.end())
+            service.servers.insert(word->second);
         if (!listens_at(one, plan.addresses)) continue;
         // The kernel completes connections also for a process that is stopped, or waits for a disk.
         if (stands_still && keeps_clients_waiting(one)) continue;

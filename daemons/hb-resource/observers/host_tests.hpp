@@ -21,6 +21,7 @@ namespace hb::resource {
 struct GroupCgroups {
     std::set<std::string> of_services;  // a database is judged by its commits instead
     std::set<std::uint64_t> of_sockets;
+    std::map<std::uint64_t, std::string> words = {};  // of the resource that has the cgroup
 };
 
 class HostTests {
@@ -43,6 +44,7 @@ class HostTests {
         std::set<std::string> waiting = {};  // its threads, at the last look
         bool listens = false;
         Ports wide_ports = {};
+        std::set<std::string> servers = {};
     };
 
     void tell() noexcept;

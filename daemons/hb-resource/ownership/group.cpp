@@ -136,7 +136,8 @@ void Group::adopt(const GroupReport& published) {
             note_trouble(ConditionKind::kRestarted, one.detail);
 }
 
-void Group::note_trouble(ConditionKind kind, const std::string& text) {
+void Group::note_trouble(ConditionKind kind, const std::string& text,
+                         const std::set<std::string>& last_units) {
     if (kind == ConditionKind::kSlow) {
         status_.last_line = text;
         return;
@@ -144,6 +145,13 @@ void Group::note_trouble(ConditionKind kind, const std::string& text) {
     const bool is_apart = is_of_provider(kind) || kind == ConditionKind::kNoProvider;
     (is_apart ? status_.provider_trouble : status_.trouble) = text;
     (is_apart ? status_.provider_trouble_kind : status_.trouble_kind) = kind;
+    if (!is_apart) status_.last_units = last_units;
+}
+
+bool Group::lacks_only_workers() const {
+    const auto listens = [this](const std::string& unit) { return ports.servers.contains(unit); };
+    return status_.trouble_kind == ConditionKind::kRestarting && !status_.last_units.empty() &&
+           std::ranges::none_of(status_.last_units, listens);
 }
 
 }  // namespace hb::resource

@@ -50,7 +50,9 @@ Conditions NodeConditions::own_faults(const Group& g) const {
     // What follows would only name the symptoms of a stall.
     add(g.sickness.needs_power_off ? kNeedsPowerOff : kStalled, g.sickness.stall);
     if (!g.sickness.stall.empty()) return all;
-    add(g.status().trouble_kind, g.status().trouble);
+    const bool serves_on =
+        g.lacks_only_workers() && g.ports.are_open && !failing_on_owner_.contains(g.settings.name);
+    add(serves_on ? kWorkerFails : g.status().trouble_kind, g.status().trouble);
     if (g.state() == GroupState::kStarting || g.state() == GroupState::kStopping)
         add(kSlow, g.copies.work.phase.empty()
                        ? g.status().last_line
@@ -140,6 +142,9 @@ void NodeConditions::health_is(const ipc::GroupsHealth& m) {
     ill_.clear();
     for (const ipc::GroupIll& one : m.ill)
         ill_[one.group] = one.why;
+    failing_on_owner_.clear();
+    for (const ipc::RunFailed& one : m.failed)
+        failing_on_owner_.insert(one.group);
     unchecked_ = {m.unchecked.begin(), m.unchecked.end()};
 }
 

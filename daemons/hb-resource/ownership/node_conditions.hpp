@@ -52,6 +52,7 @@ class NodeConditions {
     const ClientRoutes& routes_;
     std::set<std::string> no_carrier_;  // interfaces
     std::map<GroupName, std::string> ill_;
+    std::set<GroupName> failing_on_owner_;  // a check with on=owner
     std::set<GroupName> unchecked_ = known_.s.checked;
     std::optional<BgpState> bgp_;
     bool is_host_stopping_ = false;

@@ -265,7 +265,8 @@ void Impl::found_in_part(Group& g, const GroupDone& m) {
 
 void Impl::on(const GroupTrouble& m, MonoTime) {
     const auto it = known.groups.find(m.group);
-    if (it != known.groups.end()) groups.edit(it->second).note_trouble(m.kind, m.text);
+    if (it != known.groups.end())
+        groups.edit(it->second).note_trouble(m.kind, m.text, m.last_units);
 }
 
 // ---- the configuration was read again

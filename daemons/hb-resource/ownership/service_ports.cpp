@@ -43,6 +43,7 @@ void ServicePorts::begin_run(Watch& watch) {
     watch.visited.clear();
     watch.wide.clear();
     watch.taken.clear();
+    watch.are_open = false;
 }
 
 void ServicePorts::heard(const PortsSeen& seen) {
@@ -57,7 +58,13 @@ void ServicePorts::heard(const PortsSeen& seen) {
     watch.wide = seen.wide_ports;
     watch.taken = seen.taken;
     if (!seen.taken.empty() && has_database(known_.s.config, seen.group)) watch.taken.clear();
-    if (watch.server == known_.s.self) return add_ports(watch.learned.listened, seen.good);
+    if (watch.server == known_.s.self) {
+        add_ports(watch.learned.listened, seen.good);
+        watch.servers.insert(seen.servers.begin(), seen.servers.end());
+        watch.are_open = !seen.good.empty() && seen.bad.empty() &&
+                         std::ranges::includes(seen.good, watch.learned.listened);
+        return;
+    }
     add_ports(watch.learned.reached, seen.good);
     std::erase_if(watch.bad,
                   [&](std::uint32_t port) { return !watch.learned.reached.contains(port); });
@@ -119,7 +126,8 @@ std::optional<NodeId> ServicePorts::server_of(const Group& g) const {
     const bool is_checked = !watches_[g].units.empty();
     if (g.state() == GroupState::kRunning) {
         const bool is_silent =
-            (!g.status().trouble.empty() && explains_silence(g.status().trouble_kind)) ||
+            (!g.status().trouble.empty() && explains_silence(g.status().trouble_kind) &&
+             !g.lacks_only_workers()) ||
             (is_checked && conditions_.faults_on(known_.s.self, g).has(ConditionKind::kIll));
         return is_silent ? std::nullopt : std::optional(known_.s.self);
     }

@@ -41,6 +41,16 @@ TEST(Verdict, SaysThatAllIsWell) {
     EXPECT_EQ(headline(status, judge(status)), "All well: 2 nodes, 2 groups.");
 }
 
+TEST(Verdict, AFailingWorkerAndAFullServerAreProblemsButNoOutage) {
+    ClusterStatus status = healthy();
+    status.groups[0].conditions[kA].add({ConditionKind::kWorkerFails, "it runs without worker"});
+    status.nodes[0].checks = {{.check = "web", .answered = true, .is_full = true}};
+    EXPECT_THAT(ids(status), testing::UnorderedElementsAre("resource-restarting", "service-full"));
+    const Verdict verdict = judge(status);
+    EXPECT_FALSE(verdict.is_critical());
+    EXPECT_EQ(verdict.groups.at(status.groups[0].name).serving, Serving::kYes);
+}
+
 TEST(Verdict, APeerThatHasNotSwitchedYetIsNotCalledDead) {
     ClusterStatus status = healthy();
     status.nodes[1].status = NodeStatus::kInit;

@@ -67,6 +67,21 @@ TEST_F(LastUnits, TheTroubleEndsWhenTheUnitHasRunForTenSeconds) {
     EXPECT_GT(runner().checked_run().value_or(GroupRunner::Run{}).began, began);
 }
 
+TEST_F(LastUnits, ATroubleNamesTheUnitsIfItSparesAllElse) {
+    const auto units_after = [this](std::string_view letters, const char* look, const char* dies) {
+        make(letters, /*has_fit_peer=*/true, /*restarts=*/1);
+        say({"start", "a ok", "b ok", "c ok", look, dies});
+        return story_->last_units.size();
+    };
+    EXPECT_EQ(units_after("duu", "look b", "b not-running"), 2U);
+    EXPECT_EQ(units_after("diu", "look c", "c not-running"), 1U);
+    EXPECT_EQ(units_after("dui", "look b", "b not-running"), 0U) << "the address goes down too";
+    EXPECT_EQ(units_after("uuu", "look a", "a not-running"), 0U);
+    make("dui");
+    say({"start", "a ok", "b failed", "c ok"});
+    EXPECT_EQ(story_->last_units.size(), 1U) << "it is left out, and the address is up";
+}
+
 TEST_F(LastUnits, WithoutMonitoringItsStartIsBelieved) {
     make("dU");
     EXPECT_EQ(say({"start", "a ok", "b failed", "wait", "b ok"}), "well");

@@ -84,6 +84,7 @@ class Story {
     GroupRunner& runner() { return runner_; }
     void monitor_what_stays(Duration interval) { monitor_ = interval; }
     std::vector<Event> events;
+    std::set<std::string> last_units;  // of the newest trouble
     std::string detail;
 
   private:
@@ -173,6 +174,7 @@ class Story {
                 if (!starts_.contains(cancel->id)) calls_.erase(call);
             } else if (const auto* trouble = std::get_if<GroupTrouble>(&action)) {
                 add("! " + trouble->text);
+                last_units = trouble->last_units;
             } else {
                 events.push_back(std::get<Event>(action));
             }

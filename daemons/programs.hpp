@@ -21,6 +21,7 @@ int bgp_main(int argc, char** argv);
 int selftest_main(int argc, char** argv);
 int connections_main(int argc, char** argv);
 int drain_main(int argc, char** argv);
+int reload_main(int argc, char** argv);
 int agent_main(int argc, char** argv);  // by the name of each of its agents, too
 
 }  // namespace hb

@@ -52,6 +52,7 @@ tool_sources = files(
   'hactl/host/check_rights.cpp',
   'hactl/host/check_trial.cpp',
   'hactl/host/front_page.cpp',
+  'hactl/host/drain_advice.cpp',
   'hactl/host/known_services.cpp',
   'hactl/host/net_listen.cpp',
   'hactl/host/not_running.cpp',

@@ -592,6 +592,24 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .help = "How long open TCP connections may go on with the old host after a planned move of a "
              "group that has only addresses (docs/reference/draining.md). Use it only if the "
              "service may run on both hosts at once. This directive is new in ha-suite."},
+    {.name = "drain_reload",
+     .syntax = "on|off",
+     .form = value<&Settings::drain_reload>(),
+     .on_reload = takes_effect(),
+     .help = "Whether a drain reloads nginx or HAProxy on the old host, so that clients which keep "
+             "their connections leave between two requests (docs/reference/draining.md). This "
+             "directive is new in ha-suite."},
+    {.name = "drain_move",
+     .syntax = "TIME|off",
+     .form = value<&Settings::drain_move>(),
+     .shortest = 1s,
+     .longest = kLongestMoveDrain,
+     .none = "off",
+     .fallback = "off",
+     .on_reload = takes_effect(),
+     .help = "A longer time than `drain` for the connections that remain after `hactl move`, such "
+             "as downloads. It applies only once `drain_reload` has reloaded the server. This "
+             "directive is new in ha-suite."},
     {.name = "failback_delay",
      .syntax = "TIME",
      .form = value<&Settings::failback_delay>(),

@@ -397,6 +397,8 @@ struct Settings {
     bool learn_ports = true;         // H7
     bool wake_clients = true;        // K1
     Duration drain{};                // K4; zero: off
+    bool drain_reload = false;       // K7
+    Duration drain_move{};           // K8; zero: as `drain`
     std::string watchdog;            // the device of this node; empty: none
     bool watchdog_evidence = false;  // every node has one: it resets a node that could not let go
     bool accept_disk_risk = false;   // a shared disk without a proof is no problem in the status
@@ -435,7 +437,8 @@ struct Settings {
               HB_F(files, Most{kFileLines}), HB_F(pings, Most{limits::kPingNodes}),
               HB_F_AS(isolation_stop, isolation_keep, Inverted{}), HB_F(quorum, YesOrNo{}),
               HB_F(handover), HB_F(sick_timeout), HB_F(failback_delay), HB_F(learn_ports),
-              HB_F(wake_clients), HB_F(drain), HB_F(provider_addresses, Most{kFileLines}),
+              HB_F(wake_clients), HB_F(drain), HB_F(drain_reload), HB_F(drain_move),
+              HB_F(provider_addresses, Most{kFileLines}),
               HB_F(watchdog, Bytes{kWordBytes}), HB_F(watchdog_evidence), HB_F(accept_disk_risk),
               HB_F(bgp_socket, Bytes{kWordBytes}),
               HB_F(bgp_neighbors, Most{kFileLines}, Bytes{kWordBytes}), HB_F(witness),

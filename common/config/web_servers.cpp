@@ -1,10 +1,14 @@
 #include "common/config/web_servers.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
 
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/config/files_lines.hpp"
 #include "common/config/resolved.hpp"
+#include "common/config/services.hpp"
 #include "common/config/values.hpp"
 
 namespace hb::config {
@@ -18,9 +22,42 @@ bool is_endpoint_at(std::string_view word, const IpAddress& address) {
            IpAddress::parse(plain.substr(0, plain.rfind(':'))) == address;
 }
 
-bool statement_binds(std::string_view statement, const IpAddress& address) {
-    std::string text = to_lower(std::string(statement.substr(statement.rfind('{') + 1)));
-    std::ranges::replace_if(text, [](char c) { return c == '\t' || c == '\r' || c == ','; }, ' ');
+// They are in lower case, and only blanks separate their words.
+std::vector<std::string> server_statements(std::string_view text) {
+    std::vector<std::string> all;
+    for (const std::string_view line : split(text, '\n'))
+        for (const std::string_view part : split(line.substr(0, line.find('#')), ';')) {
+            all.push_back(to_lower(std::string(part.substr(part.rfind('{') + 1))));
+            std::ranges::replace_if(
+                all.back(), [](char c) { return c == '\t' || c == '\r' || c == ','; }, ' ');
+        }
+    return all;
+}
+
+// "500", "30s", or nginx's "1m 30s". Returns zero for anything else.
+Duration server_time(std::string_view text, Duration bare_unit) {
+    const std::map<std::string_view, Duration> units = {
+        {"", bare_unit}, {"us", 1us}, {"ms", 1ms}, {"s", 1s}, {"m", 1min}, {"h", 1h}, {"d", 24h}};
+    const auto take = [&text](std::string_view characters) {
+        const std::string_view taken = text.substr(0, text.find_first_not_of(characters));
+        text.remove_prefix(taken.size());
+        return taken;
+    };
+    constexpr Duration kAsGoodAsNone = 24h;  // the sum must not overflow
+    Duration sum{};
+    take(" '\"");
+    do {
+        const auto number = whole_number<std::uint32_t>(take("0123456789"));
+        const auto unit = units.find(take("abcdefghijklmnopqrstuvwxyz"));
+        if (!number || unit == units.end()) return {};
+        if (*number > (kAsGoodAsNone - sum) / unit->second) return Duration::max();
+        sum += *number * unit->second;
+        take(" '\"");
+    } while (!text.empty());
+    return sum == Duration{} ? Duration::max() : sum;  // both servers take 0 for no limit
+}
+
+bool statement_binds(const std::string& text, const IpAddress& address) {
     std::vector<std::string_view> words = split(text, ' ');
     std::erase(words, "");
     // With these options, HAProxy and Apache bind an address that the host lacks.
@@ -39,11 +76,62 @@ const WebServer* web_server_named(std::string_view word) {
     return nullptr;
 }
 
+bool suits_a_drain(std::string_view unit) {
+    constexpr auto kOthers = std::to_array<std::string_view>(
+        {"angie", "caddy", "envoy", "h2o", "hitch", "lighttpd", "openresty", "pound", "squid",
+         "trafficserver", "traefik", "varnish"});
+    const std::string_view name = unit.substr(0, unit.find_first_of("@."));
+    return web_server_named(name) != nullptr || std::ranges::count(kOthers, name) > 0;
+}
+
+bool can_let_clients_go(std::string_view unit) {
+    const WebServer* const server = web_server_named(unit);
+    return server != nullptr && server->reload != nullptr;
+}
+
+std::vector<std::string> units_to_reload(const Settings& settings, const Group& group) {
+    std::vector<std::string> units;
+    const auto add = [&units](const std::string& unit) {
+        if (unit.ends_with(".service") && can_let_clients_go(unit) &&
+            std::ranges::count(units, unit) == 0)
+            units.push_back(unit);
+    };
+    for (const Service& service : services_of(settings, group))
+        if (service.runs_on_all_hosts()) add(service.unit);
+    // A pair that has come from keepalived may have checks of other kinds.
+    for (const FilesLine& line : files_of(settings, group))
+        if (line.reloads_everywhere) add(line.reload);
+    return units;
+}
+
+std::vector<FilesLine> files_of_server(const std::vector<FilesLine>& lines,
+                                       const WebServer& server) {
+    const auto is_its_directory = [&](const std::string& path) {
+        return web_server_named(path.substr(path.rfind('/') + 1)) == &server;
+    };
+    std::vector<FilesLine> found;
+    std::ranges::copy_if(lines, std::back_inserter(found), [&](const FilesLine& line) {
+        return line.reload.contains(server.name) ||
+               std::ranges::any_of(line.paths, is_its_directory);
+    });
+    return found;
+}
+
+Duration stop_timeout_in(std::string_view text, const GentleReload& reload) {
+    Duration shortest = Duration::max();
+    for (const std::string& statement : server_statements(text)) {
+        std::string_view rest = statement;
+        rest.remove_prefix(std::min(rest.find_first_not_of(' '), rest.size()));
+        if (take_until(rest, ' ') == reload.stop_timeout)
+            shortest = std::min(shortest, server_time(rest, reload.bare_unit));
+    }
+    return shortest;
+}
+
 bool binds_address(std::string_view text, const IpAddress& address) {
-    for (const std::string_view line : split(text, '\n'))
-        for (const std::string_view statement : split(line.substr(0, line.find('#')), ';'))
-            if (statement_binds(statement, address)) return true;
-    return false;
+    return std::ranges::any_of(server_statements(text), [&](const std::string& statement) {
+        return statement_binds(statement, address);
+    });
 }
 
 std::vector<std::string> addresses_after_web_server(const Group& group) {

@@ -1,8 +1,9 @@
-// The web servers that the suite knows by name, and the floating addresses without which they have
-// to start. Pure.
+// The web servers that the suite knows by name, the floating addresses without which they have to
+// start, and how they let their clients go in a drain. Pure.
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,21 +13,49 @@
 
 namespace hb::config {
 
+// After a reload, the old workers finish the open requests, and then close their connections. A
+// signal can kill Apache, and a reload makes Caddy cut its WebSockets, so they have no such row.
+struct GentleReload {
+    enum class Signal : std::uint8_t { kHangUp, kUser2 };
+    Signal signal;
+    const char* stop_timeout;  // the directive after whose time the old workers cut their clients
+    Duration bare_unit;        // of that time
+    bool replaces_workers;     // after a crash, without reading its files
+};
+inline constexpr GentleReload kNginxReload{GentleReload::Signal::kHangUp, "worker_shutdown_timeout",
+                                           1s, true};
+inline constexpr GentleReload kHaproxyReload{GentleReload::Signal::kUser2, "hard-stop-after", 1ms,
+                                             false};
+
 struct WebServer {
     const char* name;    // of its unit, its init script, its process and its directory in /etc
     const char* test;    // of its files
     const char* ending;  // of the files that it reads
     bool test_binds;     // so the test fails on a host that lacks an address
+    const GentleReload* reload = nullptr;
 };
 inline constexpr auto kKnownWebServers = std::to_array<WebServer>({
-    {"nginx", "nginx -t", "", true},
-    {"haproxy", "haproxy -c -f /etc/haproxy/haproxy.cfg", ".cfg", false},
+    {"nginx", "nginx -t", "", true, &kNginxReload},
+    {"haproxy", "haproxy -c -f /etc/haproxy/haproxy.cfg", ".cfg", false, &kHaproxyReload},
     {"apache2", "apache2ctl configtest", ".conf", false},
     {"httpd", "httpd -t", ".conf", false},
 });
 
 // By the name of its unit or init script; null for any other word.
 [[nodiscard]] const WebServer* web_server_named(std::string_view word);
+
+// Whether that unit is a known web server or proxy. Its clients lose nothing if some of them stay
+// on the old host, unlike the subscribers of a broker.
+[[nodiscard]] bool suits_a_drain(std::string_view unit);
+[[nodiscard]] bool can_let_clients_go(std::string_view unit);
+// The units of the group that run on all hosts, and can let their clients go.
+[[nodiscard]] std::vector<std::string> units_to_reload(const Settings& settings,
+                                                       const Group& group);
+// The lines of any group, because several groups may share the server.
+[[nodiscard]] std::vector<FilesLine> files_of_server(const std::vector<FilesLine>& lines,
+                                                     const WebServer& server);
+// The shortest one in the text, or Duration::max(). A time that cannot be read counts as zero.
+[[nodiscard]] Duration stop_timeout_in(std::string_view text, const GentleReload& reload);
 
 // Whether a `listen` or `bind` directive names that address, and needs the host to have it.
 [[nodiscard]] bool binds_address(std::string_view text, const IpAddress& address);

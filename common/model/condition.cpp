@@ -76,6 +76,7 @@ constexpr auto kConditionTable = [] {
         {kRestarted,     {kWorks}},
         {kRemark,        {kWorks}},
         {kDraining,      {kWorks}},
+        {kLettingGo,     {kWorks}},
         {kNotDrained,    {kWorks}},
     });
 }();

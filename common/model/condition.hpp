@@ -67,12 +67,13 @@ enum class ConditionKind : std::uint8_t {
     kUnconfirmed,    // no status has answered, so the node treats the group as if it ran there
     kUnguarded,      // the node does not know that these containers are the cluster's
     kDraining,       // the group has left, and its connections finish on the node (K4)
-    kNotDrained,     // its last planned move from the node had to do without that
+    kNotDrained,     // its last planned move from the node had to do without that, or without K7
     kUnlikeFiles,    // a start would replace a running container, though no file has changed
     kOtherAccount,   // a service's account has another number here than on the owner
     kWorkerFails,    // like kRestarting, but for a unit that no client connects to
+    kLettingGo,      // during a drain, the node has yet to reload its web server (K7)
 };
-HB_VALUES(ConditionKind, kUnknown, kWorkerFails)
+HB_VALUES(ConditionKind, kUnknown, kLettingGo)
 
 [[nodiscard]] inline bool is_of_provider(ConditionKind kind) {
     return kind == ConditionKind::kProviderFails || kind == ConditionKind::kNotRouted;

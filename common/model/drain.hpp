@@ -14,6 +14,7 @@
 namespace hb {
 
 inline constexpr Duration kLongestDrain = 10min;
+inline constexpr Duration kLongestMoveDrain = 1h;
 
 // The old host keeps the addresses on an interface of this name, with a number behind it.
 inline constexpr std::string_view kDrainInterface = "ha-drain";
@@ -33,7 +34,9 @@ struct DrainReport {
     NodeId peer{};
     MacAddress mac;        // of this node, on the network of the group
     std::string why = {};  // it refuses, for people
-    HB_FIELDS(DrainReport, HB_F(step, OrUnknown{}), HB_F(peer), HB_F(mac), HB_F(why, Shared{}))
+    Duration longest{};    // it forwards for so long after an admin's move; zero: only for `drain`
+    HB_FIELDS(DrainReport, HB_F(step, OrUnknown{}), HB_F(peer), HB_F(mac), HB_F(why, Shared{}),
+              HB_F(longest))
 };
 HB_VALUES(DrainReport::Step, kUnknown, kRefuses)
 
@@ -41,6 +44,15 @@ HB_VALUES(DrainReport::Step, kUnknown, kRefuses)
 enum class DrainSide : std::uint8_t { kOldHost, kNewHost };
 
 // The first byte of each message from hb-drain to hb-resource. A failure has its reason behind it.
-enum class DrainWord : char { kReady = 'r', kFinished = 'e', kFailed = 'f' };
+// kOpen has the number of the old host's connections behind it, which is at most kMostCounted.
+enum class DrainWord : char { kReady = 'r', kFinished = 'e', kFailed = 'f', kOpen = 'o' };
+inline constexpr std::size_t kMostCounted = 100;
+
+// The same for hb-reload (K7). kPossible has the servers' stop timeout behind it, in nanoseconds.
+// hb-reload then waits for any message, before it reloads them.
+enum class ReloadWord : char { kPossible = 'p', kDone = 'd', kFailed = 'f' };
+// All processes of hb-reload get the same file here, and lock it while they reload a server.
+inline constexpr int kReloadLockFd = 5;
+inline constexpr Duration kReloadTime = 10s;
 
 }  // namespace hb

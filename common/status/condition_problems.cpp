@@ -111,7 +111,8 @@ const ConditionWording* wording_of(const Condition& one, bool is_on_owner, bool 
         if (wording.kind == one.kind) return &wording;
     if (one.kind != ConditionKind::kUnknown && one.kind <= kLastSearched) return nullptr;
     // The reason of the group tells of these, and no admin has to act.
-    if (one.kind == ConditionKind::kDraining || one.kind == ConditionKind::kNotDrained)
+    if (one.kind == ConditionKind::kDraining || one.kind == ConditionKind::kNotDrained ||
+        one.kind == ConditionKind::kLettingGo)
         return nullptr;
     if (is_on_owner && one.effect.service >= Impact::kInterrupted) return &kOtherOutage;
     // `no-spare` names what keeps the only spare from taking over.

@@ -216,6 +216,7 @@ void HostAgents::act(const HostAction& action) {
             host_.units().follow_jobs(std::move(units));
         },
         [&](const StartDrain& m) { drains_.start(m); },
+        [&](const ReloadServers& m) { drains_.reload(m); },
         [&](const EndDrain& m) { drains_.end(m); },
         [&](const ipc::ConnectionsSetup& m) { connections_.configure(m); },
         [&](const ipc::GroupHolders& m) { connections_.holders_are(m); },

@@ -12,6 +12,7 @@
 #include "common/config/container_groups.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/shared_disks.hpp"
+#include "common/config/web_servers.hpp"
 #include "common/model/watchdog_times.hpp"
 
 namespace hb::resource {
@@ -40,11 +41,11 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings 
     result.config = settings;
     result.incarnation = setup.incarnation;
     for (const config::Group& group : settings.groups)
-        result.groups.push_back({group.name, group.preferred, group.label,
-                                 config::resource_fingerprints(group),
-                                 config::routed_addresses(group), config::holds_storage(group),
-                                 config::shared_disks(group), has_only_addresses(group),
-                                 config::services_of(settings, group)});
+        result.groups.push_back(
+            {group.name, group.preferred, group.label, config::resource_fingerprints(group),
+             config::routed_addresses(group), config::holds_storage(group),
+             config::shared_disks(group), has_only_addresses(group),
+             config::services_of(settings, group), config::units_to_reload(settings, group)});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);

@@ -3,10 +3,13 @@
 
 #include "common/base/assert.hpp"
 #include "common/config/parser.hpp"
+#include "common/config/web_servers.hpp"
 
 int fuzz_ha_cf(const std::uint8_t* data, std::size_t size) {
     using namespace hb::config;
     const std::string text(data, data + size);
+    // The same bytes serve as the file of a web server, and as its stop timeout.
+    HB_ASSERT(stop_timeout_in("hard-stop-after " + text, kHaproxyReload) >= hb::Duration{});
     Parsed parsed = parse_ha_cf(text);
     if (parsed.ok()) {
         const Parsed again = parse_ha_cf(print_ha_cf(parsed.settings));

@@ -71,6 +71,12 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
     s.sick_timeout = c.sick_timeout.value_or(s.sick_timeout);
     s.failback_delay = c.failback_delay;
     s.drain = c.drain;
+    s.drain_reload = c.drain != Duration{};
+    s.drain_move = c.drain_move();
+    for (const config::Group& group : s.groups)
+        if (s.drain_reload)
+            s.files.push_back(
+                {.group = group.name, .reload = "nginx.service", .reloads_everywhere = true});
     if (c.ping_nodes) s.respawn.push_back({.is_ipfail = true});
     if (c.health)
         s.health.push_back({.kind = config::CheckKind::kTcp,

@@ -131,6 +131,7 @@ struct ClusterConfig {
     bool services_can_be_killed = true;
     Duration failback_delay{};
     Duration drain{};
+    [[nodiscard]] Duration drain_move() const { return 2 * drain; }
     Duration fence_check{};               // between two tests of a fence device; zero: none
     Delay channel{20us, 200us, 3ms, 20};  // one message between two processes of one node
     Delay respawn{2ms, 30ms, 0ns, 0};     // from the death of a daemon until its successor can run

@@ -64,6 +64,9 @@ void KernelAgents::act(const resource::HostAction& action) {
                           [&](const resource::StartDrain& m) {
                               if (acts()) node_.cluster().drains().start(node_.id(), m, sink_);
                           },
+                          [&](const resource::ReloadServers& m) {
+                              if (acts()) node_.cluster().drains().reload(node_.id(), m.group);
+                          },
                           [&](const resource::EndDrain& m) {
                               if (acts()) node_.cluster().drains().end(node_.id(), m.group);
                           },

@@ -474,6 +474,12 @@ const std::vector<Rule>& route_rules() {
          [](C& c) { c.drop_resource.k5_start = true; }, p::draining, 26},
         {"k6", "a shutdown breaks the connections that were to finish", kLeavesAfterDrain,
          [](C& c) { c.drop_resource.k6_leave = true; }, p::draining},
+        {"k7", "the clients come straight back to the server that has let them go",
+         kReloadsAfterMove, [](C& c) { c.drop_resource.k7_moved = true; }, p::draining},
+        {"k8-reloaded", "busy clients stay on the old host for the longer time", kDrainEndsInTime,
+         [](C& c) { c.drop_resource.k8_reloaded = true; }, p::draining},
+        {"k8-shorten", "a shutdown waits for the downloads of an earlier move", kDrainEndsInTime,
+         [](C& c) { c.drop_resource.k8_shorten = true; }, p::draining},
     };
     return all;
 }

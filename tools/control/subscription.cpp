@@ -55,7 +55,7 @@ Outcome<Waited> wait_for(const std::string& run_dir, const Wish& wish, Duration 
                         status->status.groups,
                         [&](const GroupSummary& group) { return wish.awaits_drain(group); });
                     if (has_advanced && has_advanced(status->status))
-                        deadline = runtime::now() + timeout + (drains ? kLongestDrain : 0s);
+                        deadline = runtime::now() + timeout + (drains ? kLongestMoveDrain : 0s);
                 }
             }
             return !done && runtime::now() < deadline;

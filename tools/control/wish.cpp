@@ -95,8 +95,8 @@ std::string who_may_miss(const ipc::AdminRequest& request, const ClusterStatus& 
 
 }  // namespace
 
-Wish::Wish(const ipc::AdminRequest& request, const ClusterStatus& before)
-    : request_(request), node_(request.node.value_or(before.self)) {
+Wish::Wish(const ipc::AdminRequest& request, const ClusterStatus& before, bool waits_drained)
+    : request_(request), waits_drained_(waits_drained), node_(request.node.value_or(before.self)) {
     for (const GroupSummary& g : before.groups) {
         if (!in_scope(g, node_, request.scope, request.group)) continue;
         if (g.is_stopped && ipc::names_a_destination(request.kind)) continue;
@@ -113,13 +113,21 @@ bool Wish::is_open(const GroupSummary& group, NodeId self) const {
     const bool is_meant = request_.kind == ipc::RequestKind::kStandby
                               ? in_scope(group, self, request_.scope, request_.group)
                               : groups_.contains(group.name);
-    return is_meant && !is_fulfilled(group, self);
+    return is_meant && (!is_fulfilled(group, self) || awaits_drain(group));
 }
 
 bool Wish::awaits_drain(const GroupSummary& group) const {
+    if (waits_drained_)
+        return groups_.contains(group.name) && is_fulfilled(group, node_) &&
+               group.has(ConditionKind::kDraining);
     return request_.kind == ipc::RequestKind::kStandby &&
            in_scope(group, node_, request_.scope, request_.group) &&
            group.on(node_).has(ConditionKind::kDraining);
+}
+
+bool Wish::moves(const GroupSummary& group) const {
+    return moves_groups(request_.kind) && groups_.contains(group.name) &&
+           !is_fulfilled(group, node_);
 }
 
 bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
@@ -130,8 +138,7 @@ bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
             const bool was_here = meant != groups_.end() && meant->second.was_here;
             const bool runs_elsewhere =
                 group.owner && *group.owner != self && group.state == GroupState::kRunning;
-            return here == GroupState::kStopped && (runs_elsewhere || !was_here) &&
-                   !awaits_drain(group);
+            return here == GroupState::kStopped && (runs_elsewhere || !was_here);
         }
         case ipc::RequestKind::kTakeover:
             return here == GroupState::kRunning && group.owner == self;

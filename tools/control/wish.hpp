@@ -15,7 +15,8 @@ namespace hb::control {
 // is true when nothing of its scope is on this node, and what was here then runs on another one.
 class Wish {
   public:
-    Wish(const ipc::AdminRequest& request, const ClusterStatus& before);
+    // With `waits_drained`, a move too is complete only when its drain has ended.
+    Wish(const ipc::AdminRequest& request, const ClusterStatus& before, bool waits_drained = false);
 
     // Empty when it has come true; else what is still to happen, for people, group by group.
     [[nodiscard]] std::vector<std::string> missing(const ClusterStatus& now) const;
@@ -26,6 +27,9 @@ class Wish {
 
     // A standby is complete only when the connections of its groups have finished (K6).
     [[nodiscard]] bool awaits_drain(const GroupSummary& group) const;
+
+    // Whether the group has yet to leave the node on which it runs.
+    [[nodiscard]] bool moves(const GroupSummary& group) const;
 
   private:
     struct Meant {
@@ -51,6 +55,7 @@ class Wish {
                                                const ClusterStatus& now) const;
 
     ipc::AdminRequest request_;
+    bool waits_drained_;
     NodeId node_;                        // that carries the request out
     std::map<GroupName, Meant> groups_;  // those of its scope when it was made
 };

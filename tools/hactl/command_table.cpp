@@ -415,6 +415,8 @@ std::vector<Command> group_commands() {
                       "move the group back to its preferred node, and remove the pin that an "
                       "earlier 'hactl move' set",
                       {.excludes = "node"}},
+                     {"--wait-drained", &Options::waits_drained,
+                      "also wait until the open connections have finished on the old host"},
                      force}),
         request_row(
             "standby", kStandby, "move the groups off a node; --persist keeps them away",

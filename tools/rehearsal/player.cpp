@@ -316,7 +316,11 @@ Player::Found Player::move(const GroupName& group, NodeId node) {
                        repair};
     const ClusterStatus arrived = status_;
     watch(kPortsRest, [] { return false; });
-    // Until its drain has ended, this host would answer its own requests.
+    // Until its drain has ended, this host would answer its own requests. A standby takes the
+    // longer time of a move from that drain, and does nothing else to a group that has left.
+    if (node != status_.self && settings_.drain_move != Duration{})
+        std::ignore =
+            ask({.kind = ipc::RequestKind::kStandby, .scope = ipc::Scope::kGroup, .group = group});
     watch(settings_.drain + kListensWithin, [&] {
         return std::ranges::none_of(status_.groups, [&](const GroupSummary& one) {
             return one.name == group && one.on(status_.self).has(ConditionKind::kDraining);

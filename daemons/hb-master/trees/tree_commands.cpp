@@ -1,82 +1,20 @@
 #include "daemons/hb-master/trees/tree_commands.hpp"
 
 #include <fmt/format.h>
-#include <grp.h>
-#include <netinet/in.h>
-#include <seccomp.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <thread>
-#include <utility>
 
 #include "common/base/text.hpp"
 #include "common/config/host/bound_addresses.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/shared/clients.hpp"
-#include "daemons/shared/tree_access.hpp"
+#include "daemons/shared/files_command.hpp"
 
 namespace hb::master {
 namespace {
 
-constexpr int kCommandSeconds = 30;
-constexpr int kTimedOut = 124;  // the exit code of timeout(1)
-constexpr std::size_t kMostSaidBytes = 4000;
 constexpr Duration kSurvivesReload = 2s;
-
-// Every bind() to an IP address succeeds, and does nothing.
-bool pretend_binds() {
-    scmp_filter_ctx filter = ::seccomp_init(SCMP_ACT_ALLOW);
-    for (const scmp_datum_t length : {sizeof(sockaddr_in), sizeof(sockaddr_in6)}) {
-        const scmp_arg_cmp is_address{2, SCMP_CMP_MASKED_EQ, 0xffffffff, length};
-        ::seccomp_rule_add_array(filter, SCMP_ACT_ERRNO(0), SCMP_SYS(bind), 1, &is_address);
-    }
-    return ::seccomp_load(filter) == 0;
-}
-
-std::string said_in(int output) {
-    std::string said;
-    ::lseek(output, 0, SEEK_SET);
-    runtime::read_lines(output, [&said](std::string_view line) {
-        // nginx and HAProxy print these before the error.
-        const bool is_remark =
-            line.contains("[warn]") || line.contains("[NOTICE]") || line.contains("[WARNING]");
-        if (!is_remark && !line.empty()) said.append(said.empty() ? "" : " ").append(line);
-        return said.size() < kMostSaidBytes;
-    });
-    return shortened(said, kMostSaidBytes);
-}
-
-std::string failure_of(std::vector<std::string> words, const std::string& user,
-                       bool pretends_binds = false) {
-    const Result<runtime::Identity> who =
-        user.empty() ? runtime::Identity{} : identity_of_user(user);
-    if (!who) return who.error().text;
-    // A daemon that the command starts could keep a pipe open for ever.
-    const runtime::UniqueFd output(::memfd_create("output", MFD_CLOEXEC));
-    words.insert(words.begin(), {"timeout", "--kill-after=2", std::to_string(kCommandSeconds)});
-    const auto prepare = [&] {
-        return (!pretends_binds || pretend_binds()) &&
-               (user.empty() || (::setgroups(who->groups.size(), who->groups.data()) == 0 &&
-                                 ::setgid(who->gid) == 0 && ::setuid(who->uid) == 0));
-    };
-    const pid_t pid = runtime::start_program({.words = std::move(words),
-                                              .bond = runtime::Invocation::Bond::kLivesOn,
-                                              .environment = daemon_environment(),
-                                              .output = output.get(),
-                                              .prepare = prepare});
-    int status = 0;
-    if (!output || pid < 0 || ::waitpid(pid, &status, 0) < 0)
-        return fmt::format("the command cannot be started: {}", std::strerror(errno));
-    if (status == 0) return {};
-    if (!WIFEXITED(status) || WEXITSTATUS(status) == kTimedOut)
-        return fmt::format("the command has not ended within {} s, or was killed", kCommandSeconds);
-    const std::string said = said_in(output.get());
-    return said.empty() ? fmt::format("the command has exited with {}", WEXITSTATUS(status)) : said;
-}
 
 // Returns the empty text unless the unit runs. Each start gives it another one.
 std::string invocation_of(const std::string& unit) {
@@ -97,7 +35,8 @@ std::string invocation_of(const std::string& unit) {
 std::string reload_unit(const std::string& unit, bool may_be_stopped) {
     const std::string before = invocation_of(unit);
     if (may_be_stopped && before.empty()) return {};
-    if (std::string failure = failure_of({"systemctl", "reload", "--", unit}, {}); !failure.empty())
+    if (std::string failure = failure_of_command({"systemctl", "reload", "--", unit}, {});
+        !failure.empty())
         return failure;
     for (const MonoTime end = runtime::now() + kSurvivesReload; runtime::now() < end;) {
         std::this_thread::sleep_for(100ms);
@@ -136,12 +75,12 @@ std::string run_tests(const TreeJob& job) {
     for (const config::FilesLine& line : job.lines) {
         if (line.test.empty()) continue;
         const std::vector<std::string> words = {"/bin/sh", "-c", line.test};
-        std::string failure = failure_of(words, line.user);
+        std::string failure = failure_of_command(words, line.user);
         if (std::string why = harmful_binding(job, line, failure); !why.empty()) return why;
         // `nginx -t` binds its sockets, and a standby lacks the group's addresses.
         const auto is_named = [&](const std::string& address) { return failure.contains(address); };
         if (!job.is_owner && std::ranges::any_of(job.addresses, is_named))
-            failure = failure_of(words, line.user, true);
+            failure = failure_of_command(words, line.user, true);
         if (!failure.empty()) return failure;
     }
     return {};
@@ -152,8 +91,9 @@ std::string run_reloads(const TreeJob& job) {
         if (line.reload.empty() || !(job.is_owner || line.reloads_everywhere)) continue;
         const bool is_unit = line.reload.ends_with(".service") &&
                              line.reload.find_first_of(" \t/") == std::string::npos;
-        std::string failure = is_unit ? reload_unit(line.reload, line.reloads_everywhere)
-                                      : failure_of({"/bin/sh", "-c", line.reload}, line.user);
+        std::string failure = is_unit
+                                  ? reload_unit(line.reload, line.reloads_everywhere)
+                                  : failure_of_command({"/bin/sh", "-c", line.reload}, line.user);
         if (!failure.empty()) return failure;
     }
     return {};

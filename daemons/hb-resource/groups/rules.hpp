@@ -107,6 +107,9 @@ struct TestOnlyRulesDropped {
     bool k4_trial = false;      // the old host steps back before the trial has passed
     bool k5_start = false;      // a drain goes on although its group starts here again
     bool k6_leave = false;      // a node leaves while connections drain
+    bool k7_moved = false;      // a server is reloaded while it still gets new clients
+    bool k8_reloaded = false;   // a move gets the longer time although the clients were not told
+    bool k8_shorten = false;    // a standby or a shutdown waits for the longer time of a move
     DataRulesDropped data;
 };
 

@@ -52,6 +52,7 @@ struct GroupSettings {
     std::vector<config::SharedDisk> disks = {};
     bool has_only_addresses = false;
     std::vector<config::Service> services = {};
+    std::vector<std::string> units_to_reload = {};  // in a drain (K7)
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
@@ -157,6 +158,13 @@ struct DrainNews {
     GroupName group;
     DrainWord word{};
     std::string why = {};  // of a failure
+    std::size_t open = 0;  // with kOpen
+};
+struct ReloadNews {  // likewise, of its hb-reload
+    GroupName group;
+    ReloadWord word{};
+    std::string why = {};
+    Duration stop_timeout = Duration::max();  // with kPossible
 };
 
 using OwnershipInput =
@@ -170,7 +178,7 @@ using OwnershipInput =
                  ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
                  DataOperation, DataOperationCancelled, DriverDone, DriverAdvanced, BgpState,
                  HostTested, GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding,
-                 ipc::Stored, ipc::SuiteSeen, ipc::DeviceAnswer, DrainNews>;
+                 ipc::Stored, ipc::SuiteSeen, ipc::DeviceAnswer, DrainNews, ReloadNews>;
 
 // ---- actions
 
@@ -232,11 +240,20 @@ struct PrepareUnits {  // which run on all hosts
 struct UseRouteMetric {  // for every routed address that is started from now on
     std::uint32_t metric = 0;
 };
+struct ReloadPlan {                       // K7
+    std::vector<std::string> units = {};  // empty: nothing is reloaded
+    std::vector<config::FilesLine> files = {};
+    bool has_unapplied_edit = false;  // the files differ from those on which the nodes agree
+};
 struct StartDrain {  // K4; a group has one at a time
     GroupName group;
     DrainSide side{};
     std::vector<PlacedAddress> places;  // all on one interface
     MacAddress peer;
+    ReloadPlan reload = {};  // the old host examines its servers during the trial
+};
+struct ReloadServers {  // K7: those of StartDrain
+    GroupName group;
 };
 struct EndDrain {  // K5: its rules and addresses go at once
     GroupName group;
@@ -254,7 +271,8 @@ using OwnershipAction =
                  LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryChanged,
                  UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses, KillGroup,
                  ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
-                 HasFitPeer, ipc::Store, TestPlan, PrepareUnits, StartDrain, EndDrain, Event>;
+                 HasFitPeer, ipc::Store, TestPlan, PrepareUnits, StartDrain, ReloadServers,
+                 EndDrain, Event>;
 
 class OwnershipCore {
   public:

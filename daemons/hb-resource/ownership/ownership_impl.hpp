@@ -100,6 +100,7 @@ struct OwnershipCore::Impl {
     void on(const PortsTaken& m, MonoTime) { failed_starts.heard(m); }
     void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
     void on(const DrainNews& m, MonoTime) { drains.heard(m); }
+    void on(const ReloadNews& m, MonoTime) { drains.heard(m); }
     void on(const BgpState& m, MonoTime) { conditions.bgp_is(m); }
     void on(const ipc::FilesStanding& m, MonoTime) { known.files = m; }
     void on(const ipc::Stored& m, MonoTime) {

@@ -59,6 +59,7 @@ void Impl::on(const ipc::AdminRequest& r, MonoTime now) {
     if (wishes.refuses_for_health(r)) return;
     switch (r.kind) {
         case ipc::RequestKind::kStandby:
+            drains.shorten(r, now);
             return r.stay ? stand_by(r) : wishes.standby(r);
         case ipc::RequestKind::kActive:
             return end_standby(r);

@@ -19,8 +19,9 @@ using Sink = std::function<void(HostNews)>;
 using TellMaster = std::function<bool(const ipc::DaemonToMaster&)>;
 
 // What the host is told besides the work of its groups' runners.
-using HostAction = std::variant<AnnounceGroup, KeepAnnouncing, UseRouteMetric, TestPlan,
-                                PrepareUnits, EndDriverCall, ipc::ConnectionsSetup,
-                                ipc::GroupHolders, ipc::ConnectionPages, StartDrain, EndDrain>;
+using HostAction =
+    std::variant<AnnounceGroup, KeepAnnouncing, UseRouteMetric, TestPlan, PrepareUnits,
+                 EndDriverCall, ipc::ConnectionsSetup, ipc::GroupHolders, ipc::ConnectionPages,
+                 StartDrain, ReloadServers, EndDrain>;
 
 }  // namespace hb::resource

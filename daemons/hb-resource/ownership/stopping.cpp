@@ -13,6 +13,12 @@ bool is_planned(CauseKind cause) {
            cause == kOwnerLeaves || cause == kOwnerStandsBy || cause == kOwnerGivesAway;
 }
 
+// On the next owner itself, `hactl move` is a takeover.
+bool is_admins_move(CauseKind cause) {
+    using enum CauseKind;
+    return cause == kTakeover || cause == kMove || cause == kSentBack;
+}
+
 }  // namespace
 
 void Stopping::after_pause(Duration gap, bool all_held) {
@@ -73,7 +79,10 @@ void Stopping::stop_as_planned(const Group& g, StateCause why, const std::string
                           !known_.departure.is_hurried() && g.copies.must_stop.empty() &&
                           std::ranges::none_of(known_.peers, has_it_too);
     if (may_wait && g.copies.is_unprepared) return groups_.edit(g).await_preparation(true);
-    if (may_wait && drains_.prepare(g, to, now)) return;
+    const bool is_move = !g.wishes.move_away && !known_.is_on_standby() &&
+                         (g.wishes.move_to ||
+                          (g.row() && g.row()->owner == to && is_admins_move(g.row()->cause.kind)));
+    if (may_wait && drains_.prepare(g, to, is_move, now)) return;
     stop(g, why, reason);
 }
 

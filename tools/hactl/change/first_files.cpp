@@ -12,6 +12,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/data_spec.hpp"
 #include "tools/hactl/change/pauses.hpp"
+#include "tools/hactl/host/drain_advice.hpp"
 #include "tools/hactl/host/web_advice.hpp"
 
 namespace hb::hactl {
@@ -156,13 +157,11 @@ std::string deadtime_advice(const Wanted& wanted) {
 }
 
 std::string service_lines(const Wanted& wanted, const std::string& group) {
-    std::string lines = health_lines(wanted, group);
-    if (wanted.moves_only_address())
-        lines += fmt::format(
-            "\n# In a planned move, open connections get this long to finish on the old "
-            "host.\n{}drain 30s\n",
-            wanted.has_older_host ? "#" : "");
-    return lines;
+    const DrainWords known = wanted.has_older_host ? DrainWords::kNone
+                             : wanted.lacks_probes ? DrainWords::kDrain
+                                                   : DrainWords::kAll;
+    return health_lines(wanted, group) +
+           (wanted.moves_only_address() ? drain_lines(wanted.on_both, known) : "");
 }
 
 std::string ucast_line(const std::string& interface, const IpAddress& address,

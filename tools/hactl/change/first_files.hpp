@@ -39,7 +39,7 @@ struct Wanted {
     std::size_t before_address = 0;         // so many resources come before it instead
     std::map<std::string, FirstCheck> ports = {};  // by unit: the check that has passed
     bool has_older_host = false;  // the other one knows neither `drain` nor `service` checks
-    bool lacks_probes = false;    // it knows neither probe= nor a check of a Unix socket
+    bool lacks_probes = false;    // it knows no probe=, check of a Unix socket, or drain_reload
 
     [[nodiscard]] bool moves_only_address() const {
         return !on_both.empty() && resources.empty() && replicated.empty();

@@ -47,6 +47,7 @@ struct Options {
     bool stay = false;
     bool persist = false;
     bool wait = true;
+    bool waits_drained = false;
     bool accepts_data_loss = false;
     bool only_this_node = false;
     bool has_hands = false;

@@ -10,7 +10,9 @@
 #include <thread>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/config/values.hpp"
+#include "common/net/local_interfaces.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/data_problems.hpp"
 #include "common/status/incident.hpp"
@@ -65,7 +67,8 @@ control::HasAdvanced watch_progress(const Options& options, const control::Wish&
                 lines += fmt::format("Waiting until the open connections of {} have finished.\n",
                                      group.shown());
         const bool is_news = std::exchange(seen, lines) != lines;
-        if (is_news && !options.json) std::fputs(lines.c_str(), stderr);
+        if (is_news && !options.json && !lines.empty())
+            fmt::print(stderr, "{}{}", lines, note_on_drained_login());
         return databases(now) || (is_news && !options.is_timeout_given);
     };
 }
@@ -165,7 +168,7 @@ bool Session::await_database(const Goal& goal) const {
 void Session::await_wish(const ipc::AdminRequest& wanted, const ClusterStatus& before,
                          Duration most) const {
     std::fflush(stdout);
-    const control::Wish wish(wanted, before);
+    const control::Wish wish(wanted, before, waits_drained);
     const control::Waited waited =
         must(control::wait_for(run_dir, wish, most, watch_progress(*this, wish)));
     if (waited.missing.empty()) return;
@@ -181,6 +184,22 @@ bool poll_until(Duration most, const std::function<bool()>& holds, Duration paus
     for (const MonoTime end = runtime::now() + most; !holds(); std::this_thread::sleep_for(pause))
         if (runtime::now() >= end) return false;
     return true;
+}
+
+std::string note_on_drained_login() {
+    const char* const login = std::getenv("SSH_CONNECTION");  // CLIENT PORT SERVER PORT
+    const std::vector<std::string_view> words = split(login == nullptr ? "" : login, ' ');
+    const auto address = words.size() > 2 ? IpAddress::parse(words[2]) : std::nullopt;
+    if (!address) return {};
+    for (const LocalInterface& one :
+         read_local_interfaces().value_or(std::vector<LocalInterface>()))
+        if (one.name.starts_with(kDrainInterface) &&
+            std::ranges::count(one.addresses, *address, &LocalAddress::address) > 0)
+            return fmt::format(
+                "This SSH session is one of those connections, and will be cut at the deadline. "
+                "Log out, and log in to this host's own address instead of {}.\n",
+                address->to_string());
+    return {};
 }
 
 void expect_root() {

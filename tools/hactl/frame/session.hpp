@@ -66,6 +66,8 @@ struct Session : Options {
 bool poll_until(Duration most, const std::function<bool()>& holds, Duration pause = 50ms);
 
 void expect_root();
+// Returns a line for an admin whose SSH session is part of a drain of this host, or the empty text.
+[[nodiscard]] std::string note_on_drained_login();
 void expect_no_change(const ClusterStatus& status);
 [[nodiscard]] bool is_consent(const std::string& answer, Consent consent);
 // Whether this node knows which nodes are up, and all of these have looked at their data.

@@ -16,6 +16,7 @@
 #include "tools/hactl/host/check_agents.hpp"
 #include "tools/hactl/host/check_pings.hpp"
 #include "tools/hactl/host/check_rights.hpp"
+#include "tools/hactl/host/drain_advice.hpp"
 #include "tools/hactl/host/known_services.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/web_advice.hpp"
@@ -93,6 +94,7 @@ void probe_this_host(const config::Loaded& loaded, const std::string& config_dir
     suggest_files_lines(loaded.settings, {config::agent_directories(config_dir)}, to);
     advise_on_web_servers(loaded.settings, to);
     warn_of_wrappers(loaded.settings, config_dir, to);
+    advise_on_draining(loaded.settings, loaded.places, to);
     check_units_on_both(loaded, to);
     if (has_data_in_web_pair(loaded.settings) && runs_in_virtual_machine())
         warn_of_short_deadtime(loaded, to);

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <set>
 
+#include "common/base/text.hpp"
 #include "common/status/remedies.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/control/names.hpp"
@@ -88,6 +89,45 @@ std::string moves_between(const ClusterStatus& before, const ClusterStatus& afte
     return text;
 }
 
+bool is_being(const ClusterStatus& status, const GroupName& name, ConditionKind kind) {
+    return std::ranges::any_of(status.groups, [&](const GroupSummary& group) {
+        return group.name == name && group.has(kind);
+    });
+}
+
+// What is open is worth telling only when the server has been reloaded, and its busy clients have
+// had a moment to leave.
+void let_drain_settle(const Session& session, const GroupName& group) {
+    for (const auto& [kind, most] :
+         {std::pair(ConditionKind::kLettingGo, std::min(kReloadTime + 2s, session.patience())),
+          std::pair(ConditionKind::kDraining, Duration(700ms))})
+        session.await(most, [&](const ClusterStatus& now) { return !is_being(now, group, kind); });
+}
+
+std::string how_to_wait(const ClusterStatus& status, const GroupName& name) {
+    const auto group = std::ranges::find(status.groups, name, &GroupSummary::name);
+    if (group == status.groups.end() || !group->owner) return {};
+    std::string text;
+    for (const auto& [node, detail] : group->nodes_with(ConditionKind::kDraining))
+        text += fmt::format(
+            "Before you work on {}, wait for that: repeat this command with --wait-drained. To "
+            "wait no longer than 'drain' allows, run {}.\n{}",
+            name_of(status, node),
+            command_for(status, node, "standby " + shell_word(group->shown())),
+            note_on_drained_login());
+    return text;
+}
+
+// Only the host that the group leaves next can drain.
+void warn_of_open_drains(const ipc::AdminRequest& request, const ClusterStatus& before) {
+    const control::Wish wish(request, before);
+    for (const GroupSummary& group : before.groups)
+        for (const auto& [node, detail] : group.nodes_with(ConditionKind::kDraining))
+            if (wish.moves(group))
+                fmt::print(stderr, "note: this move of {} ends its last drain. On {}, {}\n",
+                           group.shown(), name_of(before, node), detail);
+}
+
 void warn_of_what_stays(const ipc::AdminRequest& request, const ClusterStatus& status) {
     using enum ipc::RequestKind;
     for (const DataSummary& data : status.data)
@@ -98,6 +138,7 @@ void warn_of_what_stays(const ipc::AdminRequest& request, const ClusterStatus& s
                        data.name);
     if (std::ranges::count(std::array{kStandby, kTakeover, kMove, kMoveBack}, request.kind) == 0)
         return;
+    warn_of_open_drains(request, status);
     for (const DataSummary& data : status.data) {
         const CopySummary* const primary = data.primary();
         if (primary != nullptr && !primary->report->mirror && !primary->report->weakness.empty() &&
@@ -176,11 +217,15 @@ ExitCode run_request(ipc::RequestKind kind, Session& session) {
     session.has_changed = changes_anything(request, before);
     if (kind == kCleanup) name_failures_elsewhere(before, request.node.value_or(before.self));
     if (session.wait && !session.dry_run) session.await_wish(request, before, session.patience());
+    const bool tells_of_drain =
+        (kind == kMove || kind == kMoveBack) && session.wait && !session.dry_run && !session.json;
+    if (tells_of_drain) let_drain_settle(session, request.group);
     const std::optional<ClusterStatus> after = control::present_status(session.run_dir);
     if (session.json)
         fmt::print("{}\n", request_json(true, session.has_changed, answer.text, after));
     else if (after && session.wait)
-        fmt::print("{}", moves_between(before, *after));
+        fmt::print("{}{}", moves_between(before, *after),
+                   tells_of_drain ? how_to_wait(*after, request.group) : "");
     return ExitCode::kDone;
 }
 

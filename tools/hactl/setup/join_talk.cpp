@@ -107,6 +107,11 @@ Result<void> check_release(const Joiner& joiner, const config::Settings& setting
         return failure(joiner.facts.name +
                        " runs an older version of ha-suite, which does not know the 'health' lines "
                        "with probe= or with a socket in ha.cf. Upgrade ha-suite on that host");
+    if (!joiner.knows_probes &&
+        (settings.raw.contains("drain_reload") || settings.raw.contains("drain_move")))
+        return failure(joiner.facts.name +
+                       " runs an older version of ha-suite, which knows neither 'drain_reload' nor "
+                       "'drain_move' in ha.cf. Upgrade ha-suite on that host");
     if (joiner.keeps_group_files || settings.files.empty()) return {};
     return failure(joiner.facts.name +
                    " runs an older version of ha-suite, which does not know the 'files' lines in "

@@ -55,6 +55,24 @@ TEST(Wish, StandbyIsAboutWhatRanHere) {
     EXPECT_TRUE(wish.missing(now).empty());
 }
 
+TEST(Wish, AMoveWaitsForItsDrainOnlyIfItIsAskedTo) {
+    ClusterStatus now = two_nodes();
+    place(now, 0, kB, kOff, kOn);
+    now.groups[0].conditions[kA] = {{ConditionKind::kDraining, "open"}};
+    ipc::AdminRequest move{
+        .kind = RequestKind::kMove, .scope = Scope::kGroup, .group = "10.0.0.5", .target = kB};
+    const Wish patient(move, now, /*waits_drained=*/true);
+    EXPECT_THAT(Wish(move, now).missing(now), IsEmpty());
+    EXPECT_EQ(patient.missing(now).size(), 1U);
+    EXPECT_EQ(patient.failed(now), "");
+    EXPECT_FALSE(patient.moves(now.groups[0]));
+    EXPECT_FALSE(wish_of(RequestKind::kStandby, Scope::kAll, {}, now).moves(now.groups[0]));
+    move.target = kA;
+    EXPECT_TRUE(Wish(move, now).moves(now.groups[0]));
+    now.groups[0].conditions.clear();
+    EXPECT_THAT(patient.missing(now), IsEmpty());
+}
+
 TEST(Wish, AStopIsNotDoneIfANodeMayHaveMissedIt) {
     ClusterStatus now = two_nodes();
     const Wish wish = wish_of(RequestKind::kStop, Scope::kGroup, "10.0.0.5", now);

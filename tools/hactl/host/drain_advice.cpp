@@ -1,0 +1,43 @@
+#include "tools/hactl/host/drain_advice.hpp"
+
+#include <set>
+
+#include "common/config/resolved.hpp"
+
+namespace hb::hactl {
+
+void advise_on_draining(const config::Settings& settings, const config::Places& places,
+                        config::Diagnostics& to) {
+    std::set<std::string> units;
+    for (const config::Group& group : settings.groups)
+        if (std::ranges::all_of(group.resources, config::is_address))
+            for (std::string& unit : config::units_to_reload(settings, group))
+                units.insert(std::move(unit));
+    const auto warn = [&](const char* directive, const std::string& why) {
+        to.warning(places.directives.at(directive),
+                   fmt::format("'{}' has no effect, because {}", directive, why));
+    };
+    const bool drains = settings.drain != Duration{};
+    if (settings.drain_move != Duration{} && !settings.drain_reload)
+        warn("drain_move", "ha.cf lacks the line 'drain_reload on'");
+    else if (settings.drain_move != Duration{} && settings.drain_move < settings.drain)
+        warn("drain_move", "its time is shorter than that of 'drain'");
+    if (drains && !units.empty() && !places.directives.contains("drain_reload"))
+        to.note(places.directives.at("drain"),
+                fmt::format("clients that keep their connections to {} are reset at the end of a "
+                            "drain. To let them leave between two requests, add the lines "
+                            "'drain_reload on' and 'drain_move 10min' once all nodes run this "
+                            "version (docs/reference/draining.md)",
+                            *units.begin()));
+    if (!settings.drain_reload) return;
+    if (!drains) return warn("drain_reload", "ha.cf has no 'drain' line");
+    if (units.empty())
+        warn("drain_reload", "no group of addresses has nginx or HAProxy running on all hosts");
+    for (const std::string& unit : units)
+        if (std::ranges::all_of(
+                config::files_of_server(settings.files, *config::web_server_named(unit)),
+                &std::string::empty, &config::FilesLine::test))
+            warn("drain_reload", "ha.cf has no 'files' line with a test for " + unit);
+}
+
+}  // namespace hb::hactl

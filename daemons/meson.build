@@ -178,6 +178,7 @@ daemon_sources += files(
   'hb-agent/announcing.cpp',
   'hb-agent/command.cpp',
   'hb-agent/compose.cpp',
+  'hb-agent/container_data.cpp',
   'hb-agent/container_needs.cpp',
   'hb-agent/container_note.cpp',
   'hb-agent/containers_core.cpp',

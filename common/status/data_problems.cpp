@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
 #include "common/base/words.hpp"
@@ -137,24 +136,38 @@ class DataSearch {
                           : "save them first, or choose that copy with 'hactl data force'"));
     }
 
+    static bool lacks_disk(const MirrorState& mirror) {
+        return mirror.disk == DiskState::kDiskless || mirror.disk == DiskState::kDown;
+    }
+
+    [[nodiscard]] std::string how_to_mend_mirror(const std::string& node,
+                                                 const MirrorState& mirror) const {
+        const std::string resource = data_.name.substr(data_.name.rfind(':') + 1);
+        const char* const command = !lacks_disk(mirror)               ? "connect"
+                                    : mirror.disk == DiskState::kDown ? "up"
+                                                                      : "attach";
+        return fmt::format(
+            "on {}, find the cause in the kernel log and repair it, then run 'drbdadm {} {}'{}",
+            node, command, resource,
+            lacks_disk(mirror)
+                ? fmt::format(". If the disk is new, run 'drbdadm create-md {}' before that",
+                              resource)
+                : "");
+    }
+
     void look_at_mirror(const std::string& node, CopyState state, const MirrorState& mirror) {
         const auto is_split = [](const CopySummary& copy) {
             return copy.report && copy.report->state == CopyState::kSplit;
         };
         if (state == CopyState::kUnknown || std::ranges::any_of(data_.copies, is_split)) return;
         const char* what = nullptr;
-        const char* command = "connect";
         if (mirror.link == MirrorLink::kStandAlone)
             what = "DRBD is in the StandAlone state, so it does not try to connect to its peer";
-        if (mirror.disk == DiskState::kDiskless)
-            std::tie(what, command) = std::pair("DRBD has lost its disk", "attach");
-        if (mirror.disk == DiskState::kDown)
-            std::tie(what, command) = std::pair("DRBD is not up", "up");
+        if (mirror.disk == DiskState::kDiskless) what = "DRBD has lost its disk";
+        if (mirror.disk == DiskState::kDown) what = "DRBD is not up";
         if (what == nullptr) return;
         out_.add("data-trouble", fmt::format("{} on {}: {}", shown_, node, what),
-                 fmt::format("on {}, find the cause in the kernel log and repair it, then run "
-                             "'drbdadm {} {}'",
-                             node, command, data_.name.substr(data_.name.rfind(':') + 1)))
+                 how_to_mend_mirror(node, mirror))
             .allow(kStepTime, fmt::format("DRBD on {} is changing its state", node));
     }
 
@@ -234,13 +247,14 @@ class DataSearch {
             return;
         }
         if (report.problem.empty()) return;
-        out_.add(
-                "data-trouble",
-                fmt::format("the replication of {} has a problem on {}: {}", shown_, node,
-                            report.problem),
-                report.remedy.empty()
-                    ? fmt::format("repair the cause on {}; ha-suite will retry automatically", node)
-                    : fmt::format("on {}, {}", node, report.remedy))
+        out_.add("data-trouble",
+                 fmt::format("the replication of {} has a problem on {}: {}", shown_, node,
+                             report.problem),
+                 !report.remedy.empty() ? fmt::format("on {}, {}", node, report.remedy)
+                 : report.mirror && lacks_disk(*report.mirror)
+                     ? how_to_mend_mirror(node, *report.mirror)
+                     : fmt::format("repair the cause on {}; ha-suite will retry automatically",
+                                   node))
             .allow(kStepTime, fmt::format("retrying the last replication operation for {} on {}",
                                           shown_, node));
     }

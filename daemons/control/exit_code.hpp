@@ -7,11 +7,12 @@ enum class ExitCode : int {
     kDone = 0,
     kNotRunning = 1,  // the suite does not run here, or may not be asked
     kUsage = 2,
-    kRefused = 3,    // the request was refused; the answer says why
-    kNotYet = 4,     // accepted, but not true within the time given
-    kLost = 5,       // the suite went away in the middle, or does not answer
-    kBadConfig = 6,  // as hb-master's own exit code for a wrong configuration
-    kTrouble = 7,    // hactl net found what is wrong
+    kRefused = 3,       // the request was refused; the answer says why
+    kNotYet = 4,        // accepted, but not true within the time given
+    kLost = 5,          // the suite went away in the middle, or does not answer
+    kBadConfig = 6,     // as hb-master's own exit code for a wrong configuration
+    kTrouble = 7,       // hactl net found what is wrong
+    kCannotTell = 255,  // of hactl here: systemd takes no other code of a condition for a failure
 };
 
 }  // namespace hb::control

@@ -16,6 +16,7 @@
 #include "common/config/host/compose_files.hpp"
 #include "common/config/host/script_facts.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-agent/container_data.hpp"
 #include "daemons/hb-agent/container_needs.hpp"
 #include "daemons/hb-agent/container_note.hpp"
 #include "daemons/hb-agent/deployed_settings.hpp"
@@ -350,9 +351,9 @@ Answer validate_containers(const Call& call) {
 
 }  // namespace
 
-const Agent kContainerActions = {config::kContainerType, start_containers, stop_containers,
-                                 monitor_containers, validate_containers};
-const Agent kComposeActions = {config::kComposeType, start_containers, stop_containers,
-                               monitor_containers, validate_containers};
+const Agent kContainerActions = {config::kContainerType, start_containers,    stop_containers,
+                                 monitor_containers,     validate_containers, list_container_data};
+const Agent kComposeActions = {config::kComposeType, start_containers,    stop_containers,
+                               monitor_containers,   validate_containers, list_container_data};
 
 }  // namespace hb::agent

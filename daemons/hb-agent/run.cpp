@@ -111,7 +111,8 @@ Answer run(const Agent& agent, std::string_view action, const Lookup& environmen
         return {};
     }
     const bool is_known = action == "start" || action == "stop" || action == "monitor" ||
-                          action == "status" || action == "validate-all";
+                          action == "status" || action == "validate-all" ||
+                          (action == "list-data" && agent.list_data != nullptr);
     if (!is_known)
         return {Code::kNotImplemented, fmt::format("{} has no action '{}'", agent.type, action)};
     config::Parameters given = given_parameters(*about, environment);
@@ -123,6 +124,7 @@ Answer run(const Agent& agent, std::string_view action, const Lookup& environmen
     if (action == "start") return agent.start(call);
     if (action == "stop") return agent.stop(call);
     if (action == "validate-all") return validate(agent, *about, call);
+    if (action == "list-data") return agent.list_data(call);
     return agent.monitor(call);
 }
 

@@ -42,15 +42,17 @@ void add_networks(StackReferences& to, const nlohmann::json& stack, const nlohma
 // The short form is SOURCE:TARGET[:MODES], or only a target.
 void add_mount(StackReferences& to, const nlohmann::json& stack, const nlohmann::json& mount) {
     std::string source = json_text(mount, "/source");
-    bool must_exist = member_of(mount, "read_only") == true ||
-                      member_of(member_of(mount, "bind"), "create_host_path") == false;
+    bool is_read_only = member_of(mount, "read_only") == true;
     const std::string text = json_text(mount, "");
     if (const std::vector<std::string_view> parts = split(text, ':'); parts.size() > 1) {
         source = parts[0];
-        must_exist = parts.size() > 2 && std::ranges::count(split(parts[2], ','), "ro") > 0;
+        is_read_only = parts.size() > 2 && std::ranges::count(split(parts[2], ','), "ro") > 0;
     }
-    if (!source.starts_with('/') && !source.starts_with('.'))
-        return add_if_external(to.volumes, member_of(stack, "volumes"), source);
+    const bool is_volume = !source.starts_with('/') && !source.starts_with('.');
+    if (!is_read_only) add_reference(is_volume ? to.written_volumes : to.written_paths, source);
+    if (is_volume) return add_if_external(to.volumes, member_of(stack, "volumes"), source);
+    const bool must_exist =
+        is_read_only || member_of(member_of(mount, "bind"), "create_host_path") == false;
     // Nothing says whether a missing source is meant to be a file, except a name like nginx.conf.
     const std::string name = source.substr(source.rfind('/') + 1);
     const bool is_file = name.find('.', 1) != std::string::npos && !name.ends_with(".d");

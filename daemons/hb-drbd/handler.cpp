@@ -27,14 +27,15 @@ std::string asked_resource(const Words& arguments) {
 
 }  // namespace
 
-int run_handler(const Words& arguments) {
+int run_handler(const char* name, const Words& arguments) {
     const std::string resource = asked_resource(arguments);
     if (resource.empty() || resource.contains('/')) {
         fmt::print(stderr,
-                   "usage: drbd-peer-outdater [-t SECONDS] [-p PEER] [-r RESOURCE]\n"
+                   "usage: {} [-t SECONDS] [-p PEER] [-r RESOURCE]\n"
                    "This program is normally run by DRBD.\n"
                    "  -r RESOURCE  the DRBD resource (default: $DRBD_RESOURCE)\n"
-                   "  -t, -p       ignored; accepted for compatibility with Heartbeat\n");
+                   "  -t, -p       ignored; accepted for compatibility with Heartbeat\n",
+                   name);
         return 1;
     }
     for (;;) {
@@ -42,9 +43,9 @@ int run_handler(const Words& arguments) {
         if (const auto code = handler_exit(verdict, present_state({resource}).value_or(State{}))) {
             if (!releases(verdict))
                 fmt::print(stderr,
-                           "drbd-peer-outdater: ha-suite does not allow the DRBD resource {} to "
+                           "{}: ha-suite does not allow the DRBD resource {} to "
                            "accept writes without its peer; run 'hactl data' for details\n",
-                           resource);
+                           name, resource);
             return *code;
         }
         for (int look = 0; look < kLooksForOneState && read_verdict(resource) == verdict; ++look)

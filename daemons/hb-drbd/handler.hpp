@@ -1,4 +1,4 @@
-// drbd-peer-outdater, the fence-peer handler of drbd.conf. DRBD runs it to ask whether this node
+// drbd-fence-peer, the fence-peer handler of drbd.conf. DRBD runs it to ask whether this node
 // may go on without its peer. It passes the suite's answer on, and waits as long as there is none.
 #pragma once
 
@@ -7,6 +7,6 @@
 namespace hb::drbd {
 
 // Returns the exit code.
-[[nodiscard]] int run_handler(const Words& arguments);
+[[nodiscard]] int run_handler(const char* name, const Words& arguments);
 
 }  // namespace hb::drbd

@@ -1,5 +1,5 @@
 // hb-drbd, the built-in driver for DRBD (docs/reference/drivers.md), which is also
-// drbd-peer-outdater.
+// DRBD's fence-peer handler.
 #include <fmt/format.h>
 
 #include <cstdlib>
@@ -9,6 +9,7 @@
 #include "common/base/version_option.hpp"
 #include "daemons/hb-drbd/actions.hpp"
 #include "daemons/hb-drbd/handler.hpp"
+#include "daemons/hb-drbd/options.hpp"
 #include "daemons/hb-drbd/tools.hpp"
 
 namespace hb::drbd {
@@ -79,11 +80,11 @@ Result<std::string> run_action(const Words& words) {
 
 int main(int argc, char** argv) {
     if (argc < 1) return 1;
-    const bool is_handler = std::string_view(argv[0]).ends_with("drbd-peer-outdater");
-    if (hb::answers_version(is_handler ? "drbd-peer-outdater" : "hb-drbd", argc, argv)) return 0;
+    const char* const handler = hb::drbd::handler_named_in(argv[0]);
+    if (hb::answers_version(handler != nullptr ? handler : "hb-drbd", argc, argv)) return 0;
     ::setenv("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", 0);
     const hb::drbd::Words words(argv + 1, argv + argc);
-    if (is_handler) return hb::drbd::run_handler(words);
+    if (handler != nullptr) return hb::drbd::run_handler(handler, words);
     const hb::Result<std::string> output = hb::drbd::run_action(words);
     fmt::print("{}", output ? *output : hb::plain_text(output.error().text, 1000) + "\n");
     return output ? 0 : 1;

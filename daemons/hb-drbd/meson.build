@@ -14,3 +14,5 @@ foreach place : ['lib', 'lib64', 'libexec']
   install_symlink('drbd-peer-outdater', pointing_to: libexec_dir / 'hb-drbd',
     install_dir: get_option('prefix') / place / 'heartbeat')
 endforeach
+install_symlink('drbd-fence-peer', pointing_to: libexec_dir / 'hb-drbd',
+  install_dir: get_option('prefix') / 'lib' / 'heartbeat')

@@ -10,7 +10,7 @@ namespace hb::drbd {
 namespace {
 
 constexpr const char* kHandlerLine =
-    "handlers { fence-peer \"/usr/lib/heartbeat/drbd-peer-outdater\"; }";
+    "handlers { fence-peer \"/usr/lib/heartbeat/drbd-fence-peer\"; }";
 
 // Takes a word, a quoted text, or one of { } ; from the beginning of `text`.
 std::string_view take_token(std::string_view& text) {
@@ -89,6 +89,12 @@ std::vector<std::string> weaknesses(const Options& options, bool is_drbd_9) {
     return found;
 }
 
+const char* handler_named_in(std::string_view command) {
+    for (const char* name : {"drbd-fence-peer", "drbd-peer-outdater"})
+        if (command.contains(name)) return name;
+    return nullptr;
+}
+
 std::vector<std::string> weaknesses_of_file(const Options& options) {
     std::vector<std::string> found;
     if (options.contains("become-primary-on"))
@@ -101,7 +107,7 @@ std::vector<std::string> weaknesses_of_file(const Options& options) {
             fmt::format("no fence-peer handler is set, so DRBD will block every takeover if its "
                         "'fencing' option is enabled. Add '{}' to drbd.conf",
                         kHandlerLine));
-    else if (!options.at("fence-peer").contains("drbd-peer-outdater"))
+    else if (handler_named_in(options.at("fence-peer")) == nullptr)
         found.push_back(
             fmt::format("the fence-peer handler {} does not consult ha-suite before it lets a node "
                         "run without its peer. Replace the handler with '{}'",

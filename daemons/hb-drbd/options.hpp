@@ -19,4 +19,8 @@ using Options = std::map<std::string, std::string>;
 // The same for the options that only drbd.conf has, and the kernel does not know.
 [[nodiscard]] std::vector<std::string> weaknesses_of_file(const Options& options);
 
+// Returns the name under which this command runs the suite's handler, or null. drbdadm takes
+// Heartbeat's name for dopd, and then demands rights that nothing needs, so it has a second one.
+[[nodiscard]] const char* handler_named_in(std::string_view command);
+
 }  // namespace hb::drbd

@@ -30,18 +30,6 @@ struct Subject {
     HostFacts host;
 };
 
-// If that is not known, nothing counts as new. An address of a group that was taken for the host's
-// own would never be removed.
-Settings settings_before(const Inquiry& inquiry, const Settings& fresh) {
-    if (inquiry.running != nullptr) return inquiry.running->settings;
-    Settings before = fresh;
-    if (inquiry.run_dir.empty() || fresh.nodes.empty()) return before;
-    if (const auto text = runtime::read_state_file(state_path(inquiry.run_dir, StateFile::kGroups)))
-        before.groups =
-            *text ? parse_groups(**text, fresh.nodes).value_or(fresh.groups) : std::vector<Group>();
-    return before;
-}
-
 std::set<IpAddress> floating_addresses(const Settings& settings) {
     std::set<IpAddress> all;
     for (const AddressSpec& spec : group_addresses(settings))
@@ -207,6 +195,18 @@ void leave_out_own_addresses(const std::vector<BadAddress>& all, Settings& setti
 }
 
 }  // namespace
+
+// If that is not known, nothing counts as new. An address of a group that was taken for the host's
+// own would never be removed.
+Settings settings_before(const Inquiry& inquiry, const Settings& fresh) {
+    if (inquiry.running != nullptr) return inquiry.running->settings;
+    Settings before = fresh;
+    if (inquiry.run_dir.empty() || fresh.nodes.empty()) return before;
+    if (const auto text = runtime::read_state_file(state_path(inquiry.run_dir, StateFile::kGroups)))
+        before.groups =
+            *text ? parse_groups(**text, fresh.nodes).value_or(fresh.groups) : std::vector<Group>();
+    return before;
+}
 
 Assessment assess(const Inquiry& inquiry) {
     Assessment result{load_directory(inquiry.config_dir, inquiry.node, inquiry.texts), {}};

@@ -41,4 +41,7 @@ struct Assessment {
 
 [[nodiscard]] Assessment assess(const Inquiry& inquiry);
 
+// Has the groups that this host runs, or has run last.
+[[nodiscard]] Settings settings_before(const Inquiry& inquiry, const Settings& fresh);
+
 }  // namespace hb::config

@@ -20,6 +20,8 @@ struct ShownUnit {
     std::string id;
     UnitNames names;
     UnitNames pulls_in;
+    UnitNames triggered_by;
+    UnitNames stops_with;
     std::set<std::string> files;
     bool is_active = false;
 };
@@ -54,6 +56,10 @@ std::vector<ShownUnit> shown_units(std::string_view answer) {
             all.back().names = shown_words(line);
         else if (key == "ActiveState")
             all.back().is_active = line == "active";
+        else if (key == "TriggeredBy")
+            all.back().triggered_by = shown_words(line);
+        else if (key == "PartOf")
+            all.back().stops_with = shown_words(line);
         else if (key == "FragmentPath" || key == "DropInPaths")
             all.back().files.merge(shown_words(line));
         else
@@ -198,6 +204,26 @@ std::vector<BootStart> starts_of_script(const Resource& resource,
                           fmt::format("update-rc.d {} disable", resource.type))};
 }
 
+std::string why_timer_repeats(const std::string& timer, const Group& group) {
+    return fmt::format(
+        "{} is in a group, but systemd remembers its last run on each host, so a move can repeat "
+        "the job or put it off. Enable the timer on all nodes instead, and give its service the "
+        "line 'ExecCondition=hactl here {}'",
+        timer, group.shown());
+}
+
+std::string why_trigger_harms(const std::string& trigger, const std::string& unit,
+                              const Group& group) {
+    return fmt::format(
+        "{} can start {} on a node that does not run its group. {}", trigger, unit,
+        trigger.ends_with(".timer")
+            ? fmt::format("If that is a scheduled job, take it out of the group, and give it the "
+                          "line 'ExecCondition=hactl here {}'",
+                          group.shown())
+            : fmt::format("Add {} to the group, before {}, or disable and stop it on every node",
+                          trigger, unit));
+}
+
 Event disable_start(const BootStart& start) {
     for (const std::filesystem::path link : start.links) {
         std::error_code error;
@@ -236,7 +262,7 @@ std::vector<std::string> boot_question() {
             "show",
             "--all",
             "--property=Id,Names,ActiveState,FragmentPath,DropInPaths",
-            "--property=Wants,Requires,BindsTo,Upholds",
+            "--property=Wants,Requires,BindsTo,Upholds,PartOf,TriggeredBy",
             "default.target",
             "ha-suite.service",
             "*"};
@@ -260,6 +286,39 @@ std::vector<BootStart> boot_starts(const Settings& settings, const AgentDirector
             }
         }
     return all;
+}
+
+void check_triggers(const Settings& settings, const AgentDirectories& directories,
+                    std::string_view answer, Diagnostics& to) {
+    const std::vector<ShownUnit> shown = shown_units(answer);
+    const BootUnits boot = units_of_a_boot(answer, {});
+    const auto shown_as = [&](const std::string& name) {
+        const auto found = std::ranges::find_if(
+            shown, [&](const ShownUnit& one) { return one.names.contains(name); });
+        return found == shown.end() ? ShownUnit{} : *found;
+    };
+    for (const Group& group : settings.groups) {
+        UnitNames of_group;
+        for (const Resource& resource : group.resources)
+            if (const auto unit = unit_behind(resource, directories))
+                of_group.merge(names_of_unit(*unit));
+        for (const Resource& resource : group.resources) {
+            const auto unit = unit_behind(resource, directories);
+            if (!unit) continue;
+            if (unit->name.ends_with(".timer"))
+                to.warning(resource.position, why_timer_repeats(unit->name, group));
+            const ShownUnit started = shown_as(unit->name);
+            for (const std::string& trigger : started.triggered_by) {
+                // A service may require its socket, which then goes on listening after a stop.
+                const bool may_be_active = shown_as(trigger).is_active || boot.contains(trigger) ||
+                                           started.pulls_in.contains(trigger);
+                const bool stops_with_it = shown_as(trigger).stops_with.contains(started.id);
+                if (of_group.contains(trigger) || !may_be_active) continue;
+                if (stops_with_it && !boot.contains(trigger)) continue;
+                to.warning(resource.position, why_trigger_harms(trigger, unit->name, group));
+            }
+        }
+    }
 }
 
 std::vector<Event> remove_boot_links(const std::vector<BootStart>& starts) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/base/event.hpp"
+#include "common/config/diagnostic.hpp"
 #include "common/config/host/find_agent.hpp"
 
 namespace hb::config {
@@ -34,6 +35,11 @@ struct BootStart {
 [[nodiscard]] std::vector<BootStart> boot_starts(const Settings& settings,
                                                  const AgentDirectories& directories,
                                                  std::string_view answer = {});
+
+// Warns of a socket, timer or path unit that could start a unit of a group on a standby, and of a
+// timer in a group. The suite changes neither, because other programs may rely on them.
+void check_triggers(const Settings& settings, const AgentDirectories& directories,
+                    std::string_view answer, Diagnostics& to);
 
 // Returns what to log. `systemctl disable` would also remove aliases and linked unit files, by
 // which haresources may know the unit, and links that have nothing to do with a boot.

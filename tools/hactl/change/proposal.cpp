@@ -20,6 +20,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/hactl/host/address_in_use.hpp"
+#include "tools/hactl/host/data_advice.hpp"
 #include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
@@ -204,7 +205,7 @@ Plan Proposal::try_out() {
     if (offer_.change)
         outcome_.text =
             "all nodes would accept these files, but ha-suite would have to be restarted";
-    Plan plan{consequences(fresh), Consent::kOnTerminal};
+    Plan plan{consequences(fresh) + advise_on_data(fresh), Consent::kOnTerminal};
     plan.terms = plan.consequences + text_of_file(session_.config_dir + "/ha.cf").value_or("") +
                  text_of_file(session_.config_dir + "/haresources").value_or("");
     return plan;
@@ -298,6 +299,19 @@ void Proposal::probe(const config::Settings& fresh) {
     const config::Loaded loaded = config::assess(inquiry).loaded;
     for (const config::Diagnostic& finding : loaded.diagnostics)
         warn(finding.severity, to_string(finding.at), finding.text);
+}
+
+// A script is told too, and --force does not skip it, because the loss would show only later.
+std::string Proposal::advise_on_data(const config::Settings& fresh) {
+    if (!sends("haresources") || ::geteuid() != 0) return {};
+    const config::Settings running = config::settings_before({.run_dir = session_.run_dir}, fresh);
+    config::Diagnostics found;
+    std::string hidden = name_hidden_data(fresh, running, found);
+    if (std::exchange(has_advised_, true)) return hidden;
+    name_data_left_behind(fresh, running, session_.config_dir, found);
+    for (const config::Diagnostic& finding : found.sorted())
+        fmt::print(stderr, "{}\n", to_string(finding));
+    return hidden;
 }
 
 // The nodes have refused a reload. Returns whether a restart may help.

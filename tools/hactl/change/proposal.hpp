@@ -49,6 +49,7 @@ class Proposal {
     [[nodiscard]] bool has_files() const;
     [[nodiscard]] ReloadOutcome send(bool is_trial);
     void probe(const config::Settings& fresh);
+    [[nodiscard]] std::string advise_on_data(const config::Settings& fresh);
     [[nodiscard]] bool choose_restart();
     [[nodiscard]] std::string consequences(const config::Settings& fresh) const;
 
@@ -58,6 +59,7 @@ class Proposal {
     ClusterStatus before_;
     ReloadOutcome outcome_;
     bool has_warned_ = false;
+    bool has_advised_ = false;
 };
 
 // ---- single steps, for keys and for the files of groups

@@ -1,5 +1,6 @@
 // hactl check.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <cstdio>
 #include <filesystem>
@@ -14,6 +15,7 @@
 #include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/host/check_agents.hpp"
+#include "tools/hactl/host/data_advice.hpp"
 #include "tools/hactl/host/service_remarks.hpp"
 #include "tools/hactl/host/this_host.hpp"
 
@@ -147,8 +149,13 @@ void probe_for_check(const Options& options, const config::Loaded& loaded,
                      config::Diagnostics& to) {
     if (options.node.empty()) {
         probe_this_host(loaded, options.config_dir, options.agents, to);
-        if (loaded.ok())
-            check_new_addresses(loaded.settings, options.config_dir, options.run_dir, to);
+        if (!loaded.ok()) return;
+        check_new_addresses(loaded.settings, options.config_dir, options.run_dir, to);
+        if (::geteuid() != 0) return;
+        const config::Settings before =
+            config::settings_before({.run_dir = options.run_dir}, loaded.settings);
+        name_data_left_behind(loaded.settings, before, options.config_dir, to);
+        name_hidden_data(loaded.settings, before, to);
     } else if (options.agents && loaded.ok() && loaded.self) {
         check_agents(loaded.settings, *loaded.self, options.config_dir, WhichAgents::kAll, to);
     }

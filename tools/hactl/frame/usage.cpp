@@ -53,7 +53,7 @@ constexpr CommandsOfTask kTasks[] = {
     {"Finding and repairing a fault", "why timeline check diff health net events loglevel cleanup"},
     {"Replicated data", "data"},
     {"Testing", "rehearse notify fence"},
-    {"Looking things up", "help explain"},
+    {"Looking things up", "help explain here"},
 };
 
 // Commands of other tools. By its spelling, the nearest to "list" would be "lost".

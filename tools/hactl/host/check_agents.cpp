@@ -11,6 +11,7 @@
 #include "common/config/ocf_call.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/event_loop.hpp"
+#include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
 
@@ -110,8 +111,7 @@ void warn_of_containers(const config::Settings& settings, const std::string& nod
                     found.warning(resource.position, std::move(wraps));
     if (const auto self = settings.find_node(node))
         check_agents(settings, *self, config_dir, WhichAgents::kOfContainers, found);
-    for (const config::Diagnostic& each : found.sorted())
-        fmt::print(stderr, "hactl {}: warning: {}\n", command, each.text);
+    print_warnings(found, command);
 }
 
 }  // namespace hb::hactl

@@ -1,5 +1,8 @@
 #include "tools/hactl/host/this_host.hpp"
 
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -25,14 +28,22 @@
 namespace hb::hactl {
 namespace {
 
+std::string answer_about_boot(const config::Settings& settings,
+                              const config::AgentDirectories& directories) {
+    std::string answer;
+    if (config::units_of_groups(settings, directories).empty() ||
+        runtime::run_program(config::boot_question(), &answer) != 0)
+        return {};
+    return answer;
+}
+
 // Adds what `assess` cannot know without asking systemd.
 void check_boot_starts(const config::Settings& settings, const std::string& config_dir,
                        config::Diagnostics& to) {
     const config::AgentDirectories directories = config::agent_directories(config_dir);
-    std::string answer;
-    if (config::units_of_groups(settings, directories).empty() ||
-        runtime::run_program(config::boot_question(), &answer) != 0)
-        return;
+    const std::string answer = answer_about_boot(settings, directories);
+    if (answer.empty()) return;
+    config::check_triggers(settings, directories, answer, to);
     const std::vector<config::BootStart> known = config::boot_starts(settings, directories);
     for (const config::BootStart& start : config::boot_starts(settings, directories, answer))
         if (std::ranges::count(known, start.warning, &config::BootStart::warning) == 0)
@@ -80,6 +91,25 @@ Result<std::string> text_of_file(const std::string& path) {
 Result<void> check_writable(const std::string& path) {
     if (::access((std::filesystem::path(path).parent_path() / ".").c_str(), W_OK) == 0) return {};
     return errno_failure("cannot write " + path);
+}
+
+bool is_mount_point(const std::string& path) {
+    struct statx found{};
+    return ::statx(AT_FDCWD, path.c_str(), AT_STATX_DONT_SYNC, 0, &found) == 0 &&
+           (found.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+}
+
+void warn_of_triggers(const config::Settings& settings, const std::string& config_dir,
+                      const char* command) {
+    const config::AgentDirectories directories = config::agent_directories(config_dir);
+    config::Diagnostics found;
+    config::check_triggers(settings, directories, answer_about_boot(settings, directories), found);
+    print_warnings(found, command);
+}
+
+void print_warnings(const config::Diagnostics& found, const char* command) {
+    for (const config::Diagnostic& each : found.sorted())
+        fmt::print(stderr, "hactl {}: warning: {}\n", command, each.text);
 }
 
 void probe_this_host(const config::Loaded& loaded, const std::string& config_dir,

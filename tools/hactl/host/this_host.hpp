@@ -17,6 +17,12 @@ namespace hb::hactl {
 [[nodiscard]] Result<std::string> text_of_file(const std::string& path);
 // Whether that file could be created, replaced or renamed.
 [[nodiscard]] Result<void> check_writable(const std::string& path);
+[[nodiscard]] bool is_mount_point(const std::string& path);
+
+// For "init" and "join", which name no lines, because the admin has written none.
+void print_warnings(const config::Diagnostics& found, const char* command);
+void warn_of_triggers(const config::Settings& settings, const std::string& config_dir,
+                      const char* command);
 
 // The checks of a configuration that wait for the network or run programs, which the suite itself
 // must not do. `hactl check` and every proposal make them.

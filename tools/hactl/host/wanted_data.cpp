@@ -18,6 +18,11 @@ Result<resource::DriverStatus> status_of_copy(const config::DataSpec& spec,
 }
 
 Result<std::string> with_instance(const std::string& replicated) {
+    if (replicated == config::kDrbdDriver)
+        return failure(
+            "--replicated is for databases. Name a DRBD resource and its file system before your "
+            "service instead, as in 'hactl init --address 10.0.0.5/24 drbddisk::r0 "
+            "Filesystem::/dev/drbd0::/srv/files::ext4 app.service'. guide/drbd.md has the steps");
     const config::InstalledData row = config::installed_data(replicated);
     if (row.only_instance == nullptr) return replicated;
     const Result<std::string> instance = row.only_instance();
@@ -36,8 +41,12 @@ std::vector<std::string> data_problems_here(const config::Settings& settings,
         const bool is_good = status && status->data == CopyState::kGood;
         std::string why = status ? "" : status.error().text;
         if (status && !is_good) why = status->problem;
-        if (why.empty() && !is_good && is_first_host) why = "this host has no such database";
-        if (is_good && !is_first_host && !status->is_empty)
+        if (why.empty() && !is_good && is_first_host)
+            why = spec.is_mirror()
+                      ? "DRBD is not up on this host, or has no data yet. See guide/drbd.md"
+                      : "this host has no such database";
+        // DRBD itself knows which copy is newer, and joining replaces nothing.
+        if (is_good && !is_first_host && !status->is_empty && !spec.is_mirror())
             why =
                 "the database on this host contains user data, which would be replaced with the "
                 "first host's data. Choose one of the following:\n"

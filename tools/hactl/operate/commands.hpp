@@ -6,6 +6,7 @@
 namespace hb::hactl {
 
 [[nodiscard]] ExitCode run_request(ipc::RequestKind kind, Session& session);
+[[nodiscard]] ExitCode run_here(const Session& session);
 [[nodiscard]] ExitCode run_lost(const Session& session);
 [[nodiscard]] ExitCode run_upgrade(const Session& session);
 void print_request_failure(const Session& session, const Stop& stop);

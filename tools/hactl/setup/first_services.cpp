@@ -47,7 +47,8 @@ std::optional<config::Resource> resource_of_word(const std::string& word) {
 
 bool is_file_system_word(const std::string& word) {
     const std::optional<config::Resource> resource = resource_of_word(word);
-    return resource && config::role_of(*resource) == config::ResourceRole::kFileSystem;
+    return resource && (config::role_of(*resource) == config::ResourceRole::kFileSystem ||
+                        config::role_of(*resource) == config::ResourceRole::kDrbdScript);
 }
 
 // PHP's process manager listens on a local socket.

@@ -23,6 +23,7 @@
 #include "tools/hactl/change/node_edits.hpp"
 #include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/host/check_agents.hpp"
+#include "tools/hactl/host/data_advice.hpp"
 #include "tools/hactl/host/known_services.hpp"
 #include "tools/hactl/host/service_remarks.hpp"
 #include "tools/hactl/host/this_host.hpp"
@@ -75,7 +76,7 @@ class FirstHost {
             would += ". The cluster would run the group " + group.shown();
         for (const std::string& unit : wanted_.on_both)
             would += fmt::format(". {} would be enabled and started on both hosts", unit);
-        return {.would = would};
+        return {advise_on_data(), Consent::kOnTerminal, would};
     }
 
     void look_at_services() {
@@ -181,6 +182,18 @@ class FirstHost {
     }
     [[nodiscard]] IpAddress floating_address() const {
         return config::parse_address_spec(wanted_.address)->address;
+    }
+
+    // Returns the consequences that the admin is asked about.
+    std::string advise_on_data() {
+        if (!is_new() || !is_for_this_host()) return {};
+        config::Diagnostics found;
+        std::string consequences = name_hidden_data(settings_, {}, found);
+        if (std::exchange(has_advised_, true)) return consequences;
+        name_data_left_behind(settings_, {}, session_.config_dir, found);
+        print_warnings(found, "init");
+        warn_of_triggers(settings_, session_.config_dir, "init");
+        return consequences;
     }
 
     void plan_files_lines(const std::string& older_host) {
@@ -396,6 +409,7 @@ class FirstHost {
     config::Settings settings_;  // of those files, as far as they are known before that
     FirstFilesLines files_lines_;
     std::vector<CertbotFile> certbot_;
+    bool has_advised_ = false;
     std::string keys_ = new_authkeys("xchacha20-poly1305", 1);
     std::string witness_key_ = wire::new_witness_key();
 };

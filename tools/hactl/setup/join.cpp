@@ -320,6 +320,7 @@ ExitCode run_join(const Session& session) {
     const auto& [offer, settings, kept, certbot, change] = *agreed;
     const Uninterrupted without_terminal({SIGHUP});
     warn_of_containers(settings, here.name, session.config_dir, "join");
+    warn_of_triggers(settings, session.config_dir, "join");
     const bool is_new = !is_member();
     if (is_new) {
         // An order from an earlier cluster would stop a group of this one.

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "daemons/hb-agent/container_data.hpp"
+
 namespace hb::agent {
 namespace {
 
@@ -52,6 +54,34 @@ TEST(StackReferences, AreReadFromTheShortFormsOfItsPredecessors) {
                    "default": {"external": {"name": "lan"}}},
       "volumes": {"files": {"external": {"name": "uploads"}}, "cache": null},
       "secrets": {"key": {"file": "/srv/key"}}})");
+}
+
+TEST(StackReferences, NameWhatAContainerMayWriteTo) {
+    using Words = std::set<std::string>;
+    const StackReferences found = references_of(nlohmann::json::parse(R"({"services": {"db": {
+        "volumes": ["rows:/rows", "seed:/seed:ro", "./app.db:/app.db:rw", "/srv/site:/site:z,ro",
+                    "/unnamed", {"type": "volume", "source": "mail", "target": "/mail"},
+                    {"type": "bind", "source": "/srv/up", "bind": {"create_host_path": false}},
+                    {"type": "bind", "source": "/srv/key", "read_only": true},
+                    {"type": "tmpfs", "target": "/tmp"}]}}})"),
+                                                {{"db", {"postgres"}}});
+    EXPECT_EQ(found.written_volumes, (Words{"mail", "rows"}));
+    EXPECT_EQ(found.written_paths, (Words{"./app.db", "/srv/up"}));
+}
+
+TEST(ContainerData, AVolumeIsLocalUnlessItsDriverOrDeviceSaysOtherwise) {
+    const auto path = [](const char* text) {
+        return local_path_of_volume(nlohmann::json::parse(text)).value_or("elsewhere");
+    };
+    EXPECT_EQ(path(R"({"Driver": "local", "Mountpoint": "/v/_data", "Options": null})"),
+              "/v/_data");
+    EXPECT_EQ(path(R"({"Mountpoint": "/v/_data", "Options": {"device": "/srv/db"}})"), "/srv/db");
+    EXPECT_EQ(path(R"({"driver_opts": {"o": "bind", "device": "/srv/db"}})"), "/srv/db");
+    EXPECT_EQ(path("null"), "");
+    for (const char* device : {":/export", "//nas/share", "tmpfs"})
+        EXPECT_EQ(local_path_of_volume({{"Options", {{"device", device}}}}), std::nullopt)
+            << device;
+    EXPECT_EQ(path(R"({"Driver": "rclone", "Mountpoint": "/v"})"), "elsewhere");
 }
 
 }  // namespace

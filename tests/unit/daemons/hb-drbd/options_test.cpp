@@ -18,6 +18,12 @@ TEST(DrbdOptions, ASafeResourceHasNoWeakness) {
     EXPECT_THAT(weaknesses_of_file(parse_options(recorded("safe.dump"))), IsEmpty());
 }
 
+TEST(DrbdOptions, TheHandlerMayHaveEitherOfItsNames) {
+    for (const char* handler :
+         {"/usr/lib/heartbeat/drbd-fence-peer", "/usr/lib/heartbeat/drbd-peer-outdater -t 5"})
+        EXPECT_THAT(weaknesses_of_file({{"fence-peer", handler}}), IsEmpty()) << handler;
+}
+
 TEST(DrbdOptions, EachWeaknessComesWithTheLineToWrite) {
     const Options options = parse_options(recorded("unsafe.dump"));
     EXPECT_THAT(weaknesses(options, false),

@@ -210,6 +210,32 @@ Wants=part.service
     EXPECT_TRUE(has("sleep.target.wants/part.service"));
 }
 
+TEST_F(TrapsOnDisk, ATriggerOutsideTheGroupIsReportedIfItCanBeActive) {
+    for (const char* name : {"app.service", "app.socket"})
+        root_.write(name, "x");
+    const auto with = [&](const char* line, const char* boot, const char* socket,
+                          const char* service = "") {
+        return found_by(
+            check_triggers, files("", line).settings, in_,
+            fmt::format("Id=multi-user.target\nNames=multi-user.target\nWants={}\n\n"
+                        "Id=app.socket\nNames=app.socket\n{}\n\n"
+                        "Id=app.service\nNames=app.service\nTriggeredBy=app.socket\n{}\n",
+                        boot, socket, service));
+    };
+    EXPECT_EQ(with("app", "app.socket", "ActiveState=inactive"), "W");
+    EXPECT_EQ(with("app", "", "ActiveState=active"), "W");
+    EXPECT_EQ(with("app", "", "ActiveState=inactive"), "");
+    EXPECT_EQ(with("app", "", "ActiveState=inactive", "Requires=app.socket"), "W");
+    EXPECT_EQ(with("app", "", "PartOf=app.service", "Requires=app.socket"), "");
+    EXPECT_EQ(with("app", "app.socket", "PartOf=app.service"), "W");
+    EXPECT_EQ(with("app.socket app", "app.socket", "ActiveState=active"), "");
+}
+
+TEST_F(TrapsOnDisk, ATimerInAGroupIsReported) {
+    root_.write("daily.timer", "x");
+    EXPECT_EQ(found_by(check_triggers, files("", "daily.timer").settings, in_, ""), "W");
+}
+
 TEST_F(TrapsOnDisk, AnEnabledInitScriptIsReportedAndStaysEnabled) {
     for (const char* name : {"init/billing", "init/vpn"})
         root_.write(name, "#!/bin/sh\nstatus\n", 0755);

@@ -80,7 +80,7 @@ std::unique_ptr<RunningCheck> HostChecks::make(const config::HealthCheck& check,
             return start_dns_check(loop_, check, made);
         case config::CheckKind::kUnit:
         case config::CheckKind::kService:
-            return start_unit_check(loop_, units_, id, check, made);
+            return start_unit_check(loop_, units_, id, check, refusals_[check.target], made);
         case config::CheckKind::kScript:
         case config::CheckKind::kNagios:
         case config::CheckKind::kFile:

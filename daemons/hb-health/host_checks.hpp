@@ -13,6 +13,7 @@
 #include "common/runtime/events.hpp"
 #include "daemons/hb-health/child_checks.hpp"
 #include "daemons/hb-health/http_checks.hpp"
+#include "daemons/hb-health/refusals.hpp"
 #include "daemons/hb-health/running_check.hpp"
 #include "daemons/hb-health/unit_states.hpp"
 #include "daemons/shared/checks.hpp"
@@ -35,6 +36,7 @@ class HostChecks final : public Checks {
 
     runtime::EventLoop& loop_;
     UnitStates units_;
+    std::map<std::string, Refusals> refusals_;  // by the check's target
     HttpChecks http_;
     ChildChecks children_;
     std::uint64_t next_id_ = 1;

@@ -1,5 +1,5 @@
 // ServerClients: the connections that a server on this host has accepted. A `service` check makes
-// one when half of its time is over, so a check that passes never reads the kernel's tables.
+// one only when its own connection waits or is refused, so a check that passes does not pay for it.
 // Sockets in another network namespace, such as a container's, are not seen.
 #pragma once
 
@@ -21,6 +21,7 @@ class ServerClients {
     ServerClients(const config::CheckedServer& server, const std::string& control_group);
     explicit ServerClients(std::string unix_socket);
 
+    [[nodiscard]] bool any() const { return !before_.by_inode.empty(); }
     // Looks again, and returns the result of a check whose connection to `where` was not taken.
     [[nodiscard]] CheckResult judge(const std::string& unit, const std::string& where,
                                     const std::string& control_group) const;

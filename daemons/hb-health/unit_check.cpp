@@ -96,8 +96,9 @@ bool has_started_within(const std::string& unit, Duration time) {
 class UnitCheck final : public RunningCheck {
   public:
     UnitCheck(runtime::EventLoop& loop, UnitStates& units, std::uint64_t id,
-              const config::HealthCheck& check, Made made)
+              const config::HealthCheck& check, Refusals& refusals, Made made)
         : units_(units),
+          refusals_(refusals),
           id_(id),
           unit_(config::checked_unit(check)),
           control_group_("/system.slice/" + unit_),
@@ -108,7 +109,10 @@ class UnitCheck final : public RunningCheck {
           time_to_start_(config::needs_probes(check) ? check.delay : Duration{}),
           made_(std::move(made)),
           event_(loop, [this](runtime::Readiness) noexcept { ready(); }),
-          half_time_(loop, [this]() noexcept { is_slow(); }) {
+          half_time_(loop, [this]() noexcept { is_slow(); }),
+          waited_(loop, [this]() noexcept { end_wait(); }) {
+        waits_ = server_ && probe_ == PortProbe::kConnect && check.timeout > 2 * Refusals::kWait &&
+                 refusals_.begin_check(runtime::now());
         if (!where_.empty()) half_time_.arm(runtime::now() + check.timeout / 2);
         if (where_.empty())
             ask_systemd();
@@ -135,6 +139,7 @@ class UnitCheck final : public RunningCheck {
   private:
     enum class Stage : std::uint8_t {
         kConnects,
+        kWaits,  // before it ends its connection
         kAwaitsServer,
         kAwaitsAnswer,  // to the DNS query
         kWatchesQueue,  // of a socket to which the check cannot connect
@@ -197,13 +202,37 @@ class UnitCheck final : public RunningCheck {
         int error = 0;
         socklen_t size = sizeof error;
         ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
-        if (stage_ == Stage::kAwaitsServer || error == ECONNRESET || error == EPIPE)
-            return made_({});
+        const bool is_reset = error == ECONNRESET || error == EPIPE;
+        if (waits_ && (stage_ == Stage::kWaits || is_reset)) return made_(judge_early_answer());
+        if (stage_ == Stage::kAwaitsServer || is_reset) return made_({});
         if (error != 0) return ask_systemd();
         if (stage_ == Stage::kAwaitsAnswer) return made_({});
+        event_.watch(socket_.get(), runtime::Interest::kRead);
+        if (!waits_) return end_connection();
+        stage_ = Stage::kWaits;
+        waited_.arm(runtime::now() + Refusals::kWait);
+    }
+
+    void end_wait() {
+        waits_ = false;
+        if (is_taken_by_server(socket_.get())) refusals_.note_kept();
+        end_connection();
+    }
+
+    void end_connection() {
         stage_ = Stage::kAwaitsServer;
         ::shutdown(socket_.get(), SHUT_WR);
-        event_.watch(socket_.get(), runtime::Interest::kRead);
+    }
+
+    [[nodiscard]] CheckResult judge_early_answer() {
+        waited_.disarm();
+        char greeting = 0;
+        const auto has_clients = [this] { return ServerClients(*server_, control_group_).any(); };
+        if (::recv(socket_.get(), &greeting, 1, 0) > 0 ||
+            !refusals_.note_closed(runtime::now(), has_clients))
+            return {};
+        return {.problem = fmt::format("{} closes new connections on {} at once", unit_, where_),
+                .stall = Stall::kServes};
     }
 
     void ask_systemd() {
@@ -249,6 +278,7 @@ class UnitCheck final : public RunningCheck {
     }
 
     UnitStates& units_;
+    Refusals& refusals_;
     std::uint64_t id_;
     std::string unit_;
     // The usual one until systemd has told. That of an instance or of an alias is another.
@@ -261,18 +291,20 @@ class UnitCheck final : public RunningCheck {
     Made made_;
     Stage stage_ = Stage::kConnects;
     bool is_half_over_ = false;
+    bool waits_ = false;                    // to see whether the server closes the connection first
     std::optional<ServerClients> clients_;  // as they were at half time
     runtime::UniqueFd socket_;
     runtime::FdEvent event_;
     runtime::Timer half_time_;
+    runtime::Timer waited_;
 };
 
 }  // namespace
 
 std::unique_ptr<RunningCheck> start_unit_check(runtime::EventLoop& loop, UnitStates& units,
                                                std::uint64_t id, const config::HealthCheck& check,
-                                               Made made) {
-    return std::make_unique<UnitCheck>(loop, units, id, check, std::move(made));
+                                               Refusals& refusals, Made made) {
+    return std::make_unique<UnitCheck>(loop, units, id, check, refusals, std::move(made));
 }
 
 }  // namespace hb::health

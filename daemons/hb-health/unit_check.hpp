@@ -8,15 +8,16 @@
 #include <memory>
 
 #include "common/runtime/event_loop.hpp"
+#include "daemons/hb-health/refusals.hpp"
 #include "daemons/hb-health/running_check.hpp"
 #include "daemons/hb-health/unit_states.hpp"
 
 namespace hb::health {
 
-// `id` names the question to `units`.
+// `id` names the question to `units`. `refusals` belongs to the server, and outlives the check.
 [[nodiscard]] std::unique_ptr<RunningCheck> start_unit_check(runtime::EventLoop& loop,
                                                              UnitStates& units, std::uint64_t id,
                                                              const config::HealthCheck& check,
-                                                             Made made);
+                                                             Refusals& refusals, Made made);
 
 }  // namespace hb::health

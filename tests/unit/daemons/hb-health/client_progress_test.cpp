@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "daemons/hb-health/refusals.hpp"
+
 namespace hb::health {
 namespace {
 
@@ -48,6 +50,25 @@ TEST(ClientProgress, ASocketThatWasNotReadBeforeIsNoNewClient) {
     ClientSockets before = with_clients({kWaitingClient});
     before.is_whole = false;
     EXPECT_EQ(stall_between(before, with_clients({kWaitingClient, kIdleClient})), Stall::kHangs);
+}
+
+TEST(Refusals, FewChecksWaitUntilAServerWithClientsRefusesOne) {
+    Refusals server;
+    MonoTime now{100s};
+    const auto waits_in = [&](Duration time) {
+        int count = 0;
+        for (const MonoTime end = now + time; now < end; now += 500ms)
+            count += server.begin_check(now) ? 1 : 0;
+        return count;
+    };
+    EXPECT_EQ(waits_in(1s), 0);
+    EXPECT_EQ(waits_in(60s), 6);
+    EXPECT_FALSE(server.note_closed(now, [] { return true; })) << "it has never admitted a check";
+    server.note_kept();
+    EXPECT_FALSE(server.note_closed(now, [] { return false; }));
+    EXPECT_TRUE(server.note_closed(now, [] { return true; }));
+    EXPECT_EQ(waits_in(30s), 60);
+    EXPECT_EQ(waits_in(60s), 6);
 }
 
 }  // namespace

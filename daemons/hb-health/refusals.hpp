@@ -1,0 +1,40 @@
+// Refusals: finds a server that accepts connections only to close them, as a full nginx does. Its
+// answer to the end of an empty connection looks the same, so now and then a check waits a moment
+// before it ends its connection. Pure.
+#pragma once
+
+#include "common/base/time.hpp"
+
+namespace hb::health {
+
+class Refusals {
+  public:
+    static constexpr Duration kWait = 100ms;
+    static constexpr Duration kBetweenWaits = 10s;
+    static constexpr Duration kWatchful = 30s;  // every check waits for so long after a refusal
+
+    // The first check of a server does not wait, because a start may depend on its result.
+    [[nodiscard]] bool begin_check(MonoTime now) {
+        if (next_wait_ == kNever) next_wait_ = now + 1s;
+        if (now < next_wait_) return is_watchful(now);
+        next_wait_ = now + kBetweenWaits;
+        return true;
+    }
+    void note_kept() { has_kept_ = true; }
+    // Returns whether the server is full. One that has never kept a connection may not admit this
+    // host, and a proxy without any client has rather lost its backend.
+    [[nodiscard]] bool note_closed(MonoTime now, const auto& has_clients) {
+        if (!has_kept_ || !(is_watchful(now) || has_clients())) return false;
+        watchful_until_ = now + kWatchful;
+        return true;
+    }
+
+  private:
+    [[nodiscard]] bool is_watchful(MonoTime now) const { return now < watchful_until_; }
+
+    MonoTime next_wait_ = kNever;
+    MonoTime watchful_until_ = kNever;
+    bool has_kept_ = false;
+};
+
+}  // namespace hb::health

@@ -221,6 +221,7 @@ daemon_sources += files(
   'hb-drain/kept_addresses.cpp',
   'hb-drain/main.cpp',
   'hb-drain/nftables.cpp',
+  'hb-drain/open_connections.cpp',
   'hb-drain/rules.cpp',
   'hb-drain/trial.cpp',
   'hb-fence/agent_rules.cpp',

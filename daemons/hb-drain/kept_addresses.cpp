@@ -3,7 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <net/if.h>
-#include <netinet/tcp.h>
+#include <netinet/in.h>
 #include <sys/ioctl.h>
 
 // These come after the C library's, which define some of the same types.
@@ -15,8 +15,6 @@
 #include <array>
 
 #include "common/model/drain.hpp"
-#include "common/net/tcp_table.hpp"
-#include "common/runtime/state_file.hpp"
 #include "daemons/shared/network/kernel_order.hpp"
 
 namespace hb::drain {
@@ -97,27 +95,6 @@ Result<void> KeptAddresses::keep(const std::set<IpAddress>& addresses) const {
     if (!await_notices(notices.get(), static_cast<std::size_t>(ipv6), link_))
         return failure("cannot use IPv6 addresses on a tun interface");
     return {};
-}
-
-bool have_connections(const std::set<IpAddress>& addresses) {
-    constexpr std::uint32_t kOpen =
-        ~((1U << TCP_LISTEN) | (1U << TCP_TIME_WAIT) | (1U << TCP_CLOSE));
-    bool has_one = false;
-    const auto note = [&](const TcpConnection& connection) {
-        has_one = has_one || (addresses.contains(connection.address) &&
-                              connection.client != connection.address);
-    };
-    const Result<void> read = for_each_tcp_socket(kOpen, [&](const inet_diag_msg& socket, auto&) {
-        // The server has closed such a socket, and the client has all of its data.
-        if (socket.idiag_state != TCP_FIN_WAIT2 || socket.idiag_inode != 0)
-            note(connection_of(socket));
-    });
-    if (!read || has_one) return true;
-    // The question would load conntrack on a host that does without it.
-    const auto tracked = runtime::read_state_file("/proc/sys/net/netfilter/nf_conntrack_count");
-    if (!tracked || tracked->value_or("0").starts_with('0')) return false;
-    return !for_each_redirected([&](const TcpConnection& one, const IpAddress&) { note(one); }) ||
-           has_one;
 }
 
 }  // namespace hb::drain

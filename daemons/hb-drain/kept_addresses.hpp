@@ -24,8 +24,4 @@ class KeptAddresses {
     unsigned link_ = 0;
 };
 
-// Whether another host still has a connection to one of them, also one that DNAT has redirected.
-// If the kernel cannot be asked, the answer is yes.
-[[nodiscard]] bool have_connections(const std::set<IpAddress>& addresses);
-
 }  // namespace hb::drain

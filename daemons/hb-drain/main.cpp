@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <tuple>
 #include <utility>
 
 #include "common/runtime/channel.hpp"
@@ -13,6 +14,7 @@
 #include "common/runtime/command_line.hpp"
 #include "daemons/hb-drain/kept_addresses.hpp"
 #include "daemons/hb-drain/nftables.hpp"
+#include "daemons/hb-drain/open_connections.hpp"
 #include "daemons/hb-drain/rules.hpp"
 #include "daemons/hb-drain/trial.hpp"
 #include "daemons/programs.hpp"
@@ -27,6 +29,9 @@ constexpr Duration kBetweenLooks = 250ms;
 constexpr unsigned kMostSilentLooks = 6;
 // The first look may miss a connection whose SYN has got a cookie.
 constexpr unsigned kEmptyLooks = 2;
+constexpr unsigned kMostUnprovedLooks = 3;
+// Other groups may leave with this one. Later, the client of a sample may have been switched off.
+constexpr Duration kWatchesRemovals = 10s;
 
 class Drainer {
   public:
@@ -56,7 +61,11 @@ class Drainer {
 
     void begin() {
         if (!load(first_rules(plan_))) return;
-        if (!trial_) return be_ready();
+        if (!trial_) {
+            // Without these rules, the old host only waits longer than it has to.
+            std::ignore = nftables_->run(rules_for_own_resets(plan_));
+            return be_ready();
+        }
         probes_.watch(trial_->fd(), runtime::Interest::kRead);
         try_again();
     }
@@ -70,18 +79,30 @@ class Drainer {
 
   private:
     bool load(const std::string& rules) {
-        const Result<void> done = rules.empty() ? Result<void>() : nftables_->run(rules);
+        if (rules.empty()) return true;
+        const Result<std::string> done = nftables_->run(rules);
         if (!done) say_last(DrainWord::kFailed, "cannot load nftables rules: " + done.error().text);
         return done.has_value();
     }
 
     void be_ready() {
         is_ready_ = true;
+        ready_since_ = loop_.now();
         channel_.send(std::string(1, static_cast<char>(DrainWord::kReady)));
         timer_.arm(loop_.now() + kBetweenLooks);
+        if (trial_) count_connections();
+    }
+
+    std::optional<std::size_t> count_connections() {
+        const auto open = connections_.count(plan_.addresses, loop_.now());
+        if (open && std::exchange(told_open_, open) != open)
+            channel_.send(static_cast<char>(DrainWord::kOpen) + std::to_string(*open));
+        return open;
     }
 
     void try_again() {
+        // The IP stack has had a moment for its answers.
+        if (has_come_back_) return step_back();
         if (unanswered_++ == kMostTries)
             return say_last(DrainWord::kFailed,
                             fmt::format("gets no test packet back over {}; a switch or a firewall "
@@ -94,12 +115,17 @@ class Drainer {
     void take_probes() {
         if (!trial_->receive()) return;
         unanswered_ = 0;
-        if (!is_ready_) step_back();
+        if (is_ready_) return;
+        has_come_back_ = true;
+        if (trial_->unproved().empty()) return step_back();
+        timer_.arm(loop_.now() + kBetweenTries);
     }
 
     // The group may move at any moment now, so the addresses come only behind the rules for ARP.
     // New clients wait from the last step until the move, so nothing slow follows it.
     void step_back() {
+        std::ignore = trial_->receive();
+        trial_->drop_unproved();
         if (!load(rules_of_silence(plan_))) return;
         if (const Result<void> kept = kept_->keep(plan_.addresses); !kept)
             return say_last(DrainWord::kFailed, kept.error().text);
@@ -109,11 +135,21 @@ class Drainer {
     // The trial goes on, because a switch may learn from the move which port may use the address.
     void look() {
         timer_.arm(loop_.now() + kBetweenLooks);
-        if (nftables_->run(question_whether_full(plan_)))
+        if (says_full(nftables_->run(question_whether_full(plan_)).value_or("")))
             return say_last(DrainWord::kFailed, "has no room to record more new connections");
         if (!trial_) return;
-        empty_looks_ = have_connections(plan_.addresses) ? 0 : empty_looks_ + 1;
+        empty_looks_ = count_connections() == 0 ? empty_looks_ + 1 : 0;
         if (empty_looks_ == kEmptyLooks) return say_last(DrainWord::kFinished);
+        // Without the other probes, the fault is not that of this host's IP stack.
+        if (trial_->unproved().empty())
+            unproved_looks_ = 0;
+        else if (unanswered_ == 0 && ++unproved_looks_ == kMostUnprovedLooks)
+            return say_last(
+                DrainWord::kFailed,
+                fmt::format("cannot answer its clients after {} has left {}; check its "
+                            "routes and its firewall",
+                            trial_->unproved().begin()->to_string(), plan_.interface.name));
+        if (loop_.now() < ready_since_ + kWatchesRemovals) trial_->follow_removals();
         if (unanswered_++ == kMostSilentLooks)
             return say_last(DrainWord::kFailed, fmt::format("no longer gets its test packets back "
                                                             "over {}",
@@ -129,7 +165,12 @@ class Drainer {
     runtime::Channel channel_;
     runtime::FdEvent probes_;
     runtime::Timer timer_;
+    OpenConnections connections_;
+    std::optional<std::size_t> told_open_;
+    bool has_come_back_ = false;  // a whole round of probes
     bool is_ready_ = false;
+    MonoTime ready_since_{};
+    unsigned unproved_looks_ = 0;
     unsigned unanswered_ = 0;
     unsigned empty_looks_ = 0;
 };
@@ -141,7 +182,7 @@ struct Arguments {
     std::vector<std::string> addresses;
 };
 
-Result<Plan> make_plan(const Arguments& given) {
+Result<Plan> make_plan(const Arguments& given, const std::vector<LocalInterface>& interfaces) {
     Plan plan{.side = given.side == "old" ? DrainSide::kOldHost : DrainSide::kNewHost,
               .table = fmt::format("ha_suite_drain_{}", ::getpid())};
     const auto peer = MacAddress::parse(given.peer);
@@ -152,14 +193,12 @@ Result<Plan> make_plan(const Arguments& given) {
         if (!address) return failure("this is no IP address: " + word);
         plan.addresses.insert(*address);
     }
-    const auto interfaces = read_local_interfaces();
-    if (!interfaces) return std::unexpected(interfaces.error());
-    const LocalInterface* const interface = find_interface(*interfaces, given.interface);
+    const LocalInterface* const interface = find_interface(interfaces, given.interface);
     if (interface == nullptr || given.interface.contains('"'))
         return failure("nftables cannot use the interface " + given.interface);
     plan.interface = *interface;
     // The rules would disturb what LVS sends to a real server on this host.
-    for (const LocalInterface& other : *interfaces)
+    for (const LocalInterface& other : interfaces)
         for (const LocalAddress& own : other.addresses)
             if (&other != interface && !other.name.starts_with(kDrainInterface) &&
                 plan.addresses.contains(own.address))
@@ -168,14 +207,26 @@ Result<Plan> make_plan(const Arguments& given) {
     return plan;
 }
 
+// An error completes a sentence that begins with the name of this host.
+Result<Plan> prepare_plan(const Arguments& given) {
+    const auto interfaces = read_local_interfaces();
+    Result<Plan> plan =
+        interfaces ? make_plan(given, *interfaces) : std::unexpected(interfaces.error());
+    if (!plan) return failure("cannot take part: " + plan.error().text);
+    if (plan->side == DrainSide::kNewHost) return plan;
+    auto samples = survey_clients(*plan, *interfaces);
+    if (!samples) return std::unexpected(samples.error());
+    plan->samples = std::move(*samples);
+    return plan;
+}
+
 Result<void> drain(const Arguments& given) {
     const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
     if (!accounts) return std::unexpected(accounts.error());
-    Result<Plan> plan = make_plan(given);
+    const Result<Plan> plan = prepare_plan(given);
     runtime::EventLoop loop;
     Drainer drainer(loop, plan.value_or(Plan{}));
-    const Result<void> opened =
-        plan ? drainer.open() : failure("cannot take part: " + plan.error().text);
+    const Result<void> opened = plan ? drainer.open() : std::unexpected(plan.error());
     Result<void> dropped =
         runtime::drop_privileges(skeleton::privileges_of(skeleton::Role::kDrain, *accounts));
     if (!dropped) return dropped;

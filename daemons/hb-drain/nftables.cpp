@@ -37,11 +37,11 @@ Result<Nftables> Nftables::open() {
     return made;
 }
 
-Result<void> Nftables::run(const std::string& commands) {
+Result<std::string> Nftables::run(const std::string& commands) {
     const bool is_done = run_(session_.get(), commands.c_str()) == 0;
-    take_output_(session_.get());
+    std::string output = take_output_(session_.get());
     std::string_view errors = take_errors_(session_.get());
-    if (is_done) return {};
+    if (is_done) return output;
     return failure(std::string(take_until(errors, '\n')));
 }
 

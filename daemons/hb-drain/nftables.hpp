@@ -17,8 +17,9 @@ class Nftables {
   public:
     [[nodiscard]] static Result<Nftables> open();
 
-    // All commands take effect together, or none does. The error is the library's first line.
-    [[nodiscard]] Result<void> run(const std::string& commands);
+    // All commands take effect together, or none does. Returns what they print. The error is the
+    // library's first line.
+    [[nodiscard]] Result<std::string> run(const std::string& commands);
 
   private:
     Nftables() = default;

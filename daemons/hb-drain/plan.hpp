@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 
 #include "common/base/ip_address.hpp"
+#include "common/base/tcp_connection.hpp"
 #include "common/model/drain.hpp"
 #include "common/net/local_interfaces.hpp"
 
@@ -21,6 +23,8 @@ struct Plan {
     LocalInterface interface;
     MacAddress peer;
     std::set<IpAddress> addresses;
+    // On the old host, one real connection for each address that has any.
+    std::map<IpAddress, TcpConnection> samples = {};
 };
 
 }  // namespace hb::drain

@@ -50,6 +50,22 @@ add rule netdev {table} arrival {ip} daddr {addresses} {probe} drop
 add rule netdev {table} arrival {ip} saddr {addresses} {probe} drop
 )";
 
+// A probe for the IP stack comes back as a packet of a real client, to a port that the firewall
+// opens for that client. It keeps its source port, and so disturbs no connection.
+constexpr const char* kDisguise = R"(
+add rule netdev {table} arrival {ip} daddr {address} ether saddr {peer} tcp sport {probe_port} \
+    tcp dport {probe_port} tcp flags == ack {ip} saddr set {client} tcp dport set {port} accept
+)";
+
+// The address is local by then, so the reset goes to lo. nft does not take lo for Ethernet.
+constexpr const char* kOwnChain = R"(
+add chain netdev {table} own {{ type filter hook ingress device "lo" priority 100; }}
+)";
+constexpr const char* kOwnResets = R"(
+add rule netdev {table} own {ip} daddr {addresses} {ip} saddr != {addresses} tcp flags & rst == rst \
+    @ll,0,48 set {peer_number} @ll,48,48 set {own_number} dup to "{interface}"
+)";
+
 constexpr const char* kHandOn = R"(
 add rule netdev {table} arrival {ip} daddr {addresses} goto sort_{ip}
 )";
@@ -77,12 +93,30 @@ IpAddress own_v4_address(const Plan& plan) {
     return {};
 }
 
+std::string as_number(const MacAddress& mac) {
+    return fmt::format("0x{:02x}", fmt::join(mac.bytes, ""));
+}
+
+std::string disguises(const Plan& plan) {
+    std::string all;
+    for (const auto& [address, sample] : plan.samples)
+        all += fmt::format(
+            fmt::runtime(kDisguise), fmt::arg("table", plan.table),
+            fmt::arg("ip", address.is_v4() ? "ip" : "ip6"),
+            fmt::arg("address", address.to_string()), fmt::arg("peer", plan.peer.to_string()),
+            fmt::arg("probe_port", kProbePort), fmt::arg("client", sample.client.to_string()),
+            fmt::arg("port", sample.port));
+    return all;
+}
+
 std::string filled_in(const char* rules, const Plan& plan, bool v4) {
     const char* const ip = v4 ? "ip" : "ip6";
     return fmt::format(
         fmt::runtime(rules), fmt::arg("table", plan.table),
         fmt::arg("interface", plan.interface.name), fmt::arg("own", plan.interface.mac.to_string()),
         fmt::arg("peer", plan.peer.to_string()), fmt::arg("ip", ip),
+        fmt::arg("peer_number", as_number(plan.peer)),
+        fmt::arg("own_number", as_number(plan.interface.mac)),
         fmt::arg("most", kMostNewConnections), fmt::arg("host", own_v4_address(plan).to_string()),
         fmt::arg("addresses",
                  fmt::format("{{ {} }}", fmt::join(addresses_of_family(plan, v4), ", "))),
@@ -108,6 +142,7 @@ std::string for_both_families(const char* rules, const Plan& plan) {
 
 std::string first_rules(const Plan& plan) {
     return filled_in(kCommonRules, plan, /*v4=*/true) + for_both_families(kRulesOfFamily, plan) +
+           disguises(plan) +
            for_both_families(plan.side == DrainSide::kNewHost ? kRulesOfNewHost : kRulesOfOldHost,
                              plan);
 }
@@ -120,8 +155,17 @@ std::string rules_to_hand_on(const Plan& plan) {
     return for_both_families(kHandOn, plan);
 }
 
+std::string rules_for_own_resets(const Plan& plan) {
+    return filled_in(kOwnChain, plan, /*v4=*/true) + for_both_families(kOwnResets, plan);
+}
+
+// For `get element`, the library would first read the elements of all sets of the host.
 std::string question_whether_full(const Plan& plan) {
-    return fmt::format("get element netdev {} full {{ 6 }}", plan.table);
+    return fmt::format("list set netdev {} full", plan.table);
+}
+
+bool says_full(std::string_view answer) {
+    return answer.contains("elements");
 }
 
 }  // namespace hb::drain

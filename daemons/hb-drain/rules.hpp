@@ -8,6 +8,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "daemons/hb-drain/plan.hpp"
 
@@ -19,7 +20,10 @@ namespace hb::drain {
 [[nodiscard]] std::string rules_of_silence(const Plan& plan);
 // With these, it accepts no new connection.
 [[nodiscard]] std::string rules_to_hand_on(const Plan& plan);
-// This command succeeds if a new connection could not be recorded.
+// With these, the old host learns when the new one resets its own connections.
+[[nodiscard]] std::string rules_for_own_resets(const Plan& plan);
+// The answer to this command says whether a new connection could not be recorded.
 [[nodiscard]] std::string question_whether_full(const Plan& plan);
+[[nodiscard]] bool says_full(std::string_view answer);
 
 }  // namespace hb::drain

@@ -176,6 +176,48 @@ TEST_F(Draining, is_left_out_behind_a_switch_that_filters_addresses) {
     expect_a_move_without_drain("eth0");
 }
 
+TEST_F(Draining, is_left_out_if_the_route_to_a_client_would_leave) {
+    run_pair();
+    node(1).network().ip(
+        fmt::format("address del {}/64 dev eth0", node(1).address_v6(Cable::kService)));
+    expect_a_move_without_drain("route");
+}
+
+// node1 drops the probe but no real connection. node2 takes no packet for a kept address.
+TEST_F(Draining, is_cut_short_only_by_a_firewall_that_stops_real_connections) {
+    run_pair();
+    const auto firewall = [&](unsigned n, const char* rule) {
+        node(n).network().run({"nft", "-f", "-"}, fmt::format(R"(table inet host {{
+            chain in {{ type filter hook input priority 0; meta l4proto != tcp accept; {};
+                ct state established accept; tcp dport {} accept; drop; }}
+        }})",
+                                                              rule, kNamingPort));
+    };
+    firewall(1, "ct state new tcp flags != syn drop");
+    firewall(2, "iif eth0 fib daddr . iif type != local drop");
+    open_conversations();
+    move_to(2);
+    EXPECT_TRUE(stays([&] { return has_traces(1); }, 2s));
+    expect_partner(1);
+    open_.clear();
+    wait_until_nothing_is_left();
+
+    open_conversations();
+    move_to(1);
+    wait_until_nothing_is_left();
+    expect_partner(0);
+}
+
+TEST_F(Draining, ends_the_connections_of_the_new_owner_on_both_hosts) {
+    run_pair();
+    for (const char* address : {kVip, kVipV6})
+        open_.emplace_back(node(2).network(), address);
+    expect_partner(1);
+    move_to(2);
+    wait_until_nothing_is_left();
+    expect_partner(0);
+}
+
 TEST_F(Draining, is_left_out_without_nftables) {
     run_pair();
     const CommandResult hidden = node(2).run(

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "common/base/limits.hpp"
+#include "common/config/resolved.hpp"
+#include "common/config/shared_disks.hpp"
 #include "common/model/cause_table.hpp"
 #include "common/status/failing_checks.hpp"
 #include "common/status/incident.hpp"
@@ -27,6 +29,17 @@ bool tells_nothing_new(const GroupReport& before, const GroupReport& said) {
 // Whether the node is fit for a group does not matter here, because a failed start is an outage.
 bool could_be_handed_a_group(const NodeSummary& node) {
     return node.status != NodeStatus::kDead && !node.leaving && !node.standby;
+}
+
+// Stacks and containers usually have volumes.
+bool may_have_data(const config::Group& group) {
+    return config::holds_storage(group) ||
+           std::ranges::any_of(group.resources, [](const config::Resource& resource) {
+               const config::ResourceRole role = config::role_of(resource);
+               return role == config::ResourceRole::kReplicated ||
+                      role == config::ResourceRole::kStack ||
+                      role == config::ResourceRole::kContainer;
+           });
 }
 
 void add_gap(Event& event, Duration length, const std::string& after, const char* kind) {
@@ -90,8 +103,10 @@ void History::configure(const config::Settings& settings) {
                                kLeastMoments, limits::kMoments);
     for (auto& [name, group] : groups_)
         group.shown.clear();
-    for (const config::Group& group : settings.groups)
+    for (const config::Group& group : settings.groups) {
         groups_[group.name].shown = group.label.empty() ? group.name : group.label;
+        groups_[group.name].has_data = may_have_data(group);
+    }
     checks_.clear();
     const std::vector<std::string> names = names_of_checks(settings.health);
     for (std::size_t i = 0; i < names.size(); ++i) {
@@ -178,9 +193,10 @@ void History::see_change(NodeId node, const GroupName& name, const GroupReport* 
         events.logged.push_back(event_of(
             "split-brain", Level::kError,
             fmt::format("split brain: {} was running on both {} and {}, because the nodes had lost "
-                        "contact. Check the group's data. A witness or fencing prevents this",
+                        "contact. {}A witness or fencing prevents this",
                         shown, nodes_.at(rank(std::min(self_, node))),
-                        nodes_.at(rank(std::max(self_, node))))));
+                        nodes_.at(rank(std::max(self_, node))),
+                        group.has_data ? "Check the group's data. " : "")));
     }
 
     const auto start = group.service.see(node, said, reloaded_, now.mono);

@@ -66,6 +66,7 @@ class History {
   private:
     struct Group {
         std::string shown;  // empty: our haresources does not have it, but some report does
+        bool has_data = false;
         GroupMoments moments;
         GroupService service;
         Recovery recovery;

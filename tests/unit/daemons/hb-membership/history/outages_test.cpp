@@ -114,7 +114,7 @@ TEST_F(OutagesTest, ASplitBrainIsNamedOnceAndItsEndIsNoOutage) {
     says(kSelf, GroupState::kRunning, 1s);
     EXPECT_EQ(says(kB, GroupState::kRunning, 60s),
               "split brain: web was running on both node1 and node2, because the nodes had lost "
-              "contact. Check the group's data. A witness or fencing prevents this");
+              "contact. A witness or fencing prevents this");
     EXPECT_EQ(says(kB, GroupState::kRunning, 60s), "");
     EXPECT_EQ(says(kSelf, GroupState::kStopped, 61s), "");
     EXPECT_EQ(says(kB, GroupState::kRunning, 62s), "");

@@ -32,9 +32,13 @@ struct Watch {
     std::optional<MonoTime> silent_until = {};
     // G14: the answers of claims bear the cluster's mark, and SuiteSeen is wanted.
     bool shows_life = false;
+    // L13: claims that were started while nothing was heard on their interface. When something is,
+    // they are asked for again, and a ProbeStatus tells of each window without an answer.
+    std::vector<PlacedAddress> unsure = {};
     HB_MESSAGE(Watch, watch, HB_F(claims, Most{limits::kAddresses}),
                HB_F(probes, Most{limits::kAddresses}), HB_F(switched_off, Most{limits::kMacs}),
-               HB_F(decided_from, Undecided{}), HB_F(silent_until), HB_F(shows_life))
+               HB_F(decided_from, Undecided{}), HB_F(silent_until), HB_F(shows_life),
+               HB_F(unsure, Most{limits::kAddresses}))
 };
 using ResourceToComm = std::variant<Watch, ConnectionPages>;
 

@@ -43,8 +43,9 @@ struct GroupHolder {
     GroupName group;
     NodeId node{};
     bool is_draining = false;  // the connections of its former holder are still alive
+    bool is_unsure = false;    // L13: this node holds it, but its former holder may do so too
     HB_FIELDS(GroupHolder, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(node),
-              HB_F(is_draining))
+              HB_F(is_draining), HB_F(is_unsure))
 };
 
 // The groups that run, as far as this node knows. A group that starts or stops is not listed.

@@ -41,11 +41,17 @@ bool ConnectionsCore::holds(NodeId node, const IpAddress& address) const {
     return holder != holders_.end() && holder->second == node;
 }
 
+bool ConnectionsCore::is_drained(const TcpConnection& connection) const {
+    return draining_.contains(connection.address) && !host_addresses_.contains(connection.client);
+}
+
 void ConnectionsCore::follow_holders(MonoTime now, Out& out) {
     std::map<IpAddress, NodeId> holders;
     std::set<IpAddress> own;
     draining_.clear();
-    for (const auto& [group, node, is_draining] : told_.holders) {
+    is_unsure_ = false;
+    for (const auto& [group, node, is_draining, is_unsure] : told_.holders) {
+        is_unsure_ = is_unsure_ || is_unsure;
         const auto addresses = addresses_.find(group);
         if (addresses == addresses_.end()) continue;
         for (const IpAddress& address : addresses->second) {
@@ -112,6 +118,13 @@ void ConnectionsCore::collect_orphans(const std::map<IpAddress, NodeId>& holders
 // A third node has the same orphans as this one. Their former holder may have been rebooted.
 void ConnectionsCore::place_orphans(MonoTime now) {
     std::vector<TcpConnection> ours;
+    for (auto& [address, orphans] : orphans_)
+        if (draining_.contains(address) && holds(self_, address))
+            std::erase_if(orphans.clients, [&](const TcpConnection& connection) {
+                if (is_drained(connection)) return false;
+                ours.push_back(connection);
+                return true;
+            });
     std::erase_if(orphans_, [&](const auto& each) {
         const auto& [address, orphans] = each;
         if (draining_.contains(address)) return false;
@@ -151,7 +164,7 @@ void ConnectionsCore::heard(NodeId peer, Page page, MonoTime now, Out& out) {
             std::vector<TcpConnection> clients;
             clients.reserve(page.entries.size());
             for (const Listed& entry : page.entries) {
-                if (!draining_.contains(entry.connection.address)) {
+                if (!is_drained(entry.connection)) {
                     clients.push_back(entry.connection);
                     continue;
                 }
@@ -222,7 +235,7 @@ void ConnectionsCore::on_deadline(MonoTime now, Out& out) {
     const bool tries_again = due.empty() && now >= failures_.next_try();
     if (tries_again) due = failures_.take_clients();
     keep_waiting(due);
-    if (!due.empty() || tries_again) out.emplace_back(Wake{std::move(due)});
+    if (!due.empty() || tries_again) out.emplace_back(Wake{std::move(due), is_unsure_});
     if (now >= tell_at_) {
         tell_at_ = kForever;
         out.emplace_back(

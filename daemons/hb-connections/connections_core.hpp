@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -33,6 +34,7 @@ struct SendPages {
 };
 struct Wake {  // answered by ConnectionsCore::woke(); without clients, it only tries the socket
     std::vector<TcpConnection> clients;
+    bool is_quiet = false;  // L13: the packets must not make the kernel announce their address
 };
 using ConnectionsAction = std::variant<Look, LastLook, SendPages, Wake, Event>;
 
@@ -48,6 +50,8 @@ class ConnectionsCore {
 
     void configure(const ipc::ConnectionsSetup& setup, MonoTime now, Out& out);
     void holders_are(const ipc::GroupHolders& holders, MonoTime now, Out& out);
+    // The clients with these addresses are on this host, where no drain can keep them (K5).
+    void set_host_addresses(std::set<IpAddress> all) { host_addresses_ = std::move(all); }
     void heard(NodeId peer, Page page, MonoTime now, Out& out);
     // `seen` is none if nothing has changed. `cost` is the processor time that the look took.
     void looked(const std::optional<std::vector<TcpConnection>>& seen, Duration cost, MonoTime now,
@@ -75,6 +79,7 @@ class ConnectionsCore {
     void send_pages(MonoTime now, Out& out);
     [[nodiscard]] Page next_hand_back();
     [[nodiscard]] bool holds(NodeId node, const IpAddress& address) const;
+    [[nodiscard]] bool is_drained(const TcpConnection& connection) const;
     [[nodiscard]] bool has_pages(MonoTime now) const;
 
     NodeId self_{};
@@ -85,6 +90,8 @@ class ConnectionsCore {
     std::set<IpAddress> last_held_here_;
     std::set<IpAddress> draining_;  // their orphans wait until that is over
     std::set<IpAddress> told_of_drain_;
+    std::set<IpAddress> host_addresses_;
+    bool is_unsure_ = false;  // of any group
     OwnList own_;
     std::map<NodeId, PeerList> peers_;
     std::map<IpAddress, Orphans> orphans_;

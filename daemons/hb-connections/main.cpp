@@ -3,13 +3,15 @@
 // is a process of its own, so that a long list delays no heartbeat and no takeover.
 #include <fmt/format.h>
 #include <sodium.h>
-#include <sys/resource.h>
 
+#include <algorithm>
 #include <utility>
 
+#include "common/net/local_interfaces.hpp"
 #include "common/runtime/channel.hpp"
 #include "common/runtime/child.hpp"
 #include "common/runtime/command_line.hpp"
+#include "common/runtime/processor_time.hpp"
 #include "common/wire/page_seal.hpp"
 #include "daemons/hb-connections/connections_core.hpp"
 #include "daemons/hb-connections/host_connections.hpp"
@@ -21,11 +23,13 @@
 namespace hb::connections {
 namespace {
 
-Duration processor_time() {
-    rusage used{};
-    ::getrusage(RUSAGE_SELF, &used);
-    return std::chrono::seconds(used.ru_utime.tv_sec + used.ru_stime.tv_sec) +
-           std::chrono::microseconds(used.ru_utime.tv_usec + used.ru_stime.tv_usec);
+std::set<IpAddress> host_addresses() {
+    std::set<IpAddress> all;
+    if (const auto interfaces = read_local_interfaces())
+        for (const LocalInterface& interface : *interfaces)
+            for (const LocalAddress& own : interface.addresses)
+                all.insert(own.address);
+    return all;
 }
 
 class ConnectionsDaemon {
@@ -53,6 +57,8 @@ class ConnectionsDaemon {
         core_.configure(setup, loop_.now(), actions_);
     }
     void take(const ipc::GroupHolders& holders) {
+        if (std::ranges::any_of(holders.holders, &ipc::GroupHolder::is_draining))
+            core_.set_host_addresses(host_addresses());
         core_.holders_are(holders, loop_.now(), actions_);
     }
     // hb-comm has authenticated the sender, so a page that does not open is of a later release.
@@ -71,9 +77,9 @@ class ConnectionsDaemon {
         timer_.arm(core_.next_deadline());
     }
     void carry_out(const Look& look) {
-        const Duration before = processor_time();
+        const Duration before = runtime::processor_time();
         const auto seen = host_.look(look.addresses);
-        core_.looked(seen, processor_time() - before, loop_.now(), actions_);
+        core_.looked(seen, runtime::processor_time() - before, loop_.now(), actions_);
     }
     void carry_out(const LastLook& look) {
         core_.hand_over(HostConnections::left_behind(look.addresses), loop_.now(), actions_);
@@ -85,7 +91,10 @@ class ConnectionsDaemon {
         tell(std::move(sealed));
     }
     void carry_out(const Wake& wake) {
-        core_.woke(wake.clients, send_wake_packets(wake.clients), loop_.now());
+        if (wake.is_quiet) knock_as_host(wake.clients);
+        const Result<void> sent = send_wake_packets(wake.clients);
+        if (wake.is_quiet) knock_as_host(wake.clients);
+        core_.woke(wake.clients, sent, loop_.now());
     }
     void carry_out(const Event& event) { tell(ipc::ConnectionsEvent{event}); }
 

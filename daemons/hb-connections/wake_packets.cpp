@@ -8,6 +8,7 @@
 #include <array>
 #include <cerrno>
 #include <map>
+#include <set>
 #include <span>
 
 #include "common/runtime/socket_address.hpp"
@@ -81,6 +82,21 @@ Result<void> send_wake_packets(const std::vector<TcpConnection>& clients) {
     for (const auto& [address, result] : results)
         if (!result) return result;
     return {};
+}
+
+void knock_as_host(const std::vector<TcpConnection>& clients) {
+    constexpr std::uint16_t kDiscardPort = 9;
+    constexpr int kOneHop = 1;
+    std::set<IpAddress> all;
+    for (const TcpConnection& connection : clients)
+        all.insert(connection.client);
+    for (const IpAddress& client : all) {
+        const runtime::SocketAddress to = runtime::socket_address(client, kDiscardPort, 0);
+        const runtime::UniqueFd socket(::socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+        ::setsockopt(socket.get(), client.is_v4() ? IPPROTO_IP : IPPROTO_IPV6,
+                     client.is_v4() ? IP_TTL : IPV6_UNICAST_HOPS, &kOneHop, sizeof kOneHop);
+        ::sendto(socket.get(), "", 0, MSG_DONTWAIT, &to.any, runtime::size_of(to));
+    }
 }
 
 }  // namespace hb::connections

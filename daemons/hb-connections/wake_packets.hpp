@@ -16,4 +16,10 @@ namespace hb::connections {
 // without a route, is no error. Without clients, it only tries whether it gets a raw socket.
 [[nodiscard]] Result<void> send_wake_packets(const std::vector<TcpConnection>& clients);
 
+// The kernel asks for an unknown neighbour in the name of the newest packet that waits for it, and
+// such a question draws clients as an announcement does. So a node that has to keep quiet (L13)
+// calls this before and after the wake packets. It sends each client an empty datagram from the
+// host's own address, which goes no further than the next hop.
+void knock_as_host(const std::vector<TcpConnection>& clients);
+
 }  // namespace hb::connections

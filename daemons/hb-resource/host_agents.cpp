@@ -204,6 +204,7 @@ void HostAgents::act(const HostAction& action) {
         },
         [&](const KeepAnnouncing& m) { host_.addresses().keep_announcing(m.on); },
         [&](const PrepareUnits& m) { preparation_.prepare(m.units); },
+        [&](const KeepQuiet& m) { host_.addresses().keep_quiet(m.address, m.on); },
         [&](const UseRouteMetric& m) { host_.use_route_metric(m.metric); },
         [&](const EndDriverCall& m) { host_.drivers().end(m.id); },
         [&](const TestPlan& plan) {

@@ -177,6 +177,25 @@ TEST_F(Clients, AreKeptOutOnlyUntilTheAddressIsGone) {
     }
 }
 
+TEST_F(Clients, OfAFormerOwnerAreEndedWhenItsAddressArrives) {
+    if (!kernel_closes_sockets()) GTEST_SKIP() << "this kernel cannot close sockets";
+    const Service local("::ffff:10.0.0.5", 80);
+    const Service orphan("::ffff:10.0.0.5", 81);
+    const Service orphan_v6("2001:db8::5", 81);
+    const Service other("::ffff:10.0.0.6", 81);
+    // Three servers vanish without a word, as if they had been on a host that lost its power.
+    netns::must(
+        "nft add table inet t; nft 'add chain inet t out { type filter hook output priority 0; }'; "
+        "nft add rule inet t out tcp sport 81 drop; ss --tcp --kill state established sport = :81");
+    const IpAddress v4 = *IpAddress::parse("10.0.0.5");
+    const IpAddress v6 = *IpAddress::parse("2001:db8::5");
+    EXPECT_EQ(end_own_connections({v4, v6}), (std::map<IpAddress, std::size_t>{{v4, 1}, {v6, 1}}));
+    EXPECT_EQ(orphan.client_hears(), ECONNABORTED);
+    EXPECT_EQ(orphan_v6.client_hears(), ECONNABORTED);
+    EXPECT_EQ(local.client_hears(), 0);
+    EXPECT_EQ(other.client_hears(), 0);
+}
+
 TEST_F(Clients, NothingLeavesNothingHappens) {
     const Service stays("::ffff:10.0.0.5", 80);
     EXPECT_TRUE(reset_clients({}).empty());

@@ -58,6 +58,10 @@ void KernelAgents::forget_restarts(const GroupName& group) {
 
 void KernelAgents::act(const resource::HostAction& action) {
     std::visit(Overloaded{[&](const resource::AnnounceGroup& m) { announce(m.group); },
+                          [&](const resource::KeepQuiet& m) {
+                              quiet_.erase(m.address);
+                              if (m.on) quiet_.insert(m.address);
+                          },
                           [&](const resource::UseRouteMetric& m) { metric_ = m.metric; },
                           [&](const resource::TestPlan& m) { follow(m); },
                           [&](const resource::EndDriverCall& m) { end_driver_call(m.id); },

@@ -28,6 +28,9 @@ class KernelAgents final : public resource::GroupAgents {
     // The kernel has said where everything is.
     void look_at_places();
     void look_at_carrier();
+    [[nodiscard]] bool keeps_quiet(const IpAddress& address) const {
+        return quiet_.contains(address);
+    }
 
   private:
     [[nodiscard]] resource::RunnerSettings runner_settings(
@@ -52,6 +55,7 @@ class KernelAgents final : public resource::GroupAgents {
     std::map<std::string, config::DataSpec> data_;                        // by word
     std::uint32_t metric_ = kWorstMetric;
     bool looked_ = false;
+    std::set<IpAddress> quiet_;
     std::set<std::string> read_;     // devices, at least once
     std::set<std::string> devices_;  // at the last test
     bool was_well_ = false;          // at the last self-test, which had no volume to try

@@ -542,6 +542,12 @@ Profile back_behind_a_silent_port() {
     return p;
 }
 
+Profile standby_is_cut_off() {
+    Profile p = scripted(scripts::standby_is_cut_off);
+    p.adjust = [](ClusterConfig& c) { c.service.gateway = true; };
+    return p;
+}
+
 Profile isolated_briefly() {
     Profile p = scripted(scripts::isolated_briefly);
     p.ping_nodes = true;

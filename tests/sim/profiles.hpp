@@ -85,6 +85,7 @@ Profile regroupings();
 [[nodiscard]] Profile deadtime_grows_behind_a_cut();
 [[nodiscard]] Profile cable_out_for_long();
 [[nodiscard]] Profile back_behind_a_silent_port();
+[[nodiscard]] Profile standby_is_cut_off();
 [[nodiscard]] Profile isolated_briefly();
 [[nodiscard]] Profile standby_and_kill();
 [[nodiscard]] Profile starts_fail_and_kills();

@@ -47,6 +47,7 @@ class ResourceProcess final : public Process {
     [[nodiscard]] const std::optional<Report>& published() const { return published_; }
     [[nodiscard]] const std::optional<Table>& published_table() const { return table_; }
     [[nodiscard]] const std::optional<ipc::Watch>& watch() const { return watch_; }  // newest sent
+    [[nodiscard]] const KernelAgents& agents() const { return *agents_; }
     [[nodiscard]] const Seen& seen() const { return seen_; }
     [[nodiscard]] GroupState state(const GroupName& group) const;
 

@@ -14,6 +14,7 @@
 #include "tests/sim/profiles_routed.hpp"
 #include "tests/sim/profiles_services.hpp"
 #include "tests/sim/profiles_sick.hpp"
+#include "tests/sim/scripts.hpp"
 
 namespace hb::sim {
 
@@ -422,6 +423,14 @@ const std::vector<Rule>& let_go_rules() {
          [](C& c) { c.drop_resource.l3_mute = true; }, p::mute_pings},
         {"l5", "a paused machine comes back and keeps the group beside the new owner", "L5 bounded",
          [](C& c) { c.drop_resource.l5_let_go = true; }, p::freezes, 47},
+        {"l13-quiet", "a standby that was cut off draws the clients away when it returns",
+         scripts::kReturnsQuietly, [](C& c) { c.drop_resource.l13_quiet = true; },
+         p::standby_is_cut_off},
+        {"l13-asks", "an owner whose switch port was slow is never announced", scripts::kSpeaksUp,
+         [](C& c) { c.drop_resource.l13_asks = true; }, p::standby_is_cut_off},
+        {"l13-yields", "the preferred node returns from a cut, and ousts the owner that served",
+         scripts::kReturnsQuietly, [](C& c) { c.drop_resource.l13_yields = true; },
+         p::standby_is_cut_off},
         {"l8-announced", "A starts by a longer deadtime than the one that B knows",
          "I4, I8 starts rest on reports and leases",
          [](C& c) { c.drop_resource.l8_announced = true; }, p::deadtime_grows_behind_a_cut},

@@ -299,6 +299,41 @@ void back_behind_a_silent_port(Cluster& cluster, Faults&) {
     cluster.set_service_cable(home, true, true);
 }
 
+void standby_is_cut_off(Cluster& cluster, Faults&) {
+    settle(cluster);
+    const ClusterConfig& config = cluster.config();
+    Prng& prng = cluster.world().prng();
+    if (prng.chance(700)) {  // so that the standby is the preferred node
+        all_groups(cluster, config.groups[0].preferred, ipc::RequestKind::kStandby);
+        wait(cluster, config.deadtime * 3 + config.longest_start() + config.longest_stop());
+    }
+    Node& owner = cluster.node(cluster.holders(0) == "a" ? kA : kB);
+    Node& standby = cluster.node(owner.id() == kA ? kB : kA);
+    const auto is_quiet = [&] {
+        return standby.resource()->agents().keeps_quiet(config.groups[0].address);
+    };
+    cluster.network().cut_both(kA, kB);
+    cluster.set_service_cable(standby.id(), false, false);
+    wait(cluster, part(cluster, 300, 600) + config.longest_start());
+    if (cluster.world().stopped()) return;
+    if (!standby.kernel().address_up(0) || !is_quiet())
+        return cluster.violated(kReturnsQuietly, standby.name() + " has no quiet address");
+    const bool owner_dies = prng.chance(500);
+    if (owner_dies) owner.power_off();
+    cluster.set_service_cable(standby.id(), true, true);
+    wait(cluster, 1s + 2 * config.window());
+    if (cluster.world().stopped()) return;
+    if (is_quiet() == owner_dies)
+        return cluster.violated(
+            owner_dies ? kSpeaksUp : kReturnsQuietly,
+            standby.name() + (owner_dies ? " stays quiet" : " announces beside the owner"));
+    cluster.network().heal_all();
+    cluster.disturbed();
+    wait(cluster, config.deadtime * 3 + config.longest_stop());
+    if (!owner_dies && !cluster.world().stopped() && cluster.holders(0) != owner.name())
+        cluster.violated(kReturnsQuietly, owner.name() + " has lost the group");
+}
+
 void isolated_briefly(Cluster& cluster, Faults&) {
     settle(cluster);
     const GroupSpec& group = cluster.config().groups[0];

@@ -36,6 +36,11 @@ void deadtime_grows_behind_a_cut(Cluster& cluster, Faults& faults);
 void cable_out_for_long(Cluster& cluster, Faults& faults);
 // T4: the preferred node comes back, and the switch does not pass its packets yet.
 void back_behind_a_silent_port(Cluster& cluster, Faults& faults);
+// L13: the standby hears nothing for several deadtimes, but keeps its carrier. In half of the runs
+// the owner dies meanwhile.
+void standby_is_cut_off(Cluster& cluster, Faults& faults);
+inline constexpr const char* kReturnsQuietly = "L13 a standby returns quietly";
+inline constexpr const char* kSpeaksUp = "L13 a real owner announces";
 // T5: the owner finds itself isolated, and all cables are back before anybody calls it silent.
 void isolated_briefly(Cluster& cluster, Faults& faults);
 // `move-away`: the asked node's hb-membership dies in the middle of the move.

@@ -79,6 +79,11 @@ void AddressWatch::watch(const ipc::Watch& wish, MonoTime now, std::vector<Addre
             out.push_back(SendArpAnswer{where, foreign->second.by, {}, shows_life_});
     }
     claims_ = {wish.claims.begin(), wish.claims.end()};
+    std::map<PlacedAddress, Doubt> earlier = std::exchange(doubts_, {});
+    for (const PlacedAddress& where : wish.unsure)
+        doubts_[where] = earlier.contains(where)
+                             ? earlier[where]
+                             : Doubt{now, interfaces_[where.interface].controls};
 
     std::erase_if(announced_, [&](const auto& a) { return now - a.second.when >= deadtime_; });
     std::set<PlacedAddress> wanted(wish.probes.begin(), wish.probes.end());
@@ -124,6 +129,30 @@ void AddressWatch::ask_control(const std::string& interface, MonoTime now,
     if (std::exchange(asked.control_asked, now) == now) return;
     asked.has_gateway = true;
     out.push_back(AskControl{interface});
+}
+
+void AddressWatch::renew_doubt(const PlacedAddress& where, MonoTime until) {
+    if (const auto doubt = doubts_.find(where); doubt != doubts_.end())
+        doubt->second = {until, interfaces_[where.interface].controls};
+}
+
+void AddressWatch::step_doubt(const PlacedAddress& where, Doubt& doubt, MonoTime now,
+                              std::vector<AddressAction>& out) {
+    if (now < doubt.next) return;
+    const Interface& there = interfaces_[where.interface];
+    if (!there.has_carrier) {
+        renew_doubt(where, now + kBetweenDoubts);
+    } else if (there.controls == doubt.controls_before) {
+        if (now >= there.control_asked + kBetweenDoubts) ask_control(where.interface, now, out);
+        doubt.next = now + kBetweenDoubts;
+    } else if (doubt.sent < kProbesPerWindow) {
+        out.emplace_back(SendArpProbe{.where = where, .ordinary = doubt.sent++ % 2 == 1});
+        doubt.next = now + interval_;
+    } else {
+        out.emplace_back(ipc::ProbeStatus{
+            .where = where, .carrier = true, .window_complete = now, .control_heard = true});
+        renew_doubt(where, now + kBetweenDoubts);
+    }
 }
 
 void AddressWatch::begin_window(Probe& p, MonoTime now, std::vector<AddressAction>& out) {
@@ -228,6 +257,7 @@ void AddressWatch::arp_for_claim(const PlacedAddress& where, const ArpSeen& arp,
     if (is_arp_probe(arp) || arp.sender != where.address || switched_off_.contains(arp.sender_mac))
         return;
     announced_[where] = {now, arp.sender_mac};
+    renew_doubt(where, now + std::max(calm_interval(), kBetweenDoubts));
     std::erase_if(conflicts_, [&](const auto& c) { return now - c.second >= deadtime_; });
     if (conflicts_.size() >= kConflicts) return;
     if (conflicts_.try_emplace({where, arp.sender_mac}, now).second)
@@ -298,6 +328,8 @@ void AddressWatch::stood_still(MonoTime now, std::vector<AddressAction>& out) {
 
 void AddressWatch::probe_failed(const PlacedAddress& where) {
     if (const auto it = probes_.find(where); it != probes_.end()) it->second.whole = false;
+    if (const auto it = doubts_.find(where); it != doubts_.end())
+        renew_doubt(where, it->second.next + kBetweenDoubts);
 }
 
 void AddressWatch::missed() {
@@ -331,6 +363,8 @@ void AddressWatch::on_deadline(MonoTime now, std::vector<AddressAction>& out) {
         }
         ++it;
     }
+    for (auto& [where, doubt] : doubts_)
+        step_doubt(where, doubt, now, out);
 }
 
 MonoTime AddressWatch::due(const Probe& p) const {
@@ -343,6 +377,8 @@ MonoTime AddressWatch::next_deadline() const {
     MonoTime next = kForever;
     for (const auto& [where, probe] : probes_)
         next = std::min(next, due(probe));
+    for (const auto& [where, doubt] : doubts_)
+        next = std::min(next, doubt.next);
     return next;
 }
 

@@ -16,6 +16,9 @@
 // withdraw, or meets our claim; one that came just before the claim is answered when the claim
 // comes. Probes of hosts that are no nodes delay nothing. A host that announces an address that we
 // claim has answered, too, should we ask for the address within d.
+//
+// An unsure claim (L13) is asked for only after something was heard on its interface, because no
+// window before that could prove more than the one on which the start rested.
 #pragma once
 
 #include <cstdint>
@@ -73,6 +76,7 @@ class AddressWatch {
     // More distinct conflicts than this within d are one flood.
     static constexpr std::size_t kConflicts = 64;
     static constexpr std::size_t kAnswerers = 8;
+    static constexpr Duration kBetweenDoubts = 250ms;
 
     enum class Phase : std::uint8_t {
         kForgetting,  // not asked for any more; remembers its answer for d
@@ -106,7 +110,16 @@ class AddressWatch {
         MonoTime told = kNever;
         std::map<MacAddress, MonoTime> answers;  // newest of each MAC, of at most kAnswerers
     };
+    struct Doubt {  // of an unsure claim
+        MonoTime next{};
+        std::uint64_t controls_before = 0;  // of its interface
+        unsigned sent = 0;                  // of this window
+    };
 
+    // If that claim is unsure, its next window waits until then, and for a new control.
+    void renew_doubt(const PlacedAddress& where, MonoTime until);
+    void step_doubt(const PlacedAddress& where, Doubt& doubt, MonoTime now,
+                    std::vector<AddressAction>& out);
     void begin_window(Probe& p, MonoTime now, std::vector<AddressAction>& out);
     // Nothing can be decided by this one for long: one probe now and then is enough, and no window.
     [[nodiscard]] MonoTime windows_from(const Probe& p) const;
@@ -146,6 +159,7 @@ class AddressWatch {
     MonoTime decided_from_ = kNever;
     std::set<MacAddress> switched_off_;  // an answer with one of them comes from a fabric
     std::map<PlacedAddress, Probe> probes_;
+    std::map<PlacedAddress, Doubt> doubts_;
     std::map<PlacedAddress, Heard> foreign_probes_;  // of probed addresses, newest
     std::map<PlacedAddress, Heard> announced_;       // of claimed addresses, newest, for d
     std::map<std::string, Interface> interfaces_;

@@ -38,6 +38,9 @@ void ProbeSockets::listen_for(const ipc::Watch& watch) {
     std::vector<PlacedAddress> all = watch.claims;
     all.insert(all.end(), watch.probes.begin(), watch.probes.end());
     ndp_groups_.want(all);
+    unsure_.clear();
+    for (const PlacedAddress& where : watch.unsure)
+        unsure_.insert(where.address);
 }
 
 // ---- what is heard
@@ -101,8 +104,9 @@ void ProbeSockets::carry_out(const SendArpProbe& action) {
 bool ProbeSockets::send_probe(const SendArpProbe& probe) {
     const auto& [where, ordinary] = probe;
     const MacAddress mac = interfaces_.state(where.interface).mac;
-    const std::optional<IpAddress> own =
+    std::optional<IpAddress> own =
         ordinary ? interfaces_.neighbour_of(where.address, where.interface) : std::nullopt;
+    if (own && unsure_.contains(*own)) own.reset();
     if (!where.address.is_v4()) {
         // A node that does not hear the probes of others (G9) has not asked, whatever it sends.
         return send_ndp(where.interface, own ? wire::ndp_question(mac, *own, where.address, mark_)
@@ -136,7 +140,9 @@ void ProbeSockets::carry_out(const AskControl& action) {
         return on_input_(NoGateway{action.interface});
     if (state.gateway && state.address)
         send_arp(action.interface, wire::kBroadcastMac,
-                 wire::arp_question(state.mac, *state.address, *state.gateway));
+                 wire::arp_question(state.mac,
+                                    unsure_.contains(*state.address) ? IpAddress() : *state.address,
+                                    *state.gateway));
     if (state.gateway_v6 && state.link_local)
         send_ndp(action.interface,
                  wire::ndp_question(state.mac, *state.link_local, *state.gateway_v6));

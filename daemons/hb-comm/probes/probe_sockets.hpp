@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <span>
 #include <string>
 
@@ -49,6 +50,7 @@ class ProbeSockets {
     PacketSocket arp_;
     PacketSocket ndp_;
     NdpGroups ndp_groups_;
+    std::set<IpAddress> unsure_;  // L13: a question in their name would announce them
 };
 
 }  // namespace hb::comm

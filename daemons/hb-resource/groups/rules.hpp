@@ -68,6 +68,9 @@ struct TestOnlyRulesDropped {
     bool l10_end_start = false;   // a node that must let go does not wait for a start
     bool l11_addresses = false;   // ... and removes its addresses by the deadline
     bool l11_claims = false;      // ... but answers probes until all has stopped
+    bool l13_quiet = false;       // a node that has heard nothing announces like any other
+    bool l13_asks = false;        // ... or stays quiet although the network has come
+    bool l13_yields = false;      // ... or keeps the group when it meets the real owner
     bool l9_report = false;       // a group that was taken out is in no report while it is stopped
     bool l9_part = false;         // no group is stopped before what was taken out of it
     bool c2_maintenance = false;  // no copy is stopped in maintenance

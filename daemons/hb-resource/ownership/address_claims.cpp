@@ -70,6 +70,14 @@ void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
         if (!g.is_active() || std::ranges::find(a.places, m.where) == a.places.end()) continue;
         // The address has said that it is not here. Only another resource is in doubt.
         if (g.status().is_unconfirmed) continue;
+        // A peer that returns from a cut may be heard here a moment before its heartbeats are.
+        const bool is_peer = known_.node_with(m.by).has_value();
+        if (is_peer) {
+            const std::optional<MonoTime> earlier = std::exchange(a.peer_announced, now);
+            if (!earlier || *earlier < known_.view_since || now - *earlier >= conflict_shown())
+                continue;
+        }
+        a.is_conflict_of_peer = is_peer;
         const std::string before = std::exchange(a.conflict, "address conflict: " + what);
         a.conflict_seen = now;
         if (before == a.conflict && a.conflict_logged &&
@@ -88,8 +96,9 @@ void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
 void AddressClaims::forget_conflicts(MonoTime now) {
     for (const auto& [name, g] : known_.groups) {
         GroupAddresses& a = addresses_[g];
-        if (!a.conflict_seen || (g.is_active() && now - *a.conflict_seen < conflict_shown()))
-            continue;
+        if (!a.conflict_seen) continue;
+        const bool is_settled = a.is_conflict_of_peer && *a.conflict_seen < known_.view_since;
+        if (g.is_active() && !is_settled && now - *a.conflict_seen < conflict_shown()) continue;
         a.conflict_seen.reset();
         a.conflict.clear();
     }
@@ -286,6 +295,8 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
     for (const auto& [name, g] : known_.groups) {
         if (is_claimed(g)) {
             add(w.claims, g);
+            if (!known_.s.dropped.l13_asks)
+                w.unsure.insert(w.unsure.end(), g.gate.unsure.begin(), g.gate.unsure.end());
         } else if (is_worth_asking(g, likely, now)) {
             add(w.probes, g);
             w.decided_from = std::min(w.decided_from, decided_from(g, now));

@@ -73,6 +73,8 @@ struct GroupAddresses {
     std::string conflict;
     std::optional<MonoTime> conflict_seen;
     std::optional<MonoTime> conflict_logged;
+    std::optional<MonoTime> peer_announced;  // the last time that a peer did
+    bool is_conflict_of_peer = false;
     UnwatchedGroup unwatched;
 
     [[nodiscard]] bool can_be_asked_for() const {
@@ -91,6 +93,7 @@ struct GroupGate {
     bool is_answered = false;        // as in GroupReport
     bool waits_for_data = false;     // the gate is open, and T9.6 is not met
     std::optional<ViewId> held_in;   // the last view in which a member had the group
+    std::set<PlacedAddress> unsure;  // L13: another node may have served there all along
 };
 
 // D25: how the other copy could go on without a promise from this node. Each way costs more than

@@ -27,8 +27,8 @@ void Holders::tell() {
         }
         const bool is_here = g.state() == GroupState::kRunning;
         if (is_here || other)
-            all.holders.push_back(
-                {name, is_here ? known_.s.self : *other, drains_.is_under_way(g)});
+            all.holders.push_back({name, is_here ? known_.s.self : *other, drains_.is_under_way(g),
+                                   !g.gate.unsure.empty()});
         if (is_here && (other || is_stopping_there))
             held_twice_.insert(name);
         else if (held_twice_.erase(name) > 0 && is_here)

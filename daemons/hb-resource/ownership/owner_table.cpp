@@ -13,6 +13,7 @@ namespace {
 
 void fill(Candidate& c, const GroupReport& said) {
     c.state = said.state;
+    c.is_unsure = said.weak_evidence && !said.no_arp;
     c.bar = said.bar;
     c.wanted = said.wanted;
     c.move_to = said.move_to;

@@ -237,6 +237,10 @@ struct KeepAnnouncing {  // all addresses of this node, every few seconds (L7)
 struct PrepareUnits {  // which run on all hosts
     std::vector<std::string> units;
 };
+struct KeepQuiet {  // L13: only the start of this address is announced
+    IpAddress address;
+    bool on = false;
+};
 struct UseRouteMetric {  // for every routed address that is started from now on
     std::uint32_t metric = 0;
 };
@@ -268,9 +272,9 @@ using OwnershipAction =
     std::variant<ipc::ResourceHello, ipc::Publish, ipc::AdminAnswer, ipc::Watch, ipc::FenceWishes,
                  ipc::FenceRequest, StartGroup, StopGroup, EndStart, AskGroup, GroupReleased,
                  CompleteGroup, ForgetRestarts, LeaveAlone, AnnounceGroup, KeepAnnouncing,
-                 LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryChanged,
-                 UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses, KillGroup,
-                 ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
+                 KeepQuiet, LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer,
+                 PrimaryChanged, UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses,
+                 KillGroup, ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
                  HasFitPeer, ipc::Store, TestPlan, PrepareUnits, StartDrain, ReloadServers,
                  EndDrain, Event>;
 

@@ -130,9 +130,17 @@ Placement move_to(const Wish& wish, const PlacementInput& in, const TestOnlyRule
     return pinned_at(*wish.to, in, drop, wish.to->wanted ? CauseKind::kTakeover : CauseKind::kMove);
 }
 
+// L13: the clients are with a holder that was not cut off.
+const Candidate* pick_holder(const PlacementInput& in, const TestOnlyRulesDropped& drop) {
+    const auto may_keep = [](const Candidate& m) { return m.holds() && can_get(m); };
+    const Candidate* const sure = pick(
+        in, [&](const Candidate& m) { return may_keep(m) && (!m.is_unsure || drop.l13_yields); });
+    return sure != nullptr ? sure : pick(in, may_keep);
+}
+
 // T3: the first row of a group in a view. Holders are looked at here and nowhere else (T4).
 std::optional<Placement> first_row(const PlacementInput& in, const TestOnlyRulesDropped& drop) {
-    if (const Candidate* c = pick(in, [](const Candidate& m) { return m.holds() && can_get(m); })) {
+    if (const Candidate* c = pick_holder(in, drop)) {
         // A wish that the new view found half done stays an explicit move: failback must not undo
         // it.
         if (anyone_gives_away(in, c->node)) return pinned_at(*c, in, drop, CauseKind::kMovedThere);

@@ -41,7 +41,8 @@ struct Candidate {
     bool move_back = false;         // ... which is the preferred one, and pins nothing
     bool pinned = false;            // it runs the group under a pinned row
     std::uint64_t pinned_generation = 0;
-    unsigned load = 0;  // other groups that it has or is to have
+    bool is_unsure = false;  // L13: it has started the group while it heard nothing
+    unsigned load = 0;       // other groups that it has or is to have
     // Why it is better off than the present owner. None: it is not.
     std::optional<CauseKind> better_reach;
     bool no_worse_reach = true;  // ... no worse, for the hold time

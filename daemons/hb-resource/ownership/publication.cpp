@@ -106,12 +106,10 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.gate_reason = cut_for_report(g.gate.reason);
     if (!r.gate_reason.empty()) r.gate_rule = g.gate.rule;
     r.is_answered = g.gate.is_answered;
-    r.weak_evidence = g.status().weak_evidence;
     r.given_up = FailedStarts::is_given_up(g);
     r.failures = g.starts.failures;
     r.has_recovered = g.starts.has_recovered;
     r.conditions = conditions_.to_report(g);
-    r.no_arp = !addresses.places.empty() && !addresses.can_be_asked_for();
     r.maintenance = g.maintenance;
     r.order = g.order;
     r.is_restarting = g.wishes.restart;

@@ -20,7 +20,7 @@ using TellMaster = std::function<bool(const ipc::DaemonToMaster&)>;
 
 // What the host is told besides the work of its groups' runners.
 using HostAction =
-    std::variant<AnnounceGroup, KeepAnnouncing, UseRouteMetric, TestPlan, PrepareUnits,
+    std::variant<AnnounceGroup, KeepAnnouncing, KeepQuiet, UseRouteMetric, TestPlan, PrepareUnits,
                  EndDriverCall, ipc::ConnectionsSetup, ipc::GroupHolders, ipc::ConnectionPages,
                  StartDrain, ReloadServers, EndDrain>;
 

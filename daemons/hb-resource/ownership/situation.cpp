@@ -131,6 +131,8 @@ GroupReport Situation::own_report(const Group& g) const {
     GroupReport r;
     r.bar = g.promise.bar();
     r.state = g.state();
+    r.weak_evidence = g.status().weak_evidence;
+    r.no_arp = !g.addresses.places.empty() && !g.addresses.can_be_asked_for();
     r.move_away = g.wishes.move_away;
     r.wanted = g.wishes.wanted;
     r.move_to = g.wishes.move_to;

@@ -36,6 +36,36 @@ void Starting::note_holders(const Group& g) {
     if (std::ranges::any_of(known_.view->members, has_group)) gates_[g].held_in = known_.view->id;
 }
 
+// L13. With a vote or a majority, this node knows that it is not the one that is cut off.
+void Starting::begin_doubts(const Group& g) {
+    if (fencing_.has_arbiter() || known_.s.dropped.l13_quiet) return;
+    for (const PlacedAddress& place : g.addresses.places) {
+        if (g.addresses.without_neighbours.contains(place.interface) ||
+            claims_.questions().known_of(place).control_heard)
+            continue;
+        gates_[g].unsure.insert(place);
+        outbox_.after_publish(KeepQuiet{place.address, true});
+    }
+}
+
+// A group that is stopping stays quiet, because its addresses go last.
+void Starting::end_doubts(const Group& g) {
+    if (g.gate.unsure.empty() && !g.status().weak_evidence) return;
+    const bool is_agreed = g.is_ours() && g.row() && g.row()->owner == known_.s.self &&
+                           known_.view &&
+                           known_.view->members.size() == known_.s.config.nodes.size();
+    const auto is_over = [&](const PlacedAddress& place) {
+        const bool is_free = g.is_ours() && claims_.questions().known_of(place).control_heard;
+        if (g.is_active() && !is_agreed && !is_free &&
+            std::ranges::count(g.addresses.places, place) > 0)
+            return false;
+        outbox_.after_publish(KeepQuiet{place.address, false});
+        return true;
+    };
+    const bool was_last = std::erase_if(gates_[g].unsure, is_over) > 0 && g.gate.unsure.empty();
+    if (was_last || is_agreed) groups_.edit(g).note_weak_evidence(false);
+}
+
 bool Starting::wants_to_start(const Group& g) const {
     return known_.membership_there && known_.view_told && known_.view &&
            g.promise.allows_start(known_.s.self) && g.state() == GroupState::kStopped &&
@@ -57,6 +87,7 @@ void Starting::start_what_may(MonoTime now) {
     const SignsOfLife signs = signs_of_life(now);
     for (const auto& [name, g] : known_.groups) {
         note_holders(g);
+        end_doubts(g);
         const bool has_waited_for_data = g.gate.rule == kDataRule;
         gates_[g].rule.clear();
         gates_[g].waits_for_data = false;
@@ -278,6 +309,7 @@ void Starting::start(const Group& g, const GateVerdict& v) {
     gates_[g].reason.clear();
     groups_.edit(g).enter(GroupState::kStarting, StateCause::kRow, g.row()->reason);
     groups_.edit(g).note_weak_evidence(v.weak);
+    if (v.weak) begin_doubts(g);
     for (const auto& [id, p] : known_.peers)
         if (!known_.in_view(id))
             outbox_.say_group(Level::kInfo, "acquiring-from", g,

@@ -48,6 +48,8 @@ class Starting {
 
   private:
     void note_holders(const Group& g);
+    void begin_doubts(const Group& g);
+    void end_doubts(const Group& g);
     [[nodiscard]] bool wants_to_start(const Group& g) const;
     [[nodiscard]] std::string start_forbidden(const Group& g, MonoTime now) const;
     [[nodiscard]] std::string forbidden_by(NodeId member, const Group& g, MonoTime now) const;

@@ -38,6 +38,7 @@ void AddressAgent::run(const AddressOperation& operation, MonoTime, Out& out) {
     // Before anything else: what is being stopped is not put back any more.
     if (operation.operation == Operation::kStop) {
         held_.erase(operation.spec.address);
+        quiet_.erase(operation.spec.address);
         out.emplace_back(StopAnnouncing{operation.spec.address});
     }
     if (kernel_.synced())
@@ -138,10 +139,12 @@ void AddressAgent::finish(const Call& call, Outcome outcome, std::string detail,
 
 void AddressAgent::finish_start(const Call& call, const std::vector<KernelAddress>& where,
                                 Out& out) {
-    held_.try_emplace(call.operation.spec.address, Held{.spec = call.operation.spec});
+    const config::AddressSpec& spec = call.operation.spec;
+    const bool is_new = held_.try_emplace(spec.address, Held{.spec = spec}).second;
     finish(call, Outcome::kOk, "", out);
     for (const KernelAddress& each : where)
-        announce_at(each, out);
+        if (const auto announcement = announcement_of(each))
+            if (is_new || !announcement->is_brief) out.emplace_back(*announcement);
 }
 
 void AddressAgent::hold(const config::AddressSpec& spec, MonoTime now, Out& out) {
@@ -155,6 +158,13 @@ void AddressAgent::announce(const config::AddressSpec& spec, Out& out) {
         out.emplace_back(each);
 }
 
+void AddressAgent::keep_quiet(const IpAddress& address, bool on, Out& out) {
+    if (on)
+        quiet_.insert(address);
+    else if (quiet_.erase(address) > 0 && held_.contains(address))
+        announce(held_.at(address).spec, out);
+}
+
 std::vector<config::AddressSpec> AddressAgent::held_addresses() const {
     std::vector<config::AddressSpec> all;
     all.reserve(held_.size());
@@ -165,6 +175,7 @@ std::vector<config::AddressSpec> AddressAgent::held_addresses() const {
 
 std::vector<Announce> AddressAgent::announcements(const config::AddressSpec& spec) const {
     std::vector<Announce> all;
+    if (quiet_.contains(spec.address)) return all;
     for (const KernelAddress& each : there(spec))
         if (const auto announcement = announcement_of(each); announcement && !is_duplicate(each))
             all.push_back(*announcement);
@@ -174,10 +185,12 @@ std::vector<Announce> AddressAgent::announcements(const config::AddressSpec& spe
 std::optional<Announce> AddressAgent::announcement_of(const KernelAddress& where) const {
     const KernelLink* link = kernel_.link(where.link);
     if (link == nullptr || !link->can_arp) return std::nullopt;
-    return Announce{where.address, link->index, link->mac, link->infiniband};
+    return Announce{where.address, link->index, link->mac, link->infiniband,
+                    quiet_.contains(where.address)};
 }
 
 void AddressAgent::announce_at(const KernelAddress& where, Out& out) {
+    if (quiet_.contains(where.address)) return;
     if (const auto announcement = announcement_of(where)) out.emplace_back(*announcement);
 }
 
@@ -270,6 +283,8 @@ void AddressAgent::settle(const Request& request, int error, MonoTime now, Out& 
                 : address_event("address-removed", Level::kInfo,
                                 fmt::format("Removed {} from {}", name, interface),
                                 request.address.address));
+        if (request.what == What::kAdd && kernel_.find(request.address.address).size() <= 1)
+            out.emplace_back(AddressArrived{request.address.address});
     }
     for (std::uint64_t id : request.calls) {
         const auto found = calls_.find(id);

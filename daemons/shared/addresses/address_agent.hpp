@@ -67,11 +67,16 @@ struct Announce {  // tell the network that the address is here; again: from the
     int link = 0;
     MacAddress mac;
     std::optional<InfinibandPort> infiniband = {};
+    bool is_brief = false;  // it ends after kBriefRounds
 };
 struct StopAnnouncing {
     IpAddress address;
 };
-using AddressAction = std::variant<AddressRequest, AddressDone, Announce, StopAnnouncing, Event>;
+struct AddressArrived {  // a start has added it, and this host had it nowhere before
+    IpAddress address;
+};
+using AddressAction =
+    std::variant<AddressRequest, AddressDone, Announce, StopAnnouncing, AddressArrived, Event>;
 
 class AddressAgent {
   public:
@@ -85,6 +90,9 @@ class AddressAgent {
     // Whether an address that names no label gets a number as its label when it is added.
     void number_labels(bool on) { numbers_labels_ = on; }
     void announce(const config::AddressSpec& spec, Out& out);
+    // L13. Only the start of a quiet address is announced, and briefly. When the address is no
+    // longer quiet, it is announced from the beginning. Its stop ends the quiet too.
+    void keep_quiet(const IpAddress& address, bool on, Out& out);
     [[nodiscard]] std::vector<config::AddressSpec> held_addresses() const;
     // What announce() says; nothing where the address is not, or cannot be announced.
     [[nodiscard]] std::vector<Announce> announcements(const config::AddressSpec& spec) const;
@@ -185,6 +193,7 @@ class AddressAgent {
     std::map<std::uint32_t, Request> requests_;
     std::map<KernelAddress::Key, std::set<std::uint32_t>> under_way_;  // requests, by address
     std::map<IpAddress, Held> held_;
+    std::set<IpAddress> quiet_;
     Bystanders bystanders_;
     // The same by request: a thousand answers do not search a thousand of them each.
     std::map<std::uint32_t, std::vector<KernelAddress::Key>> bystanders_of_;

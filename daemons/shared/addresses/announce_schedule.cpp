@@ -18,7 +18,7 @@ bool AnnounceSchedule::advance(Entry& entry) {
         return true;
     }
     entry.rank = Rank::kAgain;
-    return ++entry.round < std::size(kAnnounceTimes);
+    return ++entry.round < (entry.announce.is_brief ? kBriefRounds : std::size(kAnnounceTimes));
 }
 
 AnnounceForm AnnounceSchedule::form(const Entry& entry) {

@@ -26,6 +26,8 @@ namespace hb::resource {
 
 // Since the first one.
 inline constexpr Duration kAnnounceTimes[] = {0ms, 200ms, 1200ms, 2s, 5s, 15s, 35s, 60s};
+// Of a quiet address (L13). The second round is for a first packet that is lost.
+inline constexpr std::size_t kBriefRounds = 2;
 inline constexpr std::size_t kPacketsPerTurn = 256;
 inline constexpr Duration kAnnounceTurn = 1ms;
 // At most so long does a second form wait for other addresses: about twice what adding a thousand

@@ -97,6 +97,11 @@ void AddressService::announce(const config::AddressSpec& spec) {
     act();
 }
 
+void AddressService::keep_quiet(const IpAddress& address, bool on) {
+    agent_.keep_quiet(address, on, actions_);
+    act();
+}
+
 void AddressService::announce_foreign(const PlacedAddress& place) {
     if (const KernelLink* const link = kernel().link(place.interface); link && link->can_arp)
         announcer_->repeat({place.address, link->index, link->mac, link->infiniband});
@@ -141,6 +146,8 @@ void AddressService::carry_out(const AddressAction& action) {
         announcer_->start(*announce);
     } else if (const auto* stop = std::get_if<StopAnnouncing>(&action)) {
         announcer_->stop(stop->address);
+    } else if (const auto* arrived = std::get_if<AddressArrived>(&action)) {
+        arrived_.insert(arrived->address);
     } else if (const auto* event = std::get_if<Event>(&action)) {
         callbacks_.on_event(*event);
     }
@@ -178,6 +185,9 @@ void AddressService::end_turn() noexcept {
     // follows the start of a group.
     announcer_->more_to_come(!batches_.idle());
     announcer_->send_due();
+    if (batches_.idle() && !arrived_.empty())
+        for (const auto& [address, count] : end_own_connections(std::exchange(arrived_, {})))
+            callbacks_.on_event(own_connections_event(address, count));
     for (auto batch = batches_.take(); !batch.empty(); batch = batches_.take()) {
         send(batch);
         if (!actions_.empty()) act();

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "common/base/event.hpp"
@@ -44,6 +45,7 @@ class AddressService {
     void let_be(const config::AddressSpec& spec);
     void number_labels(bool on) { agent_.number_labels(on); }
     void announce(const config::AddressSpec& spec);
+    void keep_quiet(const IpAddress& address, bool on);
     // Once, although the address is not on that interface.
     void announce_foreign(const PlacedAddress& place);
     // All that are held, again and again (AnnounceRounds).
@@ -81,6 +83,7 @@ class AddressService {
     bool looked_ = false;  // at the kernel's reports, in this turn
     AddressBatches batches_;
     ClientReset clients_;
+    std::set<IpAddress> arrived_;  // this host's own connections to them have not been ended yet
     std::unique_ptr<NetlinkSocket> netlink_;
     std::unique_ptr<Announcer> announcer_;
     runtime::Defer turn_end_;

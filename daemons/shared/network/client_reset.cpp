@@ -10,6 +10,7 @@
 #include <tuple>
 #include <vector>
 
+#include "common/base/text.hpp"
 #include "common/net/tcp_table.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/shared/network/kernel_order.hpp"
@@ -88,6 +89,48 @@ std::map<IpAddress, std::size_t> ClientReset::reset(const std::set<IpAddress>& l
     // A client on this host may have connected again, but it needs no packet to be told.
     if (has_local_clients) close_all(/*only_local=*/true);
     return closed;
+}
+
+// A program that is still connecting will reach this host, and one that has got a FIN does not
+// wait.
+std::map<IpAddress, std::size_t> end_own_connections(const std::set<IpAddress>& arrived) {
+    constexpr std::uint32_t kMayWait =
+        (1U << TCP_ESTABLISHED) | (1U << TCP_FIN_WAIT1) | (1U << TCP_FIN_WAIT2);
+    std::map<IpAddress, std::size_t> closed;
+    std::set<TcpConnection> suspects;  // as their servers see them
+    const auto from_other_end = [](const TcpConnection& c) {
+        return TcpConnection{c.client, c.client_port, c.address, c.port};
+    };
+    std::ignore = for_each_tcp_socket(kMayWait, [&](const inet_diag_msg& socket, nlmsghdr&) {
+        const TcpConnection connection = from_other_end(connection_of(socket));
+        if (arrived.contains(connection.address) && !arrived.contains(connection.client))
+            suspects.insert(connection);
+    });
+    if (suspects.empty()) return closed;
+    // One walk could pass the place of a server's socket just before a new connection is made.
+    std::map<TcpConnection, inet_diag_msg> waiting;
+    const Result<void> read = for_each_tcp_socket(
+        kConnected | (1U << TCP_SYN_RECV), [&](const inet_diag_msg& socket, nlmsghdr&) {
+            const TcpConnection connection = connection_of(socket);
+            suspects.erase(connection);
+            if ((kMayWait & (1U << socket.idiag_state)) != 0 && socket.idiag_inode != 0 &&
+                suspects.contains(from_other_end(connection)))
+                waiting.emplace(from_other_end(connection), socket);
+        });
+    const runtime::UniqueFd kernel(
+        ::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
+    for (const auto& [connection, socket] : waiting)
+        if (read && suspects.contains(connection) && close_connection(socket, kernel.get()))
+            ++closed[connection.address];
+    return closed;
+}
+
+Event own_connections_event(const IpAddress& address, std::size_t count) {
+    return {"own-connections-reset",
+            Level::kInfo,
+            fmt::format("Closed {} that this host had to the former owner of {}",
+                        counted(count, "TCP connection"), address.to_string()),
+            {{"HB_ADDRESS", address.to_string()}}};
 }
 
 }  // namespace hb::resource

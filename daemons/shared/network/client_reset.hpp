@@ -37,4 +37,11 @@ class ClientReset {
 
 [[nodiscard]] Event clients_reset_event(const IpAddress& address, std::size_t count);
 
+// These addresses have just come to this host. Its own connections to them still lead to the former
+// owner, which is dead, or whose packets the kernel now drops, because their source is one of its
+// own addresses. This ends them. A connection whose other end is on this host is left alone.
+// Returns how many were ended for each address.
+std::map<IpAddress, std::size_t> end_own_connections(const std::set<IpAddress>& arrived);
+[[nodiscard]] Event own_connections_event(const IpAddress& address, std::size_t count);
+
 }  // namespace hb::resource

@@ -295,6 +295,18 @@ TEST_F(SharedConnections, AreWokenOnlyWhenTheirDrainHasEnded) {
     EXPECT_EQ(woken_by(1), hosts_[0].open);
 }
 
+TEST_F(SharedConnections, OfTheNewOwnerItselfDoNotWaitForTheDrain) {
+    const Connections own = clients_of(kWebAddress, 2, 1000);
+    hosts_[1].core.set_host_addresses({own.begin()->client});
+    hosts_[0].open = clients_of(kWebAddress, 1001);
+    tell_holders({{"web", 0}});
+    pass(2s);
+    hosts_[0].open = clients_of(kWebAddress, 1002);  // the last one is too young for the list
+    tell_holders({{"web", 1}}, /*is_draining=*/true);
+    pass(2s);
+    EXPECT_EQ(woken_by(1), own);
+}
+
 TEST(PageSeal, HidesThePageAndOpensWithEveryListedKey) {
     using config::AuthMethod;
     config::AuthKeys keys{

@@ -576,6 +576,27 @@ TEST_F(Addresses, ConflictsOncePerDeadtimeAndMac) {
     EXPECT_LE(taken<ipc::AddressConflict>().size(), 64U);
 }
 
+TEST_F(Addresses, AnUnsureClaimIsFreeOnlyAfterTrafficAndAQuietWindow) {
+    watch.watch({.claims = {kVip}, .unsure = {kVip}}, now, out);
+    run_to(t0 + 10s);
+    EXPECT_EQ(taken<AskControl>().size(), 41U);
+    EXPECT_TRUE(out.empty()) << "silence proves nothing";
+
+    watch.control("eth0");
+    run_to(now + 300ms);
+    EXPECT_FALSE(taken<SendArpProbe>().empty());
+    hear(reply_from(kMac));
+    run_to(now + 10s);
+    EXPECT_TRUE(taken<ipc::ProbeStatus>().empty()) << "the owner has answered";
+
+    watch.control("eth0");
+    run_to(now + 250ms + kW);
+    EXPECT_EQ(taken<SendArpProbe>().size(), kProbesPerWindow);
+    EXPECT_TRUE(last_status().control_heard);
+    want({kVip}, {});
+    EXPECT_EQ(watch.next_deadline(), kForever);
+}
+
 TEST_F(Addresses, ManyAddressesAskForOneControl) {
     std::vector<PlacedAddress> many;
     for (std::uint32_t i = 0; i < 100; ++i)

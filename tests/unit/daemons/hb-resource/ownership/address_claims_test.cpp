@@ -91,5 +91,23 @@ TEST(AddressClaims, AConflictIsNamedWhileTheGroupIsHere) {
     EXPECT_TRUE(a.g().addresses.conflict.empty());
 }
 
+TEST(AddressClaims, AConflictWithAPeerIsNamedOnlyWhileItLasts) {
+    Successor a;
+    a.becomes(GroupState::kRunning);
+    const ipc::AddressConflict conflict{.where = kVip, .by = {{2, 0, 0, 0, 0, 2}}};
+    a.known.peers.at(kB).report->macs = {conflict.by};
+    a.claims.heard(conflict, kStart + 1s);
+    a.known.view_since = kStart + 2s;
+    a.claims.heard(conflict, kStart + 3s);
+    EXPECT_TRUE(a.events().empty()) << "each came with a return of the peer";
+    a.claims.heard(conflict, kStart + 6s);
+    EXPECT_EQ(a.events(), std::vector<std::string>{"address-conflict"});
+    a.claims.forget_conflicts(kStart + 7s);
+    EXPECT_FALSE(a.g().addresses.conflict.empty());
+    a.known.view_since = kStart + 8s;
+    a.claims.forget_conflicts(kStart + 8s);
+    EXPECT_TRUE(a.g().addresses.conflict.empty());
+}
+
 }  // namespace
 }  // namespace hb::resource::test

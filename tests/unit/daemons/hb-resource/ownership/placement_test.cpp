@@ -67,6 +67,18 @@ TEST(Placement, InMaintenanceAPartOfAGroupDoesNotOustTheWhole) {
     EXPECT_EQ(owner_beside(node(kB)), kA);
 }
 
+TEST(Placement, AHolderThatWasCutOffYieldsAlthoughItIsPreferred) {
+    const Candidate unsure = with(node(kA, GroupState::kRunning), &Candidate::is_unsure);
+    const auto owner_beside = [&](const Candidate& other) {
+        return choose({.preferred = kA, .members = {unsure, other}}, {})->owner;
+    };
+    const Candidate serving = node(kB, GroupState::kRunning);
+    EXPECT_EQ(owner_beside(serving), kB);
+    EXPECT_EQ(owner_beside(with(serving, &Candidate::is_unsure)), kA);
+    EXPECT_EQ(owner_beside(with(serving, ConditionKind::kStandby)), kA);
+    EXPECT_EQ(owner_beside(node(kB)), kA);
+}
+
 constexpr int kStays = -1;
 struct Case {
     const char* name;

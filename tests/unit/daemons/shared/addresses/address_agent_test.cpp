@@ -26,6 +26,31 @@ TEST_F(AddressAgentTest, StartsAndStopsAnAddress) {
                 ElementsAre("Added 10.0.0.5/24 to eth0 as eth0:0", "Removed 10.0.0.5 from eth0"));
 }
 
+TEST_F(AddressAgentTest, AQuietAddressIsAnnouncedOnlyAtItsStart) {
+    agent_.keep_quiet(ip("10.0.0.5"), true, out_);
+    run(Operation::kStart, spec("10.0.0.5"));
+    settle();
+    somebody_removes("10.0.0.5");
+    agent_.announce(spec("10.0.0.5"), out_);
+    settle();
+    EXPECT_THAT(announced_, ElementsAre("10.0.0.5"));
+    EXPECT_THAT(agent_.announcements(spec("10.0.0.5")), IsEmpty());
+    agent_.keep_quiet(ip("10.0.0.5"), false, out_);
+    settle();
+    EXPECT_THAT(announced_, ElementsAre("10.0.0.5", "10.0.0.5"));
+}
+
+TEST_F(AddressAgentTest, OnlyAnAddressThatWasNowhereOnTheHostArrives) {
+    kernel_.addresses.push_back({.address = ip("10.0.0.6"), .prefix = 24, .link = 2});
+    kernel_.addresses.push_back({.address = ip("10.0.0.7"), .prefix = 32, .link = 1});
+    dump();
+    for (const char* address : {"10.0.0.5", "10.0.0.6", "10.0.0.7"})
+        run(Operation::kStart, spec(address, 24, "eth0"));
+    settle();
+    somebody_removes("10.0.0.5");
+    EXPECT_THAT(arrived_, ElementsAre("10.0.0.5"));
+}
+
 TEST_F(AddressAgentTest, WaitsUntilItKnowsTheKernel) {
     AddressAgent fresh;
     std::swap(agent_, fresh);

@@ -195,6 +195,8 @@ class AddressAgentTest : public testing::Test {
                 EXPECT_TRUE(done_.emplace(done->id, *done).second) << "answered twice";
             else if (auto* announce = std::get_if<Announce>(&action))
                 announced_.push_back(announce->address.to_string());
+            else if (auto* arrived = std::get_if<AddressArrived>(&action))
+                arrived_.push_back(arrived->address.to_string());
             else if (auto* event = std::get_if<Event>(&action))
                 events_.push_back(std::move(*event));
         }
@@ -220,6 +222,7 @@ class AddressAgentTest : public testing::Test {
     std::vector<AddressRequest> requests_;
     std::vector<std::size_t> batches_;
     std::map<std::uint64_t, AddressDone> done_;
+    std::vector<std::string> arrived_;
     std::vector<std::string> announced_;
     std::vector<Event> events_;
 };

@@ -42,6 +42,15 @@ std::string words(const std::vector<DueAnnounce>& due) {
     return all;
 }
 
+TEST(AnnounceSchedule, EndsABriefAnnouncementAfterOneRepetition) {
+    AnnounceSchedule schedule;
+    Announce brief = announce(1);
+    brief.is_brief = true;
+    schedule.start(brief, MonoTime{10s});
+    EXPECT_THAT(run(schedule, MonoTime{10s}),
+                ElementsAre(std::pair(0ms, 1U), std::pair(200ms, 1U)));
+}
+
 TEST(AnnounceSchedule, AnnouncesAtOnceAndAgainAfterGrowingPauses) {
     AnnounceSchedule schedule;
     schedule.start(announce(1), MonoTime{10s});

@@ -12,3 +12,5 @@ subdir('netns')
 subdir('postgresql')
 subdir('fuzz')
 subdir('bench')
+
+test('judge of blind faults', find_program('python3'), args: files('packaging/blind_judge_cases.py'), suite: 'unit')

@@ -79,6 +79,8 @@ JOBS = [
     Row('no-harm-on-both', 15, 'the same year with nginx on both hosts', HOSTS, [on_hosts('on_both_test')]),
     Row('web-pair', 15, 'what 100 planned moves and 10 reboots cost real clients, beside keepalived', HOSTS,
         [on_hosts('web_pair_test')]),
+    Row('blind-faults', 20, '100 random faults: status and alerts must agree with a real client', HOSTS,
+        [on_hosts('blind_faults_test', '--seed SEED')]),
     Row('full-load', 62, 'an hour of full CPU and disk load moves nothing', HOSTS, [on_hosts('full_load_test')]),
     Row('soak', 125, 'two hours of planned events lose no commit, raise no alarm and leak nothing', HOSTS,
         [on_hosts('soak_test')]),

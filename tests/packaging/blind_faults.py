@@ -1,0 +1,211 @@
+"""The faults that are drawn, and the admin who follows the printed remedies."""
+import contextlib
+import os
+import re
+import signal
+import time
+
+from admin_hosts import machine, shell
+
+# An admin does not type the commands that give up a host or its data while the host can be repaired.
+COMMAND = re.compile(r"'(hactl (?:cleanup|move|start|restart|active|apply)\b[^']*|systemctl (?:re)?start [^']*)'"
+                     r'(?: on (node\d))?')
+
+
+class Fault:
+    # The admin finds the cause only if a problem or its remedy has one of these words.
+    clue = ''
+    blind_spot = ''  # the word by which `hactl check` says that this fault goes unnoticed
+    may_hit_standby = True
+    cut_off_since = None
+
+    def __init__(self, pair, host):
+        self.pair, self.host, self.service = pair, host, pair.service
+
+    @classmethod
+    def fits_standby(cls, _service):
+        return cls.may_hit_standby
+
+    def strike(self):
+        raise NotImplementedError
+
+    def repair(self):
+        raise NotImplementedError
+
+
+class ServiceFault(Fault):
+    clue, blind_spot = 'systemctl (status|restart)|repair', 'death'
+
+    @classmethod
+    def fits_standby(cls, service):
+        return service.runs_on_standby()
+
+    def processes(self):
+        found = set()
+        for pid in machine.processes(self.host.cgroup):
+            with contextlib.suppress(OSError):
+                if self.service.program in os.readlink(f'/proc/{pid}/exe'):
+                    found.add(pid)
+        return found
+
+    def send(self, number, pids):
+        for pid in sorted(pids):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, number)
+
+    def freeze(self):
+        """Returns all processes, also those that were being forked."""
+        frozen = set()
+        while more := self.processes() - frozen:
+            self.send(signal.SIGSTOP, more)
+            frozen |= more
+        if not frozen:
+            raise RuntimeError(f'the service has no process on {self.host.name}')
+        return frozen
+
+    def repair(self):
+        self.service.repair(self.host)
+
+
+class Kill(ServiceFault):
+    def strike(self):
+        self.send(signal.SIGKILL, self.freeze())
+
+
+class Hang(ServiceFault):
+    blind_spot = 'hang'
+    frozen = frozenset()
+
+    def strike(self):
+        self.frozen = self.freeze()
+
+    def repair(self):
+        if still_there := self.frozen & self.processes():
+            self.send(signal.SIGKILL, still_there)
+            super().repair()
+
+
+class Stop(ServiceFault):
+    def strike(self):
+        self.service.stop(self.host)
+
+
+class FirewallFault(Fault):
+    def drop(self, packets):
+        """This hook comes before Docker's forwarding."""
+        shell(self.host, f"""nft 'table inet mistake {{ chain early {{ type filter hook prerouting priority raw;
+            {packets} drop; }}; }}'""")
+
+    def repair(self):
+        self.host.run('nft', 'delete table inet mistake')
+
+
+class ClosedPort(FirewallFault):
+    clue, may_hit_standby = 'firewall', False
+
+    def strike(self):
+        self.drop(f'iifname eth0 meta l4proto {{ tcp, udp }} th dport {self.service.port}')
+
+
+class LostHeartbeats(FirewallFault):
+    """The host no longer hears its peer. It still hears a witness."""
+    clue = 'hactl net|firewall'
+
+    def strike(self):
+        peer = 3 - self.host.number
+        self.drop(f'ip saddr {{ 10.77.0.{peer}, 10.77.1.{peer} }} udp dport 694')
+
+
+class Overload(Fault):
+    clue, blind_spot, may_hit_standby = 'full|connections', 'refusal', False
+    crowd = None
+
+    def strike(self):
+        self.crowd = self.pair.world.start(self.pair.world.crowd())
+
+    def repair(self):
+        self.crowd.cancel()
+
+
+class LostLink(Fault):
+    clue = 'hactl net|cable'
+    cables = ('eth1',)
+
+    def set_cables(self, state):
+        for cable in self.cables:
+            machine.run('ip', 'link', 'set', f'{self.host.name}-{cable}', state)
+
+    def strike(self):
+        self.set_cables('down')
+
+    def repair(self):
+        self.set_cables('up')
+
+
+class CutOff(LostLink):
+    cables = machine.CABLES
+
+    def strike(self):
+        self.cut_off_since = time.time()
+        super().strike()
+
+
+class Reboot(Fault):
+    def strike(self):
+        self.host.call('systemctl', 'reboot')  # the shutdown may end this command too
+        self.pair.wait(lambda: not self.host.is_on(), f'{self.host.name} shuts down')
+        self.host.power_off()
+        self.pair.switch_on(self.host)
+
+    def repair(self):
+        """The host has come back by itself."""
+
+
+class PowerOff(Fault):
+    clue = r'is on\b|start'
+
+    def strike(self):
+        self.host.power_off()
+
+    def repair(self):
+        self.pair.switch_on(self.host)
+
+
+FAULTS = {re.sub('(?<=.)(?=[A-Z])', '-', fault.__name__).lower(): fault
+          for fault in (Kill, Hang, Stop, ClosedPort, Overload, LostLink, LostHeartbeats, CutOff, Reboot, PowerOff)}
+
+
+class Admin:
+    """Repairs the cause once the suite points to it, and types the commands that it prints."""
+    READING = 4  # seconds for which a remedy stands before it is typed
+    AGAIN = 30
+
+    def __init__(self, pair, fault, note):
+        self.pair, self.fault, self.note = pair, fault, note
+        self.repaired_at = None
+        self.due = {}
+
+    def repair(self, why):
+        if self.repaired_at is None:
+            self.note(f'the cause is repaired, {why}')
+            self.repaired_at = time.time()
+            self.fault.repair()
+
+    def follow(self, statuses):
+        problems = [(name, problem) for name, status in statuses.items() if status for problem in status['problems']]
+        for _, problem in problems:
+            if re.search(self.fault.clue, f'{problem["text"]} {problem["remedy"]}') and self.repaired_at is None:
+                self.repair(f'as {problem["id"]} advises')
+                return
+        printed = set()
+        for name, problem in problems:
+            named = re.match(r'on (node\d)', problem['remedy'])
+            if found := COMMAND.search(problem['remedy']):
+                printed.add((found[2] or (named[1] if named else name), found[1]))
+        self.due = {each: self.due.get(each, time.time() + self.READING) for each in printed}
+        for (name, command), due in sorted(self.due.items()):
+            if due <= time.time() and self.pair.nodes[name].is_on():
+                code, said = self.pair.nodes[name].call('sh', '-c', command)
+                self.note(f'{name}# {command}: exit code {code}: {said.strip()}')
+                self.due[name, command] = time.time() + self.AGAIN
+                return

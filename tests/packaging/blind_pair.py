@@ -1,0 +1,146 @@
+"""One pair of the blind faults, and the world around it: a client, a crowd, a webhook and a backend."""
+import asyncio
+import contextlib
+import json
+import re
+import threading
+import time
+
+from admin_hosts import OUTSIDE, SUITE, VIRTUAL_MACHINE, AdminHosts, at_once, c, install, machine, shell
+from blind_judge import Message, Span
+from blind_services import BACKEND_PORT, WORLD, Refusal
+from clean_hosts import PACKAGES, CleanHosts
+from services_test import WRITABLE_NETWORK
+from web_hosts import NETWORK
+
+PROGRAMS = ['nginx', 'haproxy', 'dnsmasq', 'postfix', 'postgresql', 'docker.io', 'docker-compose', 'iptables',
+            'nftables', 'busybox-static', 'procps']
+UNITS = ['nginx', 'haproxy', 'dnsmasq', 'postfix', 'postgresql', 'docker', 'docker.socket', 'containerd']
+WEBHOOK_PORT = 8099
+PACE, TIMEOUT = 0.25, 2  # of the client
+UNSERVED = OSError, EOFError, asyncio.TimeoutError, Refusal
+
+
+class World:
+    """It runs in a thread of its own. The times are those of the clock on the wall, as in the record of outages."""
+
+    def __init__(self, service):
+        self.service, self.answers, self.messages = service, [], []
+        self.loop = asyncio.new_event_loop()
+        self.visits = set()  # the loop itself keeps no task alive
+        self.servers = [self.loop.run_until_complete(asyncio.start_server(serve, WORLD, port))
+                        for serve, port in ((self.take_message, WEBHOOK_PORT), (self.echo, BACKEND_PORT))]
+        threading.Thread(target=self.loop.run_forever, daemon=True).start()
+
+    def start(self, work):
+        return asyncio.run_coroutine_threadsafe(work, self.loop)
+
+    async def take_message(self, reader, writer):
+        with contextlib.suppress(*UNSERVED), contextlib.closing(writer):
+            head = await reader.readuntil(b'\r\n\r\n')
+            told = json.loads(await reader.readexactly(int(re.search(rb'(?i)content-length: *(\d+)', head)[1])))
+            sender = 'node' + writer.get_extra_info('peername')[0].rpartition('.')[2]
+            self.messages.append(Message(time.time(), sender, told['health'], told['subject'], told['text']))
+            writer.write(b'HTTP/1.1 204 No Content\r\n\r\n')
+
+    @staticmethod
+    async def echo(reader, writer):
+        with contextlib.suppress(*UNSERVED), contextlib.closing(writer):
+            while line := await reader.readline():
+                writer.write(line)
+
+    async def client(self):
+        """A request that waits does not hold the next one up."""
+        async def visit():
+            with contextlib.suppress(*UNSERVED):
+                await asyncio.wait_for(self.service.visit(), TIMEOUT)
+                self.answers.append(time.time())
+
+        while True:
+            task = asyncio.create_task(visit())
+            self.visits.add(task)
+            task.add_done_callback(self.visits.discard)
+            await asyncio.sleep(PACE)
+
+    async def crowd(self):
+        async def stay():
+            while True:
+                with contextlib.suppress(*UNSERVED):
+                    await self.service.visit(self.service.work)
+                await asyncio.sleep(0.5)
+
+        await asyncio.gather(*(stay() for _ in range(self.service.crowd)))
+
+    def unserved_for(self):
+        return time.time() - (self.answers[-1] if self.answers else 0)
+
+
+class BlindPair(AdminHosts):
+    def __init__(self, root, packages, service):
+        self.service = service
+        super().__init__(root, packages, machine.scratch_directory())
+        machine.run('ip', 'link', 'set', 'br-eth0', 'address', '52:54:00:00:00:09')
+        machine.run('ip', 'address', 'add', f'{WORLD}/24', 'dev', 'br-eth0')
+        self.world = World(service)
+
+    def furnish(self, image):
+        image.chroot('env', 'SYSTEMCTL_SKIP_SYSV=1', 'systemctl', 'disable', *UNITS)
+        image.chroot('systemctl', 'mask', 'ldconfig', 'console-getty')
+        image.remove('/etc/systemd/system/timers.target.wants')
+        image.write('/usr/local/bin/systemd-detect-virt', VIRTUAL_MACHINE, 0o755)
+        image.write('/etc/systemd/system/test-network.service.d/writable.conf', WRITABLE_NETWORK)
+        image.write('/etc/docker/daemon.json', json.dumps({'storage-driver': 'vfs', 'dns': [WORLD]}))
+
+    def make_host(self, name, number):
+        """No disk is frozen here, and a dozen pairs would use up the loop devices."""
+        host = CleanHosts.make_host(self, name, number)
+        host.write('/etc/systemd/system/test-network.service.d/cards.conf',
+                   f'{NETWORK.format(number)}ExecStart=ip route add default via {WORLD}\n')
+        return host
+
+    def set_up(self, has_witness):
+        """Nothing but the webhook is added to what `hactl init` writes."""
+        def furnish(node):
+            install(node, SUITE)
+            self.service.set_up(node)
+
+        self.boot()
+        at_once(self.nodes.values(), furnish)
+        if has_witness:
+            self.switch_on(self.outside)
+            install(self.outside, f'{PACKAGES}/ha-suite-witness_*.deb')
+        self.create_pair(*(['--witness', OUTSIDE] if has_witness else []), *self.service.words_of_init())
+        self.wait_well()
+        shell(self.nodes['node1'], f'''cd /etc/ha.d
+            echo 'notify /usr/lib/ha-suite/hb-message webhook http://{WORLD}:{WEBHOOK_PORT}/' >>ha.cf
+            hactl apply --restart''')
+        self.wait_well()
+        self.on_both('hactl notify test')
+        self.world.start(self.world.client())
+        self.wait(lambda: self.world.unserved_for() < 1, 'the client is served')
+
+    @staticmethod
+    def ask(node, *words):
+        """Returns nothing if the host is off, or the suite does not answer."""
+        with contextlib.suppress(ValueError):
+            return json.loads(node.call('hactl', *words, '--json')[1]) if node.is_on() else None
+        return None
+
+    def statuses(self):
+        return {name: self.ask(node, 'status') for name, node in self.nodes.items()}
+
+    def holder(self):
+        return next(node for node in self.nodes.values() if f' {c.ADDRESS}/' in node.run('ip', '-o', 'address'))
+
+    def records(self, since):
+        found = []
+        for name, node in self.nodes.items():
+            timeline = self.ask(node, 'timeline', '--since', '10min') or {'episodes': []}
+            for event in (event for episode in timeline['episodes'] for event in episode['events']):
+                end, fields = event['time_ms'] / 1000, event['fields']
+                if event['event'] == 'downtime' and fields['HB_PLANNED'] == 'no' and end > since:
+                    found.append((name, Span(end - int(fields['HB_INTERVAL_MS']) / 1000, end)))
+        return found
+
+    def blind_spots(self, node):
+        return {spot for service in self.ask(node, 'check').get('services', []) for spot in service['blind_spots']}

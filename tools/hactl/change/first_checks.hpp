@@ -32,7 +32,7 @@ struct UnitSockets {
                                                       const UnitSockets& sockets,
                                                       const std::vector<IpAddress>& floating);
 
-// Whether an empty connection is harmless there, provided that the port answers plain HTTP.
+// Whether an empty connection is harmless there, provided that a web server has the port.
 [[nodiscard]] bool may_take_empty_connections(const std::string& unit, const FirstCheck& check);
 
 [[nodiscard]] std::string health_line(const std::string& group, const std::string& unit,

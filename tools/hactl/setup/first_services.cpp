@@ -79,10 +79,11 @@ std::optional<FirstCheck> check_that_passes(const std::string& unit, const IpAdd
         // This connection is the one that the check would make when clients wait.
         const FirstCheck connecting{check.at};
         if (!trial_passes(unit, connecting)) continue;
-        // A port that expects the PROXY protocol gives no answer, and may log each connection.
+        // A TLS port that expects the PROXY protocol logs each connection, and answers no request.
         const bool is_silent =
             may_take_empty_connections(unit, check) &&
-            check_passes(fmt::format("status=200-599 http http://{}/", check.at));
+            (server->port == 80 ||
+             check_passes(fmt::format("status=200-599 http http://{}/", check.at)));
         return is_silent ? connecting : check;
     }
     return std::nullopt;

@@ -65,6 +65,11 @@ namespace hb {
     return release.version.empty() || !is_older(release, "0.5.0");
 }
 
+// Whether another node can ask this one to enable and start the units that run on all hosts.
+[[nodiscard]] inline bool prepares_units(const Release& release) {
+    return release.version.empty() || !is_older(release, "0.5.0");
+}
+
 // The earlier releases refuse a `files` line in ha.cf.
 [[nodiscard]] inline bool keeps_group_files(const Release& release) {
     return release.version != kUntoldVersion && release.version != "0.2.0";

@@ -141,16 +141,19 @@ def the_preview_names_a_running_service_that_a_new_group_would_stop(cluster):
 def the_pair_changes_over_without_a_restart_of_its_server(cluster):
     owner, standby = owner_and_standby(cluster)
     run = owner.show('nginx', 'InvocationID')
-    owner.run('sed', '-i', r'/^health /d; /^files /d', '/etc/ha.d/ha.cf')
-    recipes.append(owner, '/etc/ha.d/ha.cf', recipes.Recipe('Setting it up', PAGE).shows('health nginx'))
-    owner.run('hactl', 'apply', '--restart')  # as 'hactl edit' does
-    owner.run('sed', '-i', 's/ nginx.service / /', '/etc/ha.d/haresources')
-    owner.run('hactl', 'apply', '--restart')
-    prepare = recipes.Recipe('Changing over', PAGE).shows('hactl init').split()[:-1]
-    for node, other in (owner, standby), (standby, owner):
-        check('--on-both nginx.service' in node.run('hactl', 'check'), 'hactl check misses the disabled unit')
-        node.run(*prepare, other.name)
+    command = recipes.Recipe('An existing cluster', PAGE).shows('hactl init').split()
+    check(standby.call(*command)[0] == 6, 'the standby has accepted the command')
+    owner.run(*command, '--dry-run')
+    check(standby.show('nginx', 'ActiveState') == 'inactive', 'a dry run has started nginx')
+    owner.run(*command)
+    changed = owner.run('cat', '/etc/ha.d/ha.cf')
+    standby.run(*command)
+    for node in owner, standby:
+        check(node.run('cat', '/etc/ha.d/ha.cf') == changed, 'the second run has changed ha.cf')
+        check(all(line in changed.splitlines()
+                  for line in recipes.Recipe('Setting it up', PAGE).shows('health nginx').splitlines()), changed)
         check('--on-both' not in node.run('hactl', 'check'), 'the unit is not prepared')
+        check(node.show('nginx', 'ActiveState') == 'active', f'nginx does not run on {node.name}')
     owner.run(*WAIT_UNTIL_WELL)
     check(owner.show('nginx', 'InvocationID') == run, 'nginx was restarted')
 

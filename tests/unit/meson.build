@@ -237,6 +237,7 @@ pure_tests = files(
   'tools/hactl/operate/upgrade_plan_test.cpp',
   'tools/hactl/change/first_checks_test.cpp',
   'tools/hactl/change/first_files_test.cpp',
+  'tools/hactl/change/on_both_edits_test.cpp',
   'tools/hactl/setup/join_talk_test.cpp',
   'tools/hactl/setup/link_verdict_test.cpp',
   'tools/hactl/setup/wanted_checks_test.cpp',

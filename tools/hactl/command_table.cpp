@@ -66,7 +66,8 @@ std::vector<Command> set_up_commands() {
          {{"--address", &Options::address, "the floating IP address, such as 10.0.0.5/24"},
           {"--on-both", &Options::on_both,
            "a service that runs on both hosts, so that only the address moves: nginx.service, or "
-           "any other systemd unit. This is the best form for a web server or a proxy"},
+           "any other systemd unit. This is the best form for a web server or a proxy. On a "
+           "running cluster, this option adds the service to a group"},
           {"resources", &Options::resources,
            "the services that move with the address: nginx.service, or any resource that "
            "haresources accepts"},

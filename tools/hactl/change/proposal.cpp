@@ -277,7 +277,7 @@ void Proposal::probe(const config::Settings& fresh) {
             wrong.findings.push_back({Severity::kError, "haresources", std::move(problem)});
         if (!wrong.findings.empty()) expect_accepted(wrong, proposed_.if_wrong);
     }
-    if (session_.json || std::exchange(has_warned_, true)) return;
+    if (session_.json || !proposed_.shows_warnings || std::exchange(has_warned_, true)) return;
     std::set<std::string> said;
     const auto warn = [&](Severity severity, const std::string& at, const std::string& text) {
         if (severity == Severity::kWarning && said.insert(at + text).second)

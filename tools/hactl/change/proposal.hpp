@@ -25,6 +25,7 @@ struct Proposed {
     bool may_restart = false;                // all nodes, if a setting needs that
     bool may_repair = false;                 // F9
     ExitCode if_wrong = ExitCode::kRefused;  // for an error in the files
+    bool shows_warnings = true;  // false: the command itself removes their causes afterwards
 };
 
 class Proposal {

@@ -24,10 +24,6 @@ bool systemctl(const char* verb, const std::string& unit) {
     return runtime::run_program({"systemctl", verb, "--", unit}, &said) == 0;
 }
 
-bool is_held_at_shutdown(const std::string& unit) {
-    return unit_property(unit, "Wants").contains("ha-suite-hold@");
-}
-
 // A script writes it, because the package's upgrade has to correct it too.
 Result<void> add_drop_in(const std::string& unit) {
     std::fflush(stdout);
@@ -52,6 +48,10 @@ std::string unit_property(const std::string& unit, const std::string& name) {
                              &said) != 0)
         return {};
     return said.substr(0, said.find('\n'));
+}
+
+bool is_held_at_shutdown(const std::string& unit) {
+    return unit_property(unit, "Wants").contains("ha-suite-hold@");
 }
 
 bool unit_runs(const std::string& unit) {

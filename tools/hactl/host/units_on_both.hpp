@@ -15,6 +15,7 @@ namespace hb::hactl {
 
 // Asks systemd. The answer is empty if systemd does not run.
 [[nodiscard]] std::string unit_property(const std::string& unit, const std::string& name);
+[[nodiscard]] bool is_held_at_shutdown(const std::string& unit);
 [[nodiscard]] bool unit_runs(const std::string& unit);
 // Of all its processes. A socket has the form "socket:[INODE]".
 [[nodiscard]] std::set<std::string> open_files_of(const std::string& unit);

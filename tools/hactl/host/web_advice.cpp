@@ -35,10 +35,12 @@ void advise_on_web_servers(const config::Settings& settings, config::Diagnostics
         });
         if (server == services.end()) continue;
         if (could_run_on_both(group))
-            to.note(server->position,
-                    fmt::format("{} could run on all nodes, so that a move or a reboot breaks no "
-                                "connection. See 'Changing over' in docs/guide/web-pair.md",
-                                server->name));
+            to.note(
+                server->position,
+                fmt::format(
+                    "{} could run on all nodes, so that open connections can finish after a move. "
+                    "To change that, run this on the group's owner: hactl init --on-both {}",
+                    server->name, server->unit));
     }
 }
 

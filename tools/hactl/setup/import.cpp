@@ -14,11 +14,13 @@
 #include <filesystem>
 
 #include "common/config/host/load.hpp"
+#include "common/config/parser.hpp"
 #include "common/config/values.hpp"
 #include "common/net/local_interfaces.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
 #include "tools/hactl/change/commands.hpp"
+#include "tools/hactl/change/on_both_edits.hpp"
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/setup/commands.hpp"
 #include "tools/hactl/setup/set_up.hpp"
@@ -147,12 +149,21 @@ ExitCode write_imported(const keepalived::Imported& imported, const Session& ses
     must(write_files(files, session.config_dir), ExitCode::kBadConfig);
     must(write_files(keys, session.config_dir), ExitCode::kBadConfig);
     fmt::print(
-        "ha.cf, haresources and authkeys have been written to {}. Next, run 'hactl check', then {} "
-        "to {}\n",
+        "ha.cf, haresources and authkeys have been written to {}. Next, run 'hactl check'. Then "
+        "run 'hactl init --no-start' {}, while keepalived is still running. It sends the files, "
+        "and tests the links for heartbeats\n",
         session.config_dir,
-        session.peers.size() == 1 ? "run 'hactl init --no-start' to send the files"
-                                  : "copy the files",
-        fmt::join(session.peers, ", "));
+        session.peers.size() == 1
+            ? "for " + session.peers.front()
+            : fmt::format("once for each of {}", fmt::join(session.peers, ", ")));
+    config::Parsed made = config::parse_ha_cf(imported.ha_cf);
+    config::parse_haresources(imported.haresources, made.settings, made.diagnostics);
+    if (const auto units = web_servers_in_checks(made.settings); !units.empty())
+        fmt::print(
+            "When ha-suite runs on all hosts, this command adds a check that finds a hang, and "
+            "lets open connections finish at a move or a reboot:\n\n"
+            "  hactl init --on-both {}\n\n",
+            fmt::join(units, " --on-both "));
     for (const auto& [name, text] : imported.balancers)
         fmt::print(
             "{}/{} contains your virtual_server definitions. Run keepalived with this file from "

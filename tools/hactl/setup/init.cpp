@@ -32,6 +32,7 @@
 #include "tools/hactl/host/web_advice.hpp"
 #include "tools/hactl/setup/certbot.hpp"
 #include "tools/hactl/setup/commands.hpp"
+#include "tools/hactl/setup/completion.hpp"
 #include "tools/hactl/setup/first_services.hpp"
 #include "tools/hactl/setup/invitation.hpp"
 #include "tools/hactl/setup/link_trial.hpp"
@@ -212,11 +213,14 @@ class FirstHost {
         Checked checked = check_files(files_, session_.config_dir, session_.run_dir);
         settings_ = std::move(checked.settings);
         if (const auto ignored = not_configured(wanted_, settings_); !ignored.empty())
-            checked.problems.push_back(
-                fmt::format("{0} already contains a configuration, which does not match your "
-                            "arguments ({1}). Edit the configuration and run 'hactl apply'. To "
-                            "start over instead, run 'hactl node reset' on both hosts",
-                            session_.config_dir, fmt::join(ignored, ", ")));
+            checked.problems.push_back(fmt::format(
+                "{0} already contains a configuration, which does not match your "
+                "arguments ({1}). Edit the configuration and run 'hactl apply'. To "
+                "start over instead, run 'hactl node reset' on both hosts{2}",
+                session_.config_dir, fmt::join(ignored, ", "),
+                wanted_.on_both.empty() ? ""
+                                        : ". While the cluster is running, 'hactl init --on-both "
+                                          "UNIT' without other options adds such a service"));
         return checked.problems;
     }
 
@@ -441,6 +445,9 @@ ExitCode run_init(const Session& session) {
                   .witness = session.witness,
                   .is_virtual = runs_in_virtual_machine(),
                   .on_both = whole_unit_names(session.on_both)};
+    replace_wrappers(wanted, config::load_directory(session.config_dir).settings,
+                     session.config_dir);
+    if (is_completion(session, wanted)) return complete_groups(session, std::move(wanted));
     const Files there = read_files(session.config_dir);
     if (there.contains("ha.cf")) {
         if (session.peer.empty())
@@ -458,8 +465,6 @@ ExitCode run_init(const Session& session) {
         fail(ExitCode::kUsage,
              "--address is missing: give the floating IP address, such as 10.0.0.5/24");
     wanted.replicated = must(with_instance(session.replicated), ExitCode::kBadConfig);
-    replace_wrappers(wanted, config::load_directory(session.config_dir).settings,
-                     session.config_dir);
     FirstHost first(session, std::move(wanted), must(facts_of_this_host(session.config_dir)),
                     there.contains("ha.cf") ? there : Files{});
     if (!session.decide([&] { return first.plan(); })) return ExitCode::kDone;

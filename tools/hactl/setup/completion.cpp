@@ -1,0 +1,196 @@
+#include "tools/hactl/setup/completion.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "common/compat/releases.hpp"
+#include "common/config/host/load.hpp"
+#include "common/config/parser.hpp"
+#include "common/config/resolved.hpp"
+#include "common/config/services.hpp"
+#include "common/status/verdict.hpp"
+#include "tools/hactl/change/on_both_edits.hpp"
+#include "tools/hactl/change/proposal.hpp"
+#include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/this_host.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
+#include "tools/hactl/setup/first_services.hpp"
+#include "tools/hactl/setup/set_up.hpp"
+#include "tools/hactl/show/show.hpp"
+
+namespace hb::hactl {
+namespace {
+
+constexpr Duration kUnitsPreparedWithin = 30s;
+
+class Completion {
+  public:
+    Completion(const Session& session, Wanted wanted)
+        : session_(session),
+          wanted_(std::move(wanted)),
+          groups_(must(groups_to_complete(wanted_, settings_), ExitCode::kBadConfig)) {}
+
+    [[nodiscard]] Plan plan() {
+        expect_able_nodes(session_.status());
+        if (files_on_disk() != old_)
+            refuse("someone else has changed the files meanwhile, so nothing was changed");
+        look_at_services();
+        const CompletedFiles fresh = edited_files();
+        Plan planned{.consent = Consent::kOnTerminal};
+        std::string changes;
+        proposal_.reset();
+        if (fresh.ha_cf != old_.ha_cf || fresh.haresources != old_.haresources) {
+            planned = proposal_.emplace(session_, proposed(fresh)).try_out();
+            for (const ReloadChange& change : proposal_->outcome().changes)
+                changes += in_words(change) + "\n";
+        }
+        said_ = fresh.said;
+        planned.consequences += fmt::format(
+            "{}{} will be enabled and started on all nodes, and gets a drop-in for systemd.\n",
+            changes, fmt::join(wanted_.on_both, ", "));
+        return planned;
+    }
+
+    [[nodiscard]] ExitCode carry_out() {
+        if (proposal_) proposal_->carry_out();
+        await_rest(session_);
+        prepare_units();
+        fmt::print("{}", said_);
+        const config::Settings now = config::load_directory(session_.config_dir).settings;
+        if (const std::string why = why_renewal_would_fail(now); !why.empty())
+            fmt::print("Warning: {}.\n", why);
+        return report(now);
+    }
+
+  private:
+    [[nodiscard]] CompletedFiles files_on_disk() const {
+        return {must(text_of_file(session_.config_dir + "/ha.cf")),
+                must(text_of_file(session_.config_dir + "/haresources"))};
+    }
+
+    static void expect_able_nodes(const ClusterStatus& status) {
+        for (const NodeSummary& node : status.nodes) {
+            if (!node.in_view)
+                refuse(node.name + " is not up, and this change has to prepare all nodes");
+            if (!prepares_units(node.release))
+                refuse(
+                    fmt::format("{} runs ha-suite {}, which cannot prepare the service. Upgrade "
+                                "that node first",
+                                node.name, node.release.version));
+        }
+    }
+
+    // The suite would stop a unit of a group that is started on another node than its owner.
+    void look_at_services() {
+        const IpAddress address =
+            config::address_of(*std::ranges::find_if(groups_.front().resources, config::is_address))
+                ->address;
+        std::vector<std::string> problems = missing_units(wanted_.on_both, session_.config_dir);
+        if (problems.empty()) problems = binding_problems(wanted_, address);
+        for (const config::Service& service : config::moving_services(settings_))
+            if (std::ranges::count(wanted_.on_both, service.unit) > 0 && !unit_runs(service.unit))
+                problems.push_back(fmt::format(
+                    "{} does not run here. Give this command on the node that runs its group",
+                    service.unit));
+        if (!problems.empty())
+            fail(ExitCode::kBadConfig, fmt::to_string(fmt::join(problems, "\n")));
+        if (!std::exchange(has_tried_, true))
+            must(try_services(wanted_, address, /*may_start=*/!session_.dry_run),
+                 ExitCode::kBadConfig);
+    }
+
+    [[nodiscard]] CompletedFiles edited_files() const {
+        CompletedFiles fresh = completed(old_, settings_, groups_, wanted_);
+        const Files files{{"ha.cf", {fresh.ha_cf, true}},
+                          {"haresources", {fresh.haresources, true}}};
+        config::Settings after = check_files(files, session_.config_dir).settings;
+        const FirstFilesLines more =
+            first_files_lines(after, {config::agent_directories(session_.config_dir)}, "");
+        // A line that would not work is a comment, which a second run must not add again.
+        if (!fresh.ha_cf.contains(more.ha_cf)) fresh.ha_cf += more.ha_cf;
+        fresh.said += more.said;
+        return fresh;
+    }
+
+    [[nodiscard]] Proposed proposed(const CompletedFiles& fresh) const {
+        Proposed wanted{.names = {"ha.cf"},
+                        .may_restart = true,
+                        .if_wrong = ExitCode::kBadConfig,
+                        .shows_warnings = false};
+        wanted.texts.put({.name = "ha.cf", .text = fresh.ha_cf});
+        if (fresh.haresources != old_.haresources) {
+            wanted.names.emplace_back("haresources");
+            wanted.texts.put({.name = "haresources", .text = fresh.haresources});
+        }
+        return wanted;
+    }
+
+    void prepare_units() const {
+        const config::Settings now = config::load_directory(session_.config_dir).settings;
+        for (const config::Group& group : now.groups) {
+            const auto is_wanted = [&](const config::Service& service) {
+                return std::ranges::count(wanted_.on_both, service.unit) > 0;
+            };
+            if (std::ranges::none_of(config::services_of(now, group), is_wanted)) continue;
+            for (std::size_t node = 0; node < now.nodes.size(); node++)
+                session_.request({.kind = ipc::RequestKind::kPrepare,
+                                  .scope = ipc::Scope::kGroup,
+                                  .group = group.name,
+                                  .node = node_id(node)});
+        }
+    }
+
+    // The other nodes have begun at the same time, and report a failure as a problem.
+    [[nodiscard]] ExitCode report(const config::Settings& now) const {
+        const auto is_prepared_here = [&] {
+            return std::ranges::all_of(config::units_on_all_hosts(now), [&](const auto& unit) {
+                return std::ranges::count(wanted_.on_both, unit) == 0 || is_held_at_shutdown(unit);
+            });
+        };
+        const auto well = session_.await(kUnitsPreparedWithin, [&](const ClusterStatus& status) {
+            const Verdict verdict = judge(status);
+            return verdict.problems.empty() && verdict.in_progress.empty() && is_prepared_here();
+        });
+        const ClusterStatus last = well ? *well : session_.status();
+        fmt::print("All nodes have the lines for {}, and have been told to run it.\n{}",
+                   fmt::join(wanted_.on_both, ", "), show_verdict(last, judge(last)));
+        return is_prepared_here() ? ExitCode::kDone : ExitCode::kNotYet;
+    }
+
+    const Session& session_;
+    Wanted wanted_;
+    CompletedFiles old_ = files_on_disk();
+    config::Settings settings_ = config::load_directory(session_.config_dir).settings;
+    std::vector<config::Group> groups_;
+    bool has_tried_ = false;
+    std::optional<Proposal> proposal_;
+    std::string said_;
+};
+
+}  // namespace
+
+bool is_completion(const Session& session, const Wanted& wanted) {
+    if (wanted.on_both.empty() || !session.peer.empty() || session.no_start ||
+        session.sets_up_certbot || !wanted.address.empty() || !wanted.resources.empty() ||
+        !wanted.heartbeats.empty() || !wanted.witness.empty() || !session.replicated.empty())
+        return false;
+    const std::optional<ClusterStatus> status = session.status_if_running();
+    if (!status) return false;
+    const std::vector<std::string> known =
+        config::units_on_all_hosts(config::load_directory(session.config_dir).settings);
+    return std::ranges::all_of(status->nodes, &NodeSummary::in_view) ||
+           std::ranges::any_of(wanted.on_both, [&](const std::string& unit) {
+               return std::ranges::count(known, unit) == 0;
+           });
+}
+
+ExitCode complete_groups(const Session& session, Wanted wanted) {
+    Completion completion(session, std::move(wanted));
+    if (!session.decide([&] { return completion.plan(); })) return ExitCode::kDone;
+    return completion.carry_out();
+}
+
+}  // namespace hb::hactl

@@ -15,6 +15,7 @@
 #include "tools/hactl/change/on_both_edits.hpp"
 #include "tools/hactl/change/proposal.hpp"
 #include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/service_remarks.hpp"
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/setup/first_services.hpp"
@@ -60,6 +61,10 @@ class Completion {
         prepare_units();
         fmt::print("{}", said_);
         const config::Settings now = config::load_directory(session_.config_dir).settings;
+        for (const ServiceRemark& remark :
+             service_remarks(now, session_.config_dir, UnitPorts::kTried))
+            if (std::ranges::count(wanted_.on_both, remark.service.unit) > 0)
+                fmt::print("{}", remark.text());
         if (const std::string why = why_renewal_would_fail(now); !why.empty())
             fmt::print("Warning: {}.\n", why);
         return report(now);

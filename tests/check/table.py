@@ -100,6 +100,7 @@ JOBS = [
     in_vm('sick', 5, 'sick hosts'),
     in_vm('drbd', 20, 'DRBD 8.4'),
     in_vm('mariadb', 15, 'MariaDB on DRBD'),
+    in_vm('application', 20, "the manual's application on two hosts, with MediaWiki"),
 
     Row('asan', 5, 'unit and golden tests under the sanitizers', [b.sanitized_unit_tests],
         [Suites('unit golden', SLOWER, SANITIZED)]),

@@ -23,7 +23,7 @@ from debian_pair import PATIENCE, manual
 from drbd_pair import NODES, SERVICE, call, eventually
 
 PACKAGES = ['drbd-utils', 'mariadb-server']
-DEVICE, RECIPE = ('drbd.md', 'From two empty disks to a service'), ('mariadb.md', 'MariaDB on DRBD')
+DEVICE, RECIPE = ('drbd.md', 'Making the disk'), ('mariadb.md', 'MariaDB on DRBD')
 SCHEMA = """create database shop; create table shop.orders (n int primary key);
 create user shop identified by 'secret'; grant all on shop.* to shop"""
 
@@ -94,7 +94,7 @@ def story(pair):
         yield line, all(pair.pastes(name, command) for name in NODES if where in ('both', name))
     for name in NODES:
         yield f'{name} is prepared', pair.pastes(name, manual(*RECIPE, 'apt install'))
-    yield 'the database is copied to the device', pair.pastes('node1', manual(*RECIPE, 'drbdadm primary'))
+    yield 'the database is copied to the device', pair.pastes('node1', manual(*RECIPE, 'mount'))
     yield 'the database is handed to the suite', pair.pastes('node1', (
         f'cat >/etc/ha.d/haresources <<END\n{manual(*RECIPE, "node1 db")}END\n'
         f'cat >>/etc/ha.d/ha.cf <<END\n{manual(*RECIPE, "agent_timeout")}END\nhactl apply --restart\n'))

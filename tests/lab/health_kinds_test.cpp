@@ -64,6 +64,59 @@ TEST_F(HealthKinds, http_is_parsed) {
               has_passed_check("listed"), has_passed_check("port"), has_passed_check("proxy")));
 }
 
+// It notes each connection in a file, and hangs as soon as /run/hang exists. No host
+// has 10.77.0.99.
+constexpr const char* kCountingServer = R"py(import os, select, socket, time
+absent, local, names = socket.socket(), socket.socket(socket.AF_UNIX), socket.socket(type=socket.SOCK_DGRAM)
+absent.setsockopt(socket.SOL_IP, 15, 1)  # IP_FREEBIND
+absent.bind(("10.77.0.99", 7003))
+local.bind("/run/own.sock")
+os.chmod("/run/own.sock", 0o600)
+names.bind(("127.0.0.1", 7053))
+absent.listen()
+local.listen()
+all = [absent, local, names, socket.create_server(("", 7001)), socket.create_server(("", 7002))]
+open("/run/listens", "w")
+while not os.path.exists("/run/hang"):
+    for one in select.select(all, [], [], 0.05)[0]:
+        if one is names:
+            names.sendto(*names.recvfrom(512))
+        else:
+            open("/run/connected", "w")
+            one.accept()[0].close()
+open("/run/hangs", "w")
+time.sleep(1000)
+)py";
+
+TEST_F(HealthKinds, probes_leave_a_server_in_peace_until_a_client_waits) {
+    const auto line = [](const char* options, const char* where) {
+        return fmt::format("health all interval=20s timeout=2s {} service a {}", options, where);
+    };
+    prepare({line("name=port probe=queue", "127.0.0.1:7001"),
+             line("name=absent probe=queue", "10.77.0.99:7003"),
+             line("name=open probe=listen", "127.0.0.1:7002"),
+             line("name=closed probe=listen", "127.0.0.1:7009"),
+             line("name=names probe=dns", "127.0.0.1:7053"), line("name=local", "/run/own.sock")});
+    node(1).write_file("/tmp/server.py", kCountingServer);
+    const auto server = node(1).spawn({"python3", "/tmp/server.py"}, "server");
+    cluster().wait("the server listens", [&] { return node(1).has_file("/run/listens"); });
+    EXPECT_THAT(test(1, 7), AllOf(has_passed_check("port"), has_passed_check("absent"),
+                                  has_passed_check("open"), has_failed_check("closed"),
+                                  has_passed_check("names"), has_passed_check("local")));
+    EXPECT_FALSE(node(1).has_file("/run/connected"));
+
+    node(1).write_file("/run/hang", "");
+    cluster().wait("the server hangs", [&] { return node(1).has_file("/run/hangs"); });
+    // The clients come to another port of the server, and give up. Then the address leaves.
+    shell(1, R"(ip address add 10.77.0.99/32 dev lo
+python3 -c 'import socket
+socket.create_connection(("10.77.0.99", 7003)); socket.socket(socket.AF_UNIX).connect("/run/own.sock")'
+ip address del 10.77.0.99/32 dev lo)");
+    EXPECT_THAT(test(1, 7), AllOf(has_failed_check("port"), has_failed_check("absent"),
+                                  has_passed_check("open"), has_failed_check("names"),
+                                  has_failed_check("local")));
+}
+
 TEST_F(HealthKinds, programs_and_processes_follow_their_conventions) {
     prepare({"health all interval=20s name=plugin nagios /run/plugin",
              "health all interval=20s name=home user=root script /run/of-root",

@@ -73,6 +73,30 @@ def a_server_that_binds_the_address_starts_after_it(cluster):
     check(line_of(first, 'haresources', 'node1').endswith('/24 nginx.service'), 'nginx starts before its address')
 
 
+def init_takes_the_instance_behind_a_wrapper_and_checks_its_port(cluster):
+    first, _ = start_afresh(cluster)
+    first.write('/run/systemd/system/mail.service', '[Unit]\nWants=mail@a.service\n'
+                '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n')
+    first.write('/run/systemd/system/mail@.service', '[Unit]\nPartOf=mail.service\n'
+                '[Service]\nExecStart=python3 -m http.server -b 0.0.0.0 2525\n')
+    first.run('sh', '-ec', 'systemctl daemon-reload; systemctl start mail')
+    cluster.poll(lambda: ':2525' in first.run('ss', '-ltn') or None, c.PATIENCE, 'the server listens')
+    init = ['hactl', 'init', '--address', f'{c.ADDRESS}/24', '--peer', 'node2', '--config-dir', '/run/mail']
+
+    def services():
+        found = json.loads(first.run('hactl', 'check', '--json', '/run/mail'))['services']
+        return [(one['service'], one['runs_on'], one['checked']) for one in found]
+
+    for words, runs_on in (['--on-both', 'mail'], 'all'), (['mail.service'], 'owner'):
+        first.run('rm', '-rf', '/run/mail')
+        first.run(*init, *words)
+        check(services() == [('mail@a.service', runs_on, 'queue')], services())
+    first.run('sed', '-i', '/^health/d; s/mail@a/mail/', '/run/mail/ha.cf', '/run/mail/haresources')
+    check(services() == [('mail.service', 'owner', 'nothing')], services())
+    first.run(*init, 'mail.service')  # files that name the wrapper still match these arguments
+    first.run('sh', '-ec', 'systemctl stop mail; rm -r /run/mail /run/systemd/system/mail*; systemctl daemon-reload')
+
+
 def a_server_that_moves_starts_first_and_is_restarted_if_it_hangs(cluster):
     start_afresh(cluster)
     recipes.create_pair(cluster, recipes.Recipe('A web server and its address'))
@@ -295,7 +319,8 @@ def certbot_renews_only_on_the_owner(cluster):
         node.run('sh', '-c', 'rm -r /etc/letsencrypt /etc/systemd/system/certbot.service*')
 
 
-CASES = [a_server_that_binds_the_address_starts_after_it, a_server_that_moves_starts_first_and_is_restarted_if_it_hangs,
+CASES = [init_takes_the_instance_behind_a_wrapper_and_checks_its_port,
+         a_server_that_binds_the_address_starts_after_it, a_server_that_moves_starts_first_and_is_restarted_if_it_hangs,
          a_server_in_another_slice_is_not_restarted_while_it_waits_for_a_disk,
          the_check_does_not_stop_a_group_that_has_nowhere_to_go,
          the_preview_names_a_running_service_that_a_new_group_would_stop,

@@ -123,14 +123,25 @@ void Contact::lose_majority(MonoTime now) {
         (ended == kNever && !known_.s.watchdog ? now : ended) + config.deadtime + config.handover;
 }
 
+// M3
+static std::string what_is_let_go(const Situation& known) {
+    const bool has_maintenance = std::ranges::any_of(known.groups, [](const auto& g) {
+        return g.second.is_active() && g.second.maintenance.on;
+    });
+    return has_maintenance
+               ? "stopping only the groups that the peers do not know to be in maintenance"
+               : "stopping all resources";
+}
+
 void Contact::tell_of_majority(bool lost, bool holds_anything) {
     const bool by_witness = !known_.s.config.has_quorum();
     if (lost && holds_anything)
         outbox_.say(Level::kWarn, "majority-lost",
-                    by_witness ? "stopping all resources, because this node has lost contact with "
-                                 "its peer and the witness has not voted for this node"
-                               : "this node has lost contact with the majority of the nodes: "
-                                 "stopping all resources");
+                    by_witness ? what_is_let_go(known_) +
+                                     ", because this node has lost contact with its peer and the "
+                                     "witness has not voted for this node"
+                               : "this node has lost contact with the majority of the nodes: " +
+                                     what_is_let_go(known_));
     else if (!lost)
         outbox_.say(Level::kInfo, "majority-back",
                     by_witness ? "this node is allowed to run resources again, because it has "
@@ -170,7 +181,7 @@ void Contact::judge(bool holds_anything, MonoTime now) {
             !pings_.answers(now, ping_patience(known_.short_deadtime(now))) && !has_a_peer(now);
         if (alone && !isolated_ && holds_anything)
             outbox_.say(Level::kWarn, "isolated",
-                        "this node cannot reach any peer or ping node: stopping all resources");
+                        "this node cannot reach any peer or ping node: " + what_is_let_go(known_));
         else if (!alone && isolated_)
             outbox_.say(Level::kInfo, "not-isolated", "this node is no longer isolated");
         if (alone && !isolated_)

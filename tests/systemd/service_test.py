@@ -477,7 +477,8 @@ def a_missing_watchdog_device_has_softdog_loaded(cluster):
         told = [e.what for e in cluster.watch.so_far() if e.at >= began and 'modprobe' in e.what]
         check(told == (['modprobe -q softdog'] if loads else []), f"'{line}': {told}")
         if line and not loads:
-            node.run('sh', '-c', f'until [ $(systemctl show -P NRestarts {c.UNIT}) -gt 3 ]; do sleep 0.1; done')
+            node.run('sh', '-c', f'until [ $(systemctl show -P NRestarts {c.UNIT}) -gt 1 ]; do sleep 0.1; done')
+            node.run('sh', '-c', f'until systemctl status --lines=0 {c.UNIT} | grep -q "sleep 5"; do sleep 0.1; done')
             for _ in range(5):
                 said = node.call('hactl', 'status')[1]
                 check('/dev/null' in said, said)

@@ -38,7 +38,8 @@ std::optional<ArmedWatchdog> arm_watchdog(const config::Settings& settings,
     const bool after_a_death = ::access(mark.c_str(), F_OK) == 0;
     const auto refuse = [&](const std::string& why) {
         log.log(Level::kError, "watchdog-refused", why);
-        if (!after_a_death) ::unlink(mark.c_str());
+        // load-watchdog then slows the next start down, unless the device is running already.
+        if (!after_a_death) ::rename(mark.c_str(), (run_dir + "/watchdog-refused").c_str());
         return std::nullopt;
     };
     if (!runtime::UniqueFd(::open(mark.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600)))

@@ -22,8 +22,9 @@ Incident recorded_incident(const Interruption& entry, const std::vector<GroupSum
     event.fields.emplace_back(kPlannedField, entry.is_planned ? "yes" : "no");
     if (entry.is_planned) {
         event.level = Level::kNotice;
+        // No check is made while a service stops or starts, and it may be serving meanwhile.
         event.text =
-            fmt::format("{} paused for {} during a planned move", shown, people_time(length));
+            fmt::format("{} paused for up to {} during a planned move", shown, people_time(length));
     } else if (entry.began_unseen && !goes_on) {
         event.text = fmt::format(
             "{} was without service for at least {}: this node came back from "

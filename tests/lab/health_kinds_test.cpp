@@ -67,7 +67,8 @@ TEST_F(HealthKinds, http_is_parsed) {
 // It notes each connection in a file, and hangs as soon as /run/hang exists. No host
 // has 10.77.0.99.
 constexpr const char* kCountingServer = R"py(import os, select, socket, time
-absent, local, names = socket.socket(), socket.socket(socket.AF_UNIX), socket.socket(type=socket.SOCK_DGRAM)
+absent, local = socket.socket(), socket.socket(socket.AF_UNIX)
+names = socket.socket(type=socket.SOCK_DGRAM)
 absent.setsockopt(socket.SOL_IP, 15, 1)  # IP_FREEBIND
 absent.bind(("10.77.0.99", 7003))
 local.bind("/run/own.sock")
@@ -110,7 +111,8 @@ TEST_F(HealthKinds, probes_leave_a_server_in_peace_until_a_client_waits) {
     // The clients come to another port of the server, and give up. Then the address leaves.
     shell(1, R"(ip address add 10.77.0.99/32 dev lo
 python3 -c 'import socket
-socket.create_connection(("10.77.0.99", 7003)); socket.socket(socket.AF_UNIX).connect("/run/own.sock")'
+socket.create_connection(("10.77.0.99", 7003))
+socket.socket(socket.AF_UNIX).connect("/run/own.sock")'
 ip address del 10.77.0.99/32 dev lo)");
     EXPECT_THAT(test(1, 7), AllOf(has_failed_check("port"), has_failed_check("absent"),
                                   has_passed_check("open"), has_failed_check("names"),

@@ -62,7 +62,8 @@ constexpr const char* kOwnChain = R"(
 add chain netdev {table} own {{ type filter hook ingress device "lo" priority 100; }}
 )";
 constexpr const char* kOwnResets = R"(
-add rule netdev {table} own {ip} daddr {addresses} {ip} saddr != {addresses} tcp flags & rst == rst \
+add rule netdev {table} own {ip} daddr {addresses} {ip} saddr != {addresses} \
+    tcp flags & rst == rst \
     @ll,0,48 set {peer_number} @ll,48,48 set {own_number} dup to "{interface}"
 )";
 

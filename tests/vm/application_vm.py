@@ -8,6 +8,7 @@ commands and lines from the manual. A client that has logged in once edits and u
 hosts are emulated, they have all packages from the beginning, and get long timers after `hactl join`. The last line
 is "N passed, N failed".
 """
+import base64
 import contextlib
 import os
 import pathlib
@@ -96,7 +97,7 @@ class Admin:
 
     def adds(self, name, path, text):
         self.edited.add((name, path))
-        return self.pair.pastes(name, f"cat >>{path} <<'END'\n{text}END\n")
+        return self.pair.does(name, f'echo {base64.b64encode(text.encode()).decode()} | base64 -d >>{path}')
 
     def text_of_init(self):
         self.printed = self.pair.run('node1', 'cat /run/init', quiet=True)[1]
@@ -171,7 +172,7 @@ def setting_up(pair, client, admin):
     yield 'ha.cf', admin.adds('node1', '/etc/ha.d/ha.cf', manual(*UPLOADS, 'files app'))
     yield 'the client still writes', client.writes()
     client.pause()
-    yield from admin.follows(UPLOADS, 'node1# systemctl stop')
+    yield from admin.follows(UPLOADS, 'node1# systemctl disable')
     yield "the site answers at node1's own address", client.writes()
     client.address = '10.0.0.5'
     yield f'node1 serves all after {client.pause()}', serves(pair, client, 'node1')
@@ -179,7 +180,7 @@ def setting_up(pair, client, admin):
 
 
 def scheduling(pair, admin):
-    due = time.gmtime(int(pair.run('node1', 'date +%s')[1]) + 120)
+    due = time.gmtime(int(pair.run('node1', 'date +%s')[1]) + 90)
     line = manual(*JOBS, '0 3').replace('0 3', f'{due.tm_min} {due.tm_hour}')
     timer = TIMER.format(due=time.strftime('%H:%M', due), condition=manual(*JOBS, '[Service]'))
     admin.commands.append('hactl here')

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <ranges>
 #include <utility>
 
+#include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
 #include "common/status/problem.hpp"
 
@@ -233,7 +235,10 @@ void MessageCore::take_problems(const Told& told) {
     });
     unknown_.clear();
     each_in(told.json, "unknown", [&](const Json& one) {
-        if (unknown_.size() < kMostProblems) unknown_.push_back(shown(text_of(one, "group")));
+        const std::string group = text_of(one, "group");
+        if (unknown_.size() < kMostProblems) unknown_.push_back(shown(group));
+        if (const auto outage = fresh.find(outage_key(group)); outage != fresh.end())
+            outage->second.is_unsure = true;
     });
     // A node that is starting cannot know yet whether there is an outage, or whether one has ended.
     for (auto& [key, alert] : fresh)
@@ -277,7 +282,9 @@ void MessageCore::replace_alerts(std::map<std::string, Alert> fresh, const Told&
         if ((!was.owes_end && !has_lasted) || ends_told_.contains(key)) continue;
         Story story = told.story;
         story.text = "resolved: " + (was.told.empty() ? was.text : was.told);
-        if (was.is_outage && is_all_served) story.text = "all groups are available again";
+        if (was.is_outage && is_all_served)
+            story.text = was.is_unsure ? "all groups are available, as this node can see again"
+                                       : "all groups are available again";
         if (was.is_outage) story.weight = Weight::kChange;
         add("end of " + key, story);
     }
@@ -366,16 +373,22 @@ MonoTime MessageCore::pause_ends() const {
 
 MonoTime MessageCore::due_at(const Story& story) const {
     if (is_worse(story)) return story.from;
-    // A node that returns needs a moment to settle, and the all-clear then tells of it too.
+    // A node or witness that returns needs a while to settle, and the all-clear then tells of it
+    // too.
     const bool awaits_all_clear = story.weight == Weight::kGoodNews && reader_ == Reader::kPerson &&
                                   health() != Health::kGood;
-    return std::max({awaits_all_clear ? story.from + kLasting : story.from, pause_ends(),
+    return std::max({awaits_all_clear ? story.from + kSteady : story.from, pause_ends(),
                      story.is_routine ? quiet_until_ : kNever});
 }
 
 void MessageCore::note_belief(Health believed, MonoTime now) {
     const Health before = std::exchange(sent_health_, believed).value_or(Health::kGood);
-    if (believed > before) relapses_ = now < cleared_ + kSteady ? relapses_ + 1 : 0;
+    if (believed > before) {
+        if (now >= cleared_ + kSteady) relapses_.clear();
+        const std::string troubles =
+            fmt::format("{} {}", fmt::join(std::views::keys(alerts_), " "), fmt::join(dead_, " "));
+        is_flapping_ = ++relapses_[fingerprint64(troubles)] > kAtOnce;
+    }
     if (believed < before) cleared_ = now;
     better_since_ = kForever;
 }
@@ -384,7 +397,7 @@ MonoTime MessageCore::next_deadline() const {
     MonoTime first = recalled_.empty() ? kForever : recalled_end_;
     // A trouble that has returned three times right after its all-clear is not over yet.
     if (better_since_ != kForever && reader_ == Reader::kPerson)
-        first = std::min(first, better_since_ + (relapses_ < kAtOnce ? kGather : kSteady));
+        first = std::min(first, better_since_ + (is_flapping_ ? kSteady : kGather));
     const auto consider = [&](const Story& story) { first = std::min(first, due_at(story)); };
     for (const auto& [key, story] : stories_)
         consider(story);
@@ -508,8 +521,9 @@ std::string MessageCore::subject() const {
         return risk.empty() ? story.text : fmt::format("{}; {}", story.text, risk);
     if (!risk.empty()) return "still at risk: " + risk;
     if (health() != Health::kGood) return story.text.empty() ? "still at risk" : story.text;
-    return story.text.empty() ? "all is well again"
-                              : fmt::format("all is well again ({})", story.text);
+    return story.text.empty() || story.text.size() > kSubjectBytes / 2
+               ? "all is well again"
+               : fmt::format("all is well again ({})", story.text);
 }
 
 std::string MessageCore::ending(const std::set<std::string>& said) const {

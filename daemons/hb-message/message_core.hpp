@@ -97,6 +97,7 @@ class MessageCore {
         MonoTime since{};
         bool is_outage = false;
         bool is_planned = false;  // a step of a handover, which is no outage unless it lasts
+        bool is_unsure = false;   // this node had no contact with the group's owner
         std::string told = {};    // the text that a message had of it
         bool owes_end = false;    // the reader has heard that it lasts
     };
@@ -161,10 +162,12 @@ class MessageCore {
     std::optional<Health> sent_health_;       // what the reader has last heard, from any node
     MonoTime better_since_ = kForever;        // than that
     MonoTime cleared_ = kNever;               // the newest all-clear
-    std::size_t relapses_ = 0;                // in a row, each within kSteady of an all-clear
-    std::set<std::string> shut_down_;         // hosts
-    MonoTime quiet_until_ = kNever;           // because of them
-    std::vector<MonoTime> sent_;              // within the last kForget
+    // How often each set of troubles was told since an all-clear last held for kSteady.
+    std::map<std::uint64_t, std::size_t> relapses_;
+    bool is_flapping_ = false;
+    std::set<std::string> shut_down_;  // hosts
+    MonoTime quiet_until_ = kNever;    // because of them
+    std::vector<MonoTime> sent_;       // within the last kForget
 };
 
 }  // namespace hb::message

@@ -378,6 +378,18 @@ TEST(MessageCore, AnAllClearDoesNotWaitForTheSummary) {
     }
 }
 
+TEST(MessageCore, DifferentTroublesInQuickSuccessionAreNoFlapping) {
+    MessageCore core;
+    MonoTime now = kBegin;
+    for (const char* group : {"a", "b", "c", "d", "e", "a", "b"}) {
+        core.take(down({group}), now);
+        ASSERT_EQ(core.due(now + 10s).value().health, Health::kOutage);
+        core.take(kNoProblem, now + 20s);
+        ASSERT_EQ(core.due(now + 21s).value().health, Health::kGood);
+        now += 30s;
+    }
+}
+
 TEST(MessageCore, TheSubjectAgreesWithTheHealth) {
     MessageCore core;
     core.take(kBlocked, kBegin);

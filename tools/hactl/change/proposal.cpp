@@ -21,6 +21,7 @@
 #include "common/status/verdict.hpp"
 #include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/host/data_advice.hpp"
+#include "tools/hactl/host/drain_advice.hpp"
 #include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
@@ -373,6 +374,7 @@ std::string Proposal::consequences(const config::Settings& fresh) const {
                             each.restarts.empty() ? "" : ", and then restart ",
                             fmt::join(each.restarts, ", "));
     }
+    if (offer_.change) text += drains_ended_by_restart(before_);
     return text + stops_of_running_units(outcome_.changes, fresh, before_);
 }
 

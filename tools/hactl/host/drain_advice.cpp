@@ -40,4 +40,14 @@ void advise_on_draining(const config::Settings& settings, const config::Places& 
             warn("drain_reload", "ha.cf has no 'files' line with a test for " + unit);
 }
 
+std::string drains_ended_by_restart(const ClusterStatus& status) {
+    std::string text;
+    for (const GroupSummary& group : status.groups)
+        for (const auto& [node, detail] : group.nodes_with(ConditionKind::kDraining))
+            text += fmt::format(
+                "The restart can reset the connections of {} that are still finishing on {}.\n",
+                group.shown(), status.nodes.at(rank(node)).name);
+    return text;
+}
+
 }  // namespace hb::hactl

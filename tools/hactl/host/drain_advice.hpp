@@ -1,4 +1,5 @@
-// The lines about draining that `hactl init` writes and `hactl check` suggests. Pure.
+// The lines about draining that `hactl init` writes and `hactl check` suggests, and what a
+// restart does to a drain. Pure.
 #pragma once
 
 #include <fmt/format.h>
@@ -10,6 +11,7 @@
 
 #include "common/config/host/load.hpp"
 #include "common/config/web_servers.hpp"
+#include "common/model/cluster_status.hpp"
 
 namespace hb::hactl {
 
@@ -39,5 +41,8 @@ enum class DrainWords : std::uint8_t { kNone, kDrain, kAll };
 // Suggests the reload where it would help, and warns of lines that have no effect.
 void advise_on_draining(const config::Settings& settings, const config::Places& places,
                         config::Diagnostics& to);
+
+// Returns a line for each drain that a restart of the suite would end.
+[[nodiscard]] std::string drains_ended_by_restart(const ClusterStatus& status);
 
 }  // namespace hb::hactl

@@ -10,6 +10,7 @@
 #include "common/wire/sealed_text.hpp"
 #include "tools/hactl/change/proposal.hpp"
 #include "tools/hactl/frame/errand.hpp"
+#include "tools/hactl/host/drain_advice.hpp"
 #include "tools/hactl/operate/commands.hpp"
 #include "tools/hactl/operate/own_restart.hpp"
 #include "tools/hactl/operate/upgrade_plan.hpp"
@@ -53,7 +54,8 @@ class UpgradeRun {
     [[nodiscard]] bool decide(const std::function<std::string()>& check) {
         has_skipped_step_ = !session_.decide([&] {
             look();
-            return Plan{fmt::format("This {} {}.\n", session_.dry_run ? "would" : "will", check()),
+            return Plan{fmt::format("This {} {}.\n", session_.dry_run ? "would" : "will", check()) +
+                            drains_ended_by_restart(status_),
                         Consent::kNeeded};
         });
         return !has_skipped_step_;

@@ -16,6 +16,8 @@ import sys
 import tempfile
 
 from admin_hosts import at_once, c, install, machine
+from cases import check
+from web_clients import WebSocket
 from web_hosts import ADDRESS_V6, arguments, make_hosts, make_root
 from web_moves import BUSY, PAUSING, Drains, DrainsToTheDeadline, other
 from web_tools import Keepalived, Suite
@@ -116,6 +118,24 @@ def clients_that_stay_are_reset_at_the_deadline(hosts, _tool):
 
 
 @case
+def a_drain_activates_no_edit(hosts, tool):
+    """certbot reloads nginx behind systemd's back, which counts as well as any other reload."""
+    def reloads_on(name):
+        return hosts.sh(name, 'journalctl -u ha-suite -o json').count('"drain-reloaded"')
+
+    hosts.sh('node1', 'hactl move nginx node1 --wait-drained')
+    for change, reloads in ('touch /etc/nginx/nginx.conf', 0), ('nginx -s reload; sleep 1', 1):
+        before = reloads_on('node1')
+        hosts.sh('node1', change)
+        websocket = WebSocket(c.ADDRESS)
+        tool.move('node1')
+        websocket.close()
+        hosts.sh('node1', 'hactl move nginx node2 --wait-drained; hactl move nginx node1 --wait-drained')
+        check(not websocket.error, f'the move has broken the WebSocket: {websocket.error!r}')
+        hosts.wait(lambda: reloads_on('node1') == before + reloads, f'{reloads} reloads follow "{change}"')
+
+
+@case
 def moves_with_firewalld(hosts, _tool):
     for node in hosts.nodes.values():
         node.write('/etc/firewalld/zones/public.xml', ZONE)
@@ -135,7 +155,8 @@ PAIRS = {
     'HAProxy': (Suite, 'haproxy', [*WITH_HAPROXY, a_long_download_survives_a_move]),
     'HAProxy, keepalived': (Keepalived, 'haproxy', WITH_HAPROXY),
     'nginx, other cases': (Suite, 'nginx', [a_long_download_survives_a_move, standby, moves_over_ipv6,
-                                            clients_that_stay_are_reset_at_the_deadline, moves_with_firewalld]),
+                                            clients_that_stay_are_reset_at_the_deadline, a_drain_activates_no_edit,
+                                            moves_with_firewalld]),
 }
 
 

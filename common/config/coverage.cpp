@@ -46,7 +46,7 @@ Coverage coverage_by_status(const Group& group, const Service& service) {
     const Resource* const resource =
         service.resource ? &group.resources.at(*service.resource) : nullptr;
     if (resource != nullptr && is_replicated(*resource))
-        return {CheckedBy::kDriver, {}, service.name + " is checked by its driver."};
+        return {CheckedBy::kDriver, {}, "The replicated database is checked by its driver."};
     // A script or an OCF agent may send a request of its own.
     const bool is_sure =
         resource == nullptr || service.name == service.unit || runs_containers(*resource);

@@ -38,7 +38,7 @@ enum class BlindSpot : std::uint8_t {
 struct Coverage {
     CheckedBy how = CheckedBy::kStatus;
     std::vector<BlindSpot> blind_spots = {};
-    std::string text = {};  // whole sentences, which begin with the service's name
+    std::string text = {};  // whole sentences, which name the service
 
     [[nodiscard]] bool misses(BlindSpot spot) const;
 };

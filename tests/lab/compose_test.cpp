@@ -147,6 +147,7 @@ TEST_F(ComposeStack, pulls_only_what_is_missing_and_may_be_pulled) {
         put(n, "config", R"({"name": "app", "services": {
                                "app": {"image": "web", "pull_policy": "always"},
                                "own": {"image": "own", "pull_policy": "never"}}})");
+    EXPECT_TRUE(hactl(1, {"check", "--json"}).contains("pull_policy"));
     hactl(1, {"move", "app", "node2"});
     EXPECT_TRUE(started(2).contains("--pull=missing"));
     put(1, "no-own", "");

@@ -117,8 +117,12 @@ class LostHeartbeats(FirewallFault):
 
 
 class Overload(Fault):
-    clue, blind_spot, may_hit_standby = 'full|connections', 'refusal', False
+    clue, may_hit_standby = 'full|connections', False
     crowd = None
+
+    @property
+    def blind_spot(self):
+        return self.service.when_full
 
     def strike(self):
         self.crowd = self.pair.world.start(self.pair.world.crowd())

@@ -14,7 +14,7 @@ import subprocess
 import sys
 import time
 
-from admin_hosts import PATIENCE, machine
+from admin_hosts import PATIENCE, c, machine
 from blind_faults import FAULTS, Admin
 from blind_judge import DELAY, SILENCE, Draw, Span, judge, outages
 from blind_pair import PROGRAMS, BlindPair
@@ -113,6 +113,9 @@ class Play:
                 self.pair.service.repair(node)
                 node.call('hactl', 'cleanup')
             self.pair.wait_well()
+            if self.world.unserved_for() > 1:
+                self.pair.holder().call('hactl', 'restart', c.ADDRESS)
+            self.pair.wait(lambda: self.world.unserved_for() < 1, 'the client is served again')
 
     def story(self, draw):
         lines = [*self.notes,

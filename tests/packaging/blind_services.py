@@ -25,6 +25,7 @@ class Service:
     port = 0
     program = ''  # a part of the path of each of its processes
     crowd = LIMIT + 8
+    when_full = 'hang'  # the blind spot that would hide it: new clients wait, as for a server that hangs
 
     def __init__(self, on_both):
         self.on_both = on_both
@@ -224,6 +225,7 @@ class Postgresql(Service):
     CLUSTER = '15 main'
     CONNECTIONS = 2 * LIMIT  # a client whose commit waits keeps its connection
     crowd = CONNECTIONS + 4
+    when_full = 'refusal'
 
     def set_up(self, host):
         shell(host, f'''pg_conftool set listen_addresses '*'; pg_conftool set max_connections {self.CONNECTIONS}
@@ -256,6 +258,8 @@ class Postgresql(Service):
 
 
 class ReplicatedPostgresql(Postgresql):
+    when_full = ''
+
     def words_of_init(self):
         return ['--replicated', 'postgresql']
 

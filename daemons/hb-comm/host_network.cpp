@@ -132,9 +132,8 @@ std::string HostNetwork::prepare_settings(const ipc::Setup& fresh) {
         peer_ways_.cut_off(plans_, plan_links(by_kernel_names(fresh.settings.media)));
     if (lost.empty()) return {};
     return fmt::format(
-        "with the new heartbeat links, this node would lose contact with {}, which could cause a "
-        "split brain. First add the new link or address beside the old one, and remove the old "
-        "one when the new one works",
+        "with these links, this node would lose contact with {}. Add the new link or address "
+        "beside the old one, and remove the old one when the new one works",
         node_names_.at(rank(lost.front())));
 }
 

@@ -151,10 +151,12 @@ void medium(const NetFacts& facts, const MediumFacts& m, Writer& out) {
     out.head(fmt::format("  {}, udp/{}", m.name, m.port));
     if (!m.note.empty()) return out.say(m.note);
     if (!m.trouble.empty()) return out.trouble(m.trouble);
-    if (m.sent > 0)
+    if (m.sent > 0) {
         out.say(fmt::format("{} sent by this node", counted(m.sent, "packet")));
-    else if (facts.status)
+    } else if (facts.status) {
         out.trouble("this node sent no heartbeats on this link");
+        out.say("a ucast heartbeat cannot leave while no host has the address of its line");
+    }
     for (const SenderFacts& s : m.senders)
         sender(facts, m, s, out);
     silent_peers(facts, m, out);

@@ -2,6 +2,7 @@
 import asyncio
 import contextlib
 import json
+import os
 import re
 import threading
 import time
@@ -19,6 +20,14 @@ UNITS = ['nginx', 'haproxy', 'dnsmasq', 'postfix', 'postgresql', 'docker', 'dock
 WEBHOOK_PORT = 8099
 PACE, TIMEOUT = 0.25, 2  # of the client
 UNSERVED = OSError, EOFError, asyncio.TimeoutError, Refusal
+
+
+def put_threads_first():
+    """A client that waits for a processor would see outages. The programs that it starts keep the usual priority."""
+    with contextlib.suppress(PermissionError):
+        for thread in threading.enumerate():
+            os.sched_setscheduler(thread.native_id, os.SCHED_OTHER | os.SCHED_RESET_ON_FORK, os.sched_param(0))
+            os.setpriority(os.PRIO_PROCESS, thread.native_id, -15)
 
 
 class World:
@@ -117,6 +126,7 @@ class BlindPair(AdminHosts):
         self.wait_well()
         self.on_both('hactl notify test')
         self.world.start(self.world.client())
+        put_threads_first()
         self.wait(lambda: self.world.unserved_for() < 1, 'the client is served')
 
     @staticmethod

@@ -299,13 +299,14 @@ void MembershipDaemon::ping_seen(const ipc::PingStatus& ping) {
 void MembershipDaemon::look_at_topics(const PeerFrame& frame) {
     const NodeId peer = frame.seen.peer;
     if (rank(peer) >= setup_.settings.nodes.size()) return;
+    // A failed check comes first, because it explains the stop that the same frame may report.
+    for (const auto& [version, value] : frame.topics)
+        if (const auto* checks = std::get_if<ChecksTopic>(&value)) look_at_checks(peer, *checks);
     for (const auto& [version, value] : frame.topics) {
         if (const auto* ping = std::get_if<PingReport>(&value)) {
             tell_ipfail(ipc::PeerPings{peer, *ping});
         } else if (const auto* report = std::get_if<Report>(&value)) {
             look_at_report(peer, *report);
-        } else if (const auto* checks = std::get_if<ChecksTopic>(&value)) {
-            look_at_checks(peer, *checks);
         }
         // The core is silent about some topics, but History must see the problems in them begin.
         if (!std::holds_alternative<PingReport>(value)) control_.changed();

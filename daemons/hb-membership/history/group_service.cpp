@@ -40,6 +40,7 @@ std::optional<GroupService::Start> GroupService::see(NodeId node, const GroupRep
     std::optional<Start> start;
     if (!is_running) {
         blame_check(node, now);
+        if (on_.contains(node) && suffering_.contains(node)) flight_ = {node, runs_since_, now};
         leave({node, now, false});
     } else if (!on_.contains(node)) {
         start = start_on(node, reloaded, now);
@@ -63,8 +64,14 @@ void GroupService::see_conditions(NodeId node, const Conditions& conditions, Mon
 
 // A node repeats its results, and only the first copy tells the time.
 void GroupService::see_failed_check(NodeId node, const FailedCheck& check, MonoTime now) {
-    if (failed_checks_.emplace(node, check).second && suffering_.contains(node))
-        blame_check(node, now);
+    if (!failed_checks_.emplace(node, check).second) return;
+    if (on_.contains(node) && suffering_.contains(node)) return blame_check(node, now);
+    // The move takes only milliseconds, so its reports may overtake the result of the check.
+    if (!flight_ || flight_->from != node || now >= flight_->at + kStepTime ||
+        check.last_pass > flight_->at || expected_since_ == kForever)
+        return;
+    date_back(node, check, flight_->run_began, now);
+    if (!on_.empty()) spell_->started = runs_since_;
 }
 
 void GroupService::see_no_failed_check(NodeId node, MonoTime first_pass, MonoTime now) {
@@ -76,14 +83,19 @@ void GroupService::see_no_failed_check(NodeId node, MonoTime first_pass, MonoTim
 void GroupService::blame_check(NodeId node, MonoTime now) {
     const auto check = failed_checks_.find(node);
     if (check == failed_checks_.end() || !on_.contains(node) || expected_since_ == kForever) return;
-    const MonoTime since = std::max({check->second.last_pass, runs_since_, expected_since_});
+    date_back(node, check->second, runs_since_, now);
+}
+
+void GroupService::date_back(NodeId node, const FailedCheck& check, MonoTime run_began,
+                             MonoTime now) {
+    const MonoTime since = std::max({check.last_pass, run_began, expected_since_});
     Spell& spell = begin_spell(now);
     spell.since = spell.sure_since = std::min(spell.since, since);
     spell.started = spell.first_pass = kForever;
     spell.has_gap = spell.is_failure = true;
     if (spell.last_pass) return;
     spell.last_pass = since;
-    spell.mishap = {check->second.kind, node};
+    spell.mishap = {check.kind, node};
 }
 
 void GroupService::leave(const Gone& gone) {

@@ -85,6 +85,11 @@ class GroupService {
         MonoTime first_pass = kForever;  // of the check that has recovered in place
         MonoTime check_recovered = kNever;
     };
+    struct Flight {  // from a node on which the service suffered
+        NodeId from{};
+        MonoTime run_began{};
+        MonoTime at{};
+    };
     struct Run {
         TransitionId transition;
         MonoTime since{};
@@ -92,12 +97,14 @@ class GroupService {
     [[nodiscard]] Start start_on(NodeId node, MonoTime reloaded, MonoTime now);
     void leave(const Gone& gone);
     void blame_check(NodeId node, MonoTime now);
+    void date_back(NodeId node, const FailedCheck& check, MonoTime run_began, MonoTime now);
     void look_at_place(const GroupSummary& group, MonoTime now);
     Spell& begin_spell(MonoTime now);
     [[nodiscard]] std::optional<Pause> end_spell(MonoTime now);
 
     MonoTime runs_since_ = kNever;  // its newest start
     std::map<NodeId, FailedCheck> failed_checks_;
+    std::optional<Flight> flight_;      // the newest
     NodeSet suffering_;                 // their reports say that the service would not work there
     NodeSet on_;                        // more than one node after a split brain
     NodeSet unseen_;                    // these were lost, and have not reported on the group since

@@ -246,6 +246,22 @@ TEST(OneHistory, AfterAFailedCheckAMoveCountsFromTheLastPass) {
     EXPECT_EQ(pair.views.messages[0].subject, pair.views.status.groups[0].recovery.text);
 }
 
+TEST(OneHistory, AFailedCheckCountsAlsoIfTheMoveOvertakesIt) {
+    for (const bool has_started : {false, true}) {
+        WatchedPair pair(kPeer);
+        pair.group(kPeer).conditions.add({ConditionKind::kIll, "no answer"});
+        pair.is(kStopped, 3ms);
+        pair.hands_over(CauseKind::kHealth);
+        if (has_started) pair.is(kRunning, 0s);
+        pair.check_says(kPeer, true, 2s);
+        pair.is(kRunning, 5s);
+        EXPECT_EQ(pair.recorded_outage_ms(), 2000);
+        EXPECT_EQ(pair.views.status.groups[0].recovery.after, 2s);
+        ASSERT_EQ(pair.views.messages.size(), 1U);
+        EXPECT_EQ(pair.views.messages[0].subject, pair.views.status.groups[0].recovery.text);
+    }
+}
+
 TEST(OneHistory, ARestartInPlaceCountsFromTheLastPassEvenIfNoLookSeesIt) {
     WatchedPair pair(kHere);
     pair.check_says(kHere, true, 6s);

@@ -73,9 +73,12 @@ void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
         // A peer that returns from a cut may be heard here a moment before its heartbeats are.
         const bool is_peer = known_.node_with(m.by).has_value();
         if (is_peer) {
-            const std::optional<MonoTime> earlier = std::exchange(a.peer_announced, now);
+            std::optional<MonoTime>& earlier = a.peer_announced;
             if (!earlier || *earlier < known_.view_since || now - *earlier >= conflict_shown())
-                continue;
+                earlier = now;
+            // The group's other addresses come at once, and the same one after a deadtime.
+            if (now - *earlier < known_.s.config.deadtime / 2) continue;
+            earlier = now;
         }
         a.is_conflict_of_peer = is_peer;
         const std::string before = std::exchange(a.conflict, "address conflict: " + what);

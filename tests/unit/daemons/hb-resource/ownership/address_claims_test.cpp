@@ -99,6 +99,7 @@ TEST(AddressClaims, AConflictWithAPeerIsNamedOnlyWhileItLasts) {
     a.claims.heard(conflict, kStart + 1s);
     a.known.view_since = kStart + 2s;
     a.claims.heard(conflict, kStart + 3s);
+    a.claims.heard(conflict, kStart + 3001ms);  // as for a second address
     EXPECT_TRUE(a.events().empty()) << "each came with a return of the peer";
     a.claims.heard(conflict, kStart + 6s);
     EXPECT_EQ(a.events(), std::vector<std::string>{"address-conflict"});

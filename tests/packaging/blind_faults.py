@@ -64,7 +64,8 @@ class ServiceFault(Fault):
         return frozen
 
     def repair(self):
-        self.service.repair(self.host)
+        if not self.processes():
+            self.service.repair(self.host)
 
 
 class Kill(ServiceFault):
@@ -82,7 +83,7 @@ class Hang(ServiceFault):
     def repair(self):
         if still_there := self.frozen & self.processes():
             self.send(signal.SIGKILL, still_there)
-            super().repair()
+            self.service.repair(self.host)
 
 
 class Stop(ServiceFault):

@@ -68,6 +68,7 @@ class CarePlanner {
         if (may_be_in_backup(noted) && !rules_.is_deploying &&
             has_lasted(noted.down_since, rules_.patience / 2, now_))
             plan.ailing = what_is_wrong(noted, container);
+        if (is_missed_by_clients(noted, container)) plan.ailing = what_is_wrong(noted, container);
         // The services that need a stopped database are stopped too, or crash.
         const bool waits_for_admin =
             rules_.is_deploying ||
@@ -117,6 +118,16 @@ class CarePlanner {
     [[nodiscard]] const EngineContainer* find(const NotedContainer& noted) const {
         const auto found = std::ranges::find(all_, noted.id, &EngineContainer::id);
         return found == all_.end() ? nullptr : &*found;
+    }
+
+    // The suite leaves a container to the admin for a while, but all is not well meanwhile.
+    [[nodiscard]] bool is_missed_by_clients(const NotedContainer& noted,
+                                            const EngineContainer* container) const {
+        if (container != nullptr && noted.ending != RunEnding::kStopped) return false;
+        const bool has_served = (container != nullptr && container->publishes_ports) ||
+                                std::ranges::none_of(all_, &EngineContainer::is_alive);
+        return has_served && noted.is_wanted && !rules_.is_deploying &&
+               has_lasted(noted.down_since, steady() / 3, now_);
     }
 
     // A start in the middle of a cold backup or a restore would damage the copy or the data.

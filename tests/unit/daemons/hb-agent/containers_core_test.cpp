@@ -130,6 +130,18 @@ TEST_F(ContainerCare, AStopByHandIsRespectedForAWhile) {
     EXPECT_EQ(after(1s), "failure");
 }
 
+TEST_F(ContainerCare, AStoppedServerIsReportedWhileItIsRespected) {
+    begin("always");
+    worker().publishes_ports = true;
+    EXPECT_EQ(ends(0, 5s, RunEnding::kStopped), "");
+    EXPECT_EQ(after(9s), "");
+    EXPECT_EQ(after(1s), " ailing");
+    rules_.is_deploying = true;
+    EXPECT_EQ(after(1s), "");
+    rules_.is_deploying = false;
+    EXPECT_EQ(after(49s), "up ailing");
+}
+
 TEST_F(ContainerCare, AColdBackupIsReportedButNotDisturbed) {
     begin("always");
     worker().has_data = true;

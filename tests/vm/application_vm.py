@@ -131,11 +131,12 @@ class Admin:
 
 class WikiPair(debian_pair.DebianPair):
     DISKS = ('root', 'data')
+    DATA = '64M'
 
     def make_disks(self, _files, _empty):
         for name in NODES:
             call('cp', '--sparse=always', self.image.scratch / 'disk', self.directory / f'{name}.root')
-            call('truncate', '--size=64M', self.directory / f'{name}.data')
+            call('truncate', f'--size={self.DATA}', self.directory / f'{name}.data')
 
     def reboots(self, name):
         self.run(name, 'systemd-run --on-active=1 --timer-property=AccuracySec=1s systemctl reboot')

@@ -89,7 +89,7 @@ std::string other_account(const StartNeeds& own, const std::vector<std::uint64_t
             if (const auto number = static_cast<std::uint32_t>(theirs);
                 number != account.number && (account.has_files || (theirs & kMarkHasFiles) != 0) &&
                 ((fingerprint64(name) ^ theirs) & kAccountOfMark) == 0)
-                return fmt::format("the account {} has the number {} there, and {} on the owner",
+                return fmt::format("the account {} has the number {}, but {} on the owner",
                                    name, account.number, number);
     return {};
 }

@@ -89,8 +89,8 @@ std::string other_account(const StartNeeds& own, const std::vector<std::uint64_t
             if (const auto number = static_cast<std::uint32_t>(theirs);
                 number != account.number && (account.has_files || (theirs & kMarkHasFiles) != 0) &&
                 ((fingerprint64(name) ^ theirs) & kAccountOfMark) == 0)
-                return fmt::format("the account {} has the number {}, but {} on the owner",
-                                   name, account.number, number);
+                return fmt::format("the account {} has the number {}, but {} on the owner", name,
+                                   account.number, number);
     return {};
 }
 

@@ -154,8 +154,8 @@ std::optional<bool> disk_has_files(const config::Mount& mount) {
     std::string said;
     // Another host or DRBD writes past this host's cache of a device.
     runtime::run_program(
-        {"timeout", "10", runtime::find_in_path("debugfs"), std::filesystem::is_block_file(disk, absent) ? "-cD" : "-c",
-         "-R", "ls -p /", disk},
+        {"timeout", "10", runtime::find_in_path("debugfs"),
+         std::filesystem::is_block_file(disk, absent) ? "-cD" : "-c", "-R", "ls -p /", disk},
         &said);
     return lists_any_file(said);
 }

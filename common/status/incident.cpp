@@ -92,15 +92,6 @@ bool is_remark(const Event& event) {
     return event.id == "unwatched";
 }
 
-std::string people_time(Duration d) {
-    using namespace std::chrono;
-    if (d < 1s) return fmt::format("{} ms", duration_cast<milliseconds>(d).count());
-    if (d < 2min) return fmt::format("{} s", duration_cast<seconds>(d).count());
-    if (d < 2h) return fmt::format("{} min", duration_cast<minutes>(d).count());
-    if (d < 48h) return fmt::format("{} h", duration_cast<hours>(d).count());
-    return fmt::format("{} days", duration_cast<days>(d).count());
-}
-
 const char* to_string(Level level) {
     using enum Level;
     return word_of(level, {{kDebug, "debug"},

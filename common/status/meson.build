@@ -9,6 +9,7 @@ common_sources += files(
   'group_problems.cpp',
   'host_problems.cpp',
   'node_problems.cpp',
+  'people_time.cpp',
   'problem.cpp',
   'remedies.cpp',
   'route_problems.cpp',

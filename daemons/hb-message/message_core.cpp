@@ -561,6 +561,7 @@ Message MessageCore::write(MonoTime now) {
         message.events += fmt::format("Earlier events that are not shown: {}\n", left_out_);
     message.body = fmt::format("{}\n{}", message.events, ending(said));
     note_belief(message.health, now);
+    if (message.health == Health::kOutage) ends_told_.clear();  // this message is no all-clear
     quiet_until_ = kNever;
     stories_.clear();
     left_out_ = 0;

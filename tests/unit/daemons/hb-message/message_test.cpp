@@ -440,7 +440,8 @@ TEST(MessageCore, AFlappingServiceNeitherFloodsNorIsBelievedToRun) {
                 happens(kNoProblem);
                 happens(kNoProblem);
             }
-        EXPECT_LE(sent.size(), 7U + 3 * 6U);
+        // Each of the two troubles gets its first all-clears at once.
+        EXPECT_LE(sent.size(), 7U + 3 * 6U + 2 * MessageCore::kAtOnce);
     }
 }
 

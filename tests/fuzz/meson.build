@@ -29,7 +29,7 @@ foreach folder, names : {
   'daemons/hb-witness': ['witness_core'],
   'tools/control': ['line_cipher'],
   'tools/hactl': ['change/first_checks', 'change/first_files', 'setup/join_talk', 'diagnose/log_file',
-    'diagnose/net_packets', 'diagnose/timeline'],
+    'diagnose/net_packets', 'diagnose/timeline', 'host/fitting_checks'],
   'tools/keepalived': ['balancer', 'check_command', 'conf_tree', 'groups', 'ha_cf_lines', 'import', 'keywords',
     'ledger', 'remarks', 'router', 'routing_words', 'scripts', 'tracking'],
 }

@@ -3,80 +3,21 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <initializer_list>
 #include <optional>
-#include <string_view>
-#include <tuple>
 
 #include "common/config/check_target.hpp"
-#include "common/config/web_servers.hpp"
 #include "tools/hactl/change/first_files.hpp"
 
 namespace hb::hactl {
 namespace {
 
-using config::PortProbe;
-
-bool is_unit_like(std::string_view unit, std::initializer_list<std::string_view> beginnings) {
-    return std::ranges::any_of(beginnings,
-                               [&](std::string_view one) { return unit.starts_with(one); });
-}
-
-// It blocks a host after a hundred connections that end before the login.
-bool is_mysql(std::string_view unit) {
-    return is_unit_like(unit, {"mariadb", "mysql"});
-}
-
-PortProbe probe_for(const std::string& unit, const UnitSockets& sockets, std::uint16_t port) {
-    constexpr std::uint16_t kNamePort = 53, kMysqlPort = 3306;
-    const bool is_proxy = config::web_server_named(unit) != nullptr;
-    if (sockets.is_container || is_mysql(unit) || (port == kMysqlPort && !is_proxy))
-        return PortProbe::kListen;
-    return port == kNamePort && !is_proxy ? PortProbe::kDns : PortProbe::kQueue;
-}
-
-// The addresses by which every host can reach its own copy of this listener.
-std::vector<IpAddress> shared_addresses(const IpAddress& bound,
-                                        const std::vector<IpAddress>& floating) {
-    const IpAddress v4 = IpAddress::parse("127.0.0.1").value();
-    const IpAddress v6 = IpAddress::parse("::1").value();
-    // An IPv6 socket may take IPv4 too.
-    if (bound.bytes == IpAddress{}.bytes)
-        return bound.is_v4() ? std::vector{v4} : std::vector{v4, v6};
-    if (bound == v4 || bound == v6 || std::ranges::count(floating, bound) > 0) return {bound};
-    return {};
-}
-
-// Any other program may be too busy to accept for many seconds, and yet be healthy.
-bool accepts_at_once(const std::string& unit, const FirstCheck& check) {
-    return config::web_server_named(unit) != nullptr || is_unit_like(unit, {"dnsmasq"}) ||
-           check.probe == PortProbe::kListen ||
-           (check.probe == PortProbe::kConnect && !check.at.starts_with('/'));
-}
-
-// Any other program may open its port long before it has finished its start, as Tomcat does.
-bool listens_when_ready(const std::string& unit) {
-    return is_unit_like(unit, {"postfix", "exim", "postgresql", "mosquitto", "php"});
-}
-
-// A service on both hosts gets 1.5 s or 3 s for a restart, and 8 s or 32 s if it is only slow. A
-// restart by the owner ends all connections, so it waits for at least 10 s.
-std::string pace_of(const std::string& unit, const FirstCheck& check, bool on_owner) {
-    const bool is_prompt = accepts_at_once(unit, check);
-    if (on_owner && is_prompt) return "on=owner interval=2s fall=5";
-    if (on_owner)
-        return fmt::format("on=owner interval=2s timeout=8s fall=4{}",
-                           listens_when_ready(unit) ? "" : " delay=10min");
-    if (check.probe == PortProbe::kDns) return "interval=1s timeout=2s fall=4";
-    return is_prompt ? "interval=500ms timeout=2s fall=4" : "interval=1s timeout=8s fall=4";
-}
-
 // What release 0.4.0 would have written: it knows neither probes nor sockets.
 std::optional<FirstCheck> without_probe(const FirstCheck& check) {
     const auto server = config::parse_server(check.at);
-    const bool is_web = server && check.probe == PortProbe::kQueue &&
+    const bool is_web = server && check.probe == config::PortProbe::kQueue &&
                         config::is_http_port(server->port) && server->is_loopback();
-    if (is_web || (server && check.probe == PortProbe::kConnect)) return FirstCheck{check.at};
+    if (is_web || (server && check.probe == config::PortProbe::kConnect))
+        return FirstCheck{check.at};
     return std::nullopt;
 }
 
@@ -86,65 +27,6 @@ std::optional<FirstCheck> usable_check(const Wanted& wanted, const FirstCheck& c
 }
 
 }  // namespace
-
-std::vector<FirstCheck> possible_checks(const std::string& unit, const UnitSockets& sockets,
-                                        const std::vector<IpAddress>& floating) {
-    constexpr std::uint16_t kFirstRandomPort = 32768;
-    std::vector<config::CheckedServer> servers;
-    for (const TcpConnection& own : sockets.listeners)
-        for (const IpAddress& address : shared_addresses(own.address, floating))
-            if (own.port < kFirstRandomPort) servers.push_back({address, own.port});
-    // A port that only this host can reach is more likely to be for statistics or for control.
-    const auto is_public = [&](std::uint16_t port) {
-        return std::ranges::any_of(sockets.listeners, [&](const TcpConnection& own) {
-            return own.port == port && !config::CheckedServer{own.address}.is_loopback();
-        });
-    };
-    std::ranges::sort(servers, {}, [&](const config::CheckedServer& server) {
-        return std::tuple(!is_public(server.port), !config::is_http_port(server.port), server.port,
-                          !server.is_loopback(), !server.address.is_v4());
-    });
-    std::vector<FirstCheck> checks;
-    for (const config::CheckedServer& server : servers)
-        if (FirstCheck one{server.endpoint(), probe_for(unit, sockets, server.port)};
-            std::ranges::count(checks, one) == 0)
-            checks.push_back(std::move(one));
-    // Beside a port, a socket is usually for control. Other names may contain a process's number.
-    if (sockets.listeners.empty() && !sockets.is_container && !is_mysql(unit))
-        for (const std::string& path : sockets.paths)
-            if (config::is_socket_path(path) &&
-                (path.ends_with(".sock") || path.ends_with(".socket")))
-                checks.push_back({path});
-    return checks;
-}
-
-// HAProxy counts one as a bad request, or passes it on to a backend.
-bool may_take_empty_connections(const std::string& unit, const FirstCheck& check) {
-    const auto server = config::parse_server(check.at);
-    return server && server->is_loopback() && check.probe == PortProbe::kQueue &&
-           !is_unit_like(unit, {"haproxy"}) &&
-           (config::is_http_port(server->port) || config::web_server_named(unit) != nullptr);
-}
-
-std::string health_line(const std::string& group, const std::string& unit, const FirstCheck& check,
-                        bool on_owner) {
-    return fmt::format("health {} {}{} service {} {}", group, pace_of(unit, check, on_owner),
-                       check.probe == PortProbe::kConnect
-                           ? ""
-                           : fmt::format(" probe={}", config::probe_word(check.probe)),
-                       unit, check.at);
-}
-
-std::string line_against_hang(const std::string& group, const config::Service& service) {
-    const std::string test =
-        is_mysql(service.unit)
-            ? fmt::format("user=mysql script /usr/bin/{} ping",
-                          service.unit.starts_with("mariadb") ? "mariadb-admin" : "mysqladmin")
-        : service.ports.contains(80) ? "status=200-499 http http://127.0.0.1/"
-                                     : "script /PATH/OF/YOUR/TEST";
-    return fmt::format("health {} {}interval=10s {}", group,
-                       service.moves() ? "on=owner delay=10min " : "", test);
-}
 
 std::string health_lines(const Wanted& wanted, const std::string& group) {
     const auto line_for = [&](const std::string& unit, const FirstCheck& check, bool on_owner) {
@@ -167,7 +49,7 @@ std::string health_lines(const Wanted& wanted, const std::string& group) {
     for (const auto& [unit, check] : wanted.ports)
         if (std::ranges::count(wanted.on_both, unit) == 0)
             lines += fmt::format("\n# {}\n{}",
-                                 check.probe == PortProbe::kListen
+                                 check.probe == config::PortProbe::kListen
                                      ? "The status reports it if the service loses its port."
                                      : "The owner restarts the service if it takes no connections.",
                                  line_for(unit, check, /*on_owner=*/true));

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/config/address_spec.hpp"
-#include "tools/hactl/change/first_checks.hpp"
+#include "tools/hactl/host/fitting_checks.hpp"
 #include "tools/hactl/host/unit_sockets.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/wrapper_units.hpp"

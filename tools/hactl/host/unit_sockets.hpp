@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "tools/hactl/change/first_checks.hpp"
+#include "tools/hactl/host/fitting_checks.hpp"
 
 namespace hb::hactl {
 

@@ -101,6 +101,7 @@ JOBS = [
     in_vm('drbd', 20, 'DRBD 8.4'),
     in_vm('mariadb', 15, 'MariaDB on DRBD'),
     in_vm('application', 20, "the manual's application on two hosts, with MediaWiki"),
+    in_vm('stack', 15, "a running compose stack gets its database's volume onto DRBD"),
 
     Row('asan', 5, 'unit and golden tests under the sanitizers', [b.sanitized_unit_tests],
         [Suites('unit golden', SLOWER, SANITIZED)]),

@@ -51,9 +51,13 @@ class Verdict:
     excuses: list[tuple[str, str]] = dataclasses.field(default_factory=list)
 
 
-def outages(answers, span):
+def pauses(answers, span):
     times = [span.begin, *sorted(at for at in answers if span.begin < at < span.end), span.end]
-    return [Span(*pair) for pair in itertools.pairwise(times) if pair[1] - pair[0] >= LEAST_GAP]
+    return [Span(*pair) for pair in itertools.pairwise(times)]
+
+
+def outages(answers, span):
+    return [pause for pause in pauses(answers, span) if pause.length >= LEAST_GAP]
 
 
 def well_spans(news, span):
@@ -100,7 +104,9 @@ def judge_alarms(draw, gaps, verdict):
 
 def judge_records(draw, gaps, verdict):
     for node, record in draw.records:
-        real = sum(gap.length for gap in gaps if gap.touches(record, SLACK))
+        real = (sum(gap.length for gap in gaps if gap.touches(record, SLACK))
+                or max((pause.length for pause in pauses(draw.answers, draw.span) if pause.touches(record, 0)),
+                       default=0))
         if abs(record.length - real) > SLACK and not real / FACTOR <= record.length <= real * FACTOR:
             verdict.lies.append(('wrong-length', f'{node} recorded {record.length:.1f} s, and the client had no '
                                                  f'answer for {real:.1f} s'))

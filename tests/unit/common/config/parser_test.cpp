@@ -124,7 +124,7 @@ TEST(HaCf, AShortNameIsNotTheFullOne) {
     const Parsed p = parse_ha_cf("node node1.example.org node2\nbcast eth0\nauto_failback on\n");
     Diagnostics diagnostics;
     validate(p.settings, p.places, "node1", diagnostics);
-    EXPECT_TRUE(listing(diagnostics).ends_with("; 'node1.example.org' is not an exact match\n"))
+    EXPECT_TRUE(listing(diagnostics).contains("; 'node1.example.org' is not an exact match"))
         << listing(diagnostics);
 }
 

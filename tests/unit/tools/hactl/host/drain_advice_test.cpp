@@ -50,7 +50,7 @@ TEST(DrainAdvice, CheckSuggestsTheReloadAndWarnsOfIdleLines) {
     EXPECT_THAT(advice("nginx.service", on + "files web /etc/nginx test=true\n"), ElementsAre());
     for (const char* unit : {"nginx.service", "apache2.service"})
         EXPECT_THAT(advice(unit, on), ElementsAre(Severity::kWarning));
-    EXPECT_THAT(advice("nginx.service", "drain_move 1h\n"), ElementsAre(Severity::kWarning));
+    EXPECT_THAT(advice("nginx.service", "drain_move 10min\n"), ElementsAre(Severity::kWarning));
 }
 
 TEST(DrainAdvice, StopTimeoutsAreReadInTheUnitsOfTheirServer) {

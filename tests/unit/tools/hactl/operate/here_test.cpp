@@ -10,7 +10,7 @@ std::string where_job_runs(const std::string& name, const std::string& interface
                            const char* address, bool is_mounted = true) {
     const Result<bool> is_here = is_group_here(
         "a web = 10.0.0.5/24\n"
-        "a app = drbddisk::r0 Filesystem::/dev/drbd0::/srv::ext4 nginx.service fd00::6/64\n"
+        "a app = drbddisk::r0 Filesystem::/dev/drbd0::/srv::ext4 nginx IPv6addr::fd00::6/64\n"
         "b 10.0.0.7/24 squid\n"
         "b bgp = RoutedAddress::192.0.2.1\n"
         "b worker = worker.service\n",

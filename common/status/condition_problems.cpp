@@ -43,8 +43,8 @@ constexpr ConditionWording kConditionWordings[] = {
      "repair the service on {node}. If the port was given up on purpose, run 'hactl cleanup "
      "{group}'"},
     {ConditionKind::kPortBlocked, "port-blocked",
-     "open the port in the firewall of {owner}. If it is closed only to {node}, run 'hactl cleanup "
-     "{group}'",
+     "open the port in the firewall of {owner}, or see whether the server there is full. If the "
+     "port is closed only to {node}, run 'hactl cleanup {group}'",
      "{group} runs on {owner}, but {node} reports that {detail}"},
     {ConditionKind::kProviderFails, "provider-fails",
      "check the provider's API and its credentials on {node}. ha-suite keeps trying, and the "

@@ -71,7 +71,7 @@ std::optional<std::string> local_path_of_volume(const nlohmann::json& volume) {
         return text.empty() ? json_text(volume, declared) : text;
     };
     const std::string driver = either("/Driver", "/driver");
-    const std::string device = either("/Options/device", "/driver_opts/device");
+    std::string device = either("/Options/device", "/driver_opts/device");
     if (!driver.empty() && driver != "local") return std::nullopt;
     if (device.empty() || device.starts_with("/dev/")) return json_text(volume, "/Mountpoint");
     if (device.starts_with('/') && !device.starts_with("//")) return device;

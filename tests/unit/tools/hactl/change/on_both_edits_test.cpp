@@ -1,5 +1,6 @@
 #include "tools/hactl/change/on_both_edits.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -56,8 +57,9 @@ TEST_F(OnBothEdits, AServerThatMovesLeavesItsGroup) {
          {"one web = haproxy.service 10.0.0.5/24  # haproxy.service\n",
           "one haproxy.service \\\r\n\t10.0.0.5/24\r\n", "one web = 10.0.0.5/24 haproxy"}) {
         const std::string group = std::string_view(line).contains('=') ? "web" : "haproxy.service";
-        given("health " + group + " on=owner service haproxy.service 127.0.0.1:80\nfiles " + group +
-                  " /etc/haproxy reload=haproxy.service\n",
+        given(fmt::format("health {0} on=owner service haproxy.service 127.0.0.1:80\n"
+                          "files {0} /etc/haproxy reload=haproxy.service\n",
+                          group),
               line);
         const config::Settings after = complete();
         ASSERT_EQ(after.groups.at(0).resources.size(), 1U) << line;

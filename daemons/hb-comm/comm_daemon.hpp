@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include "common/model/gap_looks.hpp"
 #include "daemons/hb-comm/core/comm_core.hpp"
 #include "daemons/hb-comm/network.hpp"
 #include "daemons/skeleton/shell.hpp"
@@ -17,8 +18,9 @@ class CommDaemon final : public skeleton::Shell<CommCore, CommInput, CommAction>
     void on_message(ipc::Program from, ipc::Message message) noexcept override;
     void on_neighbour_gone(ipc::Program neighbour) noexcept override;
     void on_gap(Duration gap) noexcept override { handle(StoodStill{gap}); }
-    // Heartbeats, sent or heard, wake it often enough where deadtime is eight of them.
-    [[nodiscard]] unsigned looks_for_gaps() const noexcept override { return 6; }
+    [[nodiscard]] unsigned looks_for_gaps() const noexcept override {
+        return gap_looks(setup_.settings.deadtime);
+    }
     [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;
     void on_line(const std::string& device, runtime::UniqueFd line,

@@ -128,6 +128,20 @@ void warn_of_open_drains(const ipc::AdminRequest& request, const ClusterStatus& 
                            group.shown(), name_of(before, node), detail);
 }
 
+// A service that an admin has just started needs a moment to pass its checks again. Without that,
+// the end of the maintenance would move its group.
+void await_checks_after_work(const Session& session, const ipc::AdminRequest& request) {
+    constexpr Duration kChecksPassWithin = 5s;
+    const auto is_ill_at_owner = [&](const GroupSummary& group) {
+        return group.maintenance && group.owner &&
+               (request.scope != ipc::Scope::kGroup || group.name == request.group) &&
+               group.on(*group.owner).has(ConditionKind::kIll);
+    };
+    session.await(kChecksPassWithin, [&](const ClusterStatus& now) {
+        return std::ranges::none_of(now.groups, is_ill_at_owner);
+    });
+}
+
 void warn_of_what_stays(const ipc::AdminRequest& request, const ClusterStatus& status) {
     using enum ipc::RequestKind;
     for (const DataSummary& data : status.data)
@@ -196,6 +210,7 @@ ExitCode run_request(ipc::RequestKind kind, Session& session) {
     if (request.stay || kind == kMaintenanceOn || kind == kMaintenanceOff) expect_no_change(before);
     find_scope(session, before, request);
     warn_of_what_stays(request, before);
+    if (kind == kMaintenanceOff && !session.dry_run) await_checks_after_work(session, request);
     // A fence device may take its time to say how it is.
     auto answer = must(client.request(request, kind == kFenceTest ? session.patience() : 0s));
     answer.text += what_is_left_to_systemd(request, before);

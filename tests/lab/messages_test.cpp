@@ -196,7 +196,7 @@ TEST_F(Messages, of_an_outage_are_one_for_the_cluster_and_one_at_its_end) {
     EXPECT_EQ(mail(2), "") << "the coordinator has told it";
     node(2).write_file("/run/go", "");
     hactl(2, {"cleanup"});
-    EXPECT_TRUE(has_mail(2, "10.77.0.100/24/eth0 runs on node2")) << mail(2);
+    EXPECT_TRUE(has_mail(2, "node2 serves it again")) << mail(2);
     EXPECT_THAT(mail(2), HasSubstr("There is no outage now.\n"));
     EXPECT_EQ(mail(1).find("\nSubject: "), mail(1).rfind("\nSubject: ")) << mail(1);
 }

@@ -208,7 +208,7 @@ std::string why_timer_repeats(const std::string& timer, const Group& group) {
     return fmt::format(
         "{} is in a group, but systemd remembers its last run on each host, so a move can repeat "
         "the job or put it off. Enable the timer on all nodes instead, and give its service the "
-        "line 'ExecCondition=hactl here {}'",
+        "line 'ExecCondition=+hactl here {}'",
         timer, group.shown());
 }
 
@@ -218,7 +218,7 @@ std::string why_trigger_harms(const std::string& trigger, const std::string& uni
         "{} can start {} on a node that does not run its group. {}", trigger, unit,
         trigger.ends_with(".timer")
             ? fmt::format("If that is a scheduled job, take it out of the group, and give it the "
-                          "line 'ExecCondition=hactl here {}'",
+                          "line 'ExecCondition=+hactl here {}'",
                           group.shown())
             : fmt::format("Add {} to the group, before {}, or disable and stop it on every node",
                           trigger, unit));

@@ -2,7 +2,9 @@
 // job may run as any user, and a group in maintenance runs on while the suite is stopped.
 #include "tools/hactl/operate/here.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sched.h>
 
 #include <algorithm>
 
@@ -11,6 +13,7 @@
 #include "common/config/parser.hpp"
 #include "common/config/resolved.hpp"
 #include "common/model/drain.hpp"
+#include "common/runtime/unique_fd.hpp"
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/operate/commands.hpp"
 
@@ -51,11 +54,25 @@ Result<bool> is_group_here(std::string_view haresources, const std::string& name
     return std::ranges::count(signs, false) == 0;
 }
 
+// A unit with PrivateNetwork= has only a loopback interface, and would never run its job.
+static Result<std::vector<LocalInterface>> interfaces_of_host() {
+    auto seen = read_local_interfaces();
+    const auto is_of_host = [](const LocalInterface& one) {
+        return one.name != "lo" && !one.addresses.empty();
+    };
+    if (seen && std::ranges::any_of(*seen, is_of_host)) return seen;
+    const runtime::UniqueFd host(::open("/proc/1/ns/net", O_RDONLY | O_CLOEXEC));
+    if (host && ::setns(host.get(), CLONE_NEWNET) == 0) return read_local_interfaces();
+    return failure(
+        "this process cannot see the host's addresses. In a systemd unit, write "
+        "'ExecCondition=+hactl here GROUP'");
+}
+
 ExitCode run_here(const Session& session) {
     const auto text = text_of_file(session.config_dir + "/haresources");
     const bool is_here =
         must(is_group_here(must(text, ExitCode::kCannotTell), session.group,
-                           must(read_local_interfaces(), ExitCode::kCannotTell), is_mount_point),
+                           must(interfaces_of_host(), ExitCode::kCannotTell), is_mount_point),
              ExitCode::kCannotTell);
     return is_here ? ExitCode::kDone : ExitCode::kRefused;
 }

@@ -75,9 +75,9 @@ def a_server_that_binds_the_address_starts_after_it(cluster):
 
 def init_takes_the_instance_behind_a_wrapper_and_checks_its_port(cluster):
     first, _ = start_afresh(cluster)
-    first.write('/run/systemd/system/mail.service', '[Unit]\nWants=mail@a.service\n'
+    first.write('/etc/systemd/system/mail.service', '[Unit]\nWants=mail@a.service\n'
                 '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n')
-    first.write('/run/systemd/system/mail@.service', '[Unit]\nPartOf=mail.service\n'
+    first.write('/etc/systemd/system/mail@.service', '[Unit]\nPartOf=mail.service\n'
                 '[Service]\nExecStart=python3 -m http.server -b 0.0.0.0 2525\n')
     first.run('sh', '-ec', 'systemctl daemon-reload; systemctl start mail')
     cluster.poll(lambda: ':2525' in first.run('ss', '-ltn') or None, c.PATIENCE, 'the server listens')
@@ -94,7 +94,7 @@ def init_takes_the_instance_behind_a_wrapper_and_checks_its_port(cluster):
     first.run('sed', '-i', '/^health/d; s/mail@a/mail/', '/run/mail/ha.cf', '/run/mail/haresources')
     check(services() == [('mail.service', 'owner', 'nothing')], services())
     first.run(*init, 'mail.service')  # files that name the wrapper still match these arguments
-    first.run('sh', '-ec', 'systemctl stop mail; rm -r /run/mail /run/systemd/system/mail*; systemctl daemon-reload')
+    first.run('sh', '-ec', 'systemctl stop mail; rm -r /run/mail /etc/systemd/system/mail*; systemctl daemon-reload')
 
 
 def a_server_that_moves_starts_first_and_is_restarted_if_it_hangs(cluster):

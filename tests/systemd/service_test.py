@@ -630,6 +630,7 @@ def the_postgresql_of_debian_is_replicated_as_the_manual_says(cluster):
     for node in first, second:
         give_fresh_postgresql(node)
     sql(first, 'create table t as select 1 as n')
+    sql(second, 'analyze')  # as autovacuum does after a minute, which uses up object numbers
     witness = cluster.make_host('witness', 4)
     (witness.root / 'etc/ha.d/ha.cf').unlink()
     witness.boot()

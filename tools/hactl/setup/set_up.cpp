@@ -120,19 +120,47 @@ void disable_unit(const std::string& unit) {
 }
 
 // If the driver stopped the server, systemd would keep its unit as failed until the next boot.
-void stop_database_units(const config::Settings& settings) {
+// Returns the databases that were empty when they were stopped.
+std::set<DataName> stop_database_units(const config::Settings& settings) {
+    std::set<DataName> empty;
     for (const config::DataSpec& spec : config::data_specs(settings)) {
         const std::string unit = unit_of_database(spec);
         if (unit.empty()) continue;
         // Debian starts its clusters by start.conf, which the driver changes.
         if (spec.instance.starts_with('/')) disable_unit(unit);
         // The database serves its clients until the admin has answered.
-        if (const auto status = status_of_copy(spec, ""); status && !status->caution.empty())
+        const auto status = status_of_copy(spec, "");
+        if (status && !status->caution.empty()) continue;
+        if (runtime::run_program({"systemctl", "is-active", "--quiet", unit}) != 0 ||
+            runtime::run_program({"systemctl", "stop", unit}) != 0)
             continue;
-        if (runtime::run_program({"systemctl", "is-active", "--quiet", unit}) == 0 &&
-            runtime::run_program({"systemctl", "stop", unit}) == 0)
-            fmt::print("{} has been stopped; ha-suite manages this database from now on\n", unit);
+        fmt::print("{} has been stopped; ha-suite manages this database from now on\n", unit);
+        if (status && status->is_empty) empty.insert(spec.name);
     }
+    return empty;
+}
+
+// A stopped PostgreSQL no longer shows that it is empty once autovacuum has analysed its
+// catalogues. The suite then waits for an admin, so this answers with what the running server has
+// said. Returns whether a database still waits for that.
+bool replaces_empty_database(const Session& session, const ClusterStatus& status,
+                             std::set<DataName>& empty) {
+    bool waits = false;
+    for (const DataSummary& data : status.data) {
+        const auto own = std::ranges::find(data.copies, status.self, &CopySummary::node);
+        // The request would concern all data of the group.
+        if (!empty.contains(data.name) || own == data.copies.end() || !own->report ||
+            std::ranges::count(status.data, data.group, &DataSummary::group) > 1 ||
+            own->report->state != CopyState::kForeign || !own->report->needs_admin)
+            continue;
+        waits = true;
+        const auto answer = session.suite().request({.kind = ipc::RequestKind::kDataRebuild,
+                                                     .scope = ipc::Scope::kGroup,
+                                                     .group = data.group,
+                                                     .force = true});
+        if (answer && answer->ok) empty.erase(data.name);
+    }
+    return waits;
 }
 
 }  // namespace
@@ -268,7 +296,7 @@ ExitCode start_suite(const Session& session, const config::Settings& settings,
         disable_unit(unit);
     for (const std::string& wrapper : wrappers_around(moving_units(settings)))
         disable_unit(wrapper);
-    stop_database_units(settings);
+    std::set<DataName> empty = stop_database_units(settings);
     if (runtime::run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0)
         fail(ExitCode::kNotRunning, "ha-suite did not start: see journalctl -u ha-suite");
     std::optional<ClusterStatus> last;
@@ -277,6 +305,7 @@ ExitCode start_suite(const Session& session, const config::Settings& settings,
         last = now;
         if (has_files_of_cluster(now)) keep_units_running(std::exchange(late_units, {}));
         if (std::ranges::any_of(now.data, awaits_consent)) return true;
+        if (replaces_empty_database(session, now, empty)) return false;
         const Verdict found = judge_without_kept_files(now);
         if (!all_run(now) || !found.in_progress.empty() || awaits_group_files(now) ||
             awaits_witness(now))

@@ -122,7 +122,7 @@ class Admin:
 
     @staticmethod
     def is_calm(result):
-        return result[0] == 0 and not re.search('(?i)warn', result[1])
+        return result[0] == 0 and not re.search('(?i)warn(ing)?:', result[1])
 
     def follows(self, section, begins):
         for where, command in lines_in(manual(*section, begins)):

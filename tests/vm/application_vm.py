@@ -132,6 +132,7 @@ class Admin:
 class WikiPair(debian_pair.DebianPair):
     DISKS = ('root', 'data')
     DATA = '64M'
+    MEMORY = '1280'
 
     def make_disks(self, _files, _empty):
         for name in NODES:
@@ -251,7 +252,7 @@ def main():
     os.umask(0o022)
     with tempfile.TemporaryDirectory() as directory:
         image = debian_pair.Image(build / 'debs', kernel, 'bookworm', pathlib.Path(directory), PACKAGES,
-                                  drbd_pair.MODULES, FILES.items())
+                                  [*drbd_pair.MODULES, 'unix_diag'], FILES.items())
         drbd_pair.make_network()
         drbd_pair.ip(f'address add 10.0.0.3/24 dev net{SERVICE}')
         return play(WikiPair(image, {}))

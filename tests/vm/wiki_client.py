@@ -94,7 +94,7 @@ class WikiClient:
                 self.times.append(time.monotonic())
             except FAILURES as error:
                 self.note('client', f'write {number}: {error!r:.200}')
-            if self.done.wait(0.5):
+            if self.done.wait(3):  # an emulated host needs the time for its own work
                 return
 
     def writes(self):

@@ -147,6 +147,10 @@ void MaintenanceRules::learn(NodeId from, const Report& report) {
     }
 }
 
+bool MaintenanceRules::covers(const Group& g) {
+    return g.maintenance.on || (g.keeping.agents_told && g.state() == GroupState::kUnknown);
+}
+
 bool MaintenanceRules::keeps(const Group& g, NodeId node) {
     const auto keeper = g.keeping.keepers.find(node);
     return keeper != g.keeping.keepers.end() && !keeper->second.released;
@@ -257,7 +261,7 @@ bool MaintenanceRules::tell_agents(const Group& g) {
     // The repair waits for what the group has lost, because that may be its address with another
     // mask.
     const bool is_left_alone =
-        g.maintenance.on || (keeping.in_part && known_.removed_part_of(g) != nullptr);
+        covers(g) || (keeping.in_part && known_.removed_part_of(g) != nullptr);
     if (std::exchange(keeping.agents_told, is_left_alone) != is_left_alone)
         outbox_.after_publish(LeaveAlone{g.settings.name, is_left_alone});
     return !is_left_alone && std::exchange(keeping.in_part, false);

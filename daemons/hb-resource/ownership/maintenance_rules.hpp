@@ -42,6 +42,9 @@ class MaintenanceRules {
     // What is to be remembered now, if that is not what was remembered last.
     [[nodiscard]] std::optional<Memory> news();
 
+    // M2. A change can end its maintenance before the agents have said what they find. Their
+    // answer must have the same effect as if it had come first.
+    [[nodiscard]] static bool covers(const Group& g);
     [[nodiscard]] static bool keeps(const Group& g, NodeId node);
     [[nodiscard]] bool keeps_anything(NodeId node) const;
     // M3: L2, L3 and L5 are what other nodes rely on. They end for a group that every node that

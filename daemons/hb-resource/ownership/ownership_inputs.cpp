@@ -215,7 +215,7 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
             failed_starts.started(g);
             connectivity.has_run(g);
             if (was != GroupState::kRunning) g.note_running_since(now);
-            if (g.maintenance.on && known.removed_part_of(g) != nullptr)
+            if (MaintenanceRules::covers(g) && known.removed_part_of(g) != nullptr)
                 maintenance.found_in_part(g);
             g.enter(GroupState::kRunning, StateCause::kAnswer);
             break;
@@ -245,7 +245,7 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
 void Impl::found_in_part(Group& g, const GroupDone& m) {
     const GroupState before = g.status().before;
     const bool was_here = before != GroupState::kUnknown && before != GroupState::kStopped;
-    if (g.maintenance.on && (!g.status().let_go_when_known || maintenance.may_keep(g))) {
+    if (MaintenanceRules::covers(g) && (!g.status().let_go_when_known || maintenance.may_keep(g))) {
         g.enter(GroupState::kRunning, StateCause::kPartlyKept, m.detail);
         maintenance.found_in_part(g);
     } else if (before == GroupState::kRunning && !g.status().let_go_when_known &&

@@ -278,6 +278,19 @@ TEST(Maintenance, APartIsLeftAloneAndRepairedAtTheEnd) {
     EXPECT_TRUE(a.mine().conditions.remarks().empty());
 }
 
+TEST(Maintenance, APartIsAlsoRepairedIfItIsFoundJustAfterTheEnd) {
+    OwnershipSettings s = settings(kA);
+    s.memory = remembered();
+    Scene a(kA, s);
+    a.ready();
+    a.tell(off());
+    ASSERT_FALSE(a.mine().maintenance.on);
+    a.kernel_says(GroupAnswer::kPartial);
+    EXPECT_FALSE(a.did<StopGroup>());
+    EXPECT_TRUE(a.did<StartGroup>());
+    EXPECT_FALSE(a.newest<LeaveAlone>().on);
+}
+
 TEST(Maintenance, APartOfAStoppedGroupIsNotRepairedAtTheEnd) {
     OwnershipSettings s = settings(kA);
     s.memory = remembered();

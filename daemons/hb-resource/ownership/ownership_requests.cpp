@@ -181,7 +181,7 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
         if (clean_up_group(g, r.dry_run)) cleared++;
         if (latch.forget(g, r.dry_run))
             forgotten.push_back("the timeout that has moved " + g.settings.shown());
-        if (ports.forget(g, r.dry_run))
+        if (ports.clean_up(g, r.dry_run))
             forgotten.push_back("the TCP ports of " + g.settings.shown());
     }
     for (const auto& [name, old] : known.retired) {

@@ -105,19 +105,28 @@ void ServicePorts::learn(const Report& report) {
     }
 }
 
-bool ServicePorts::forget(const Group& g, bool dry_run) {
+void ServicePorts::forget(const Group& g) {
     Watch& watch = watches_[g];
-    if (watch.learned.listened.empty()) return false;
-    const bool was_failing =
-        !watch.failing.empty() || std::ranges::any_of(known_.peers, [&](const auto& peer) {
-            const GroupReport* const said = known_.said_by(peer.first, g.settings.name);
-            return said != nullptr && (said->conditions.has(ConditionKind::kPortClosed) ||
-                                       said->conditions.has(ConditionKind::kPortBlocked));
-        });
-    if (dry_run) return was_failing;
+    if (watch.learned.listened.empty()) return;
     watch.learned = {.resets = watch.learned.resets + 1};
     begin_run(watch);
-    return was_failing;
+}
+
+// A port that is closed before it has been learned again would never be reported, so a cleanup for
+// another reason leaves the ports alone.
+bool ServicePorts::clean_up(const Group& g, bool dry_run) {
+    const Watch& watch = watches_[g];
+    const auto complains = [&](const auto& peer) {
+        const GroupReport* const said = known_.said_by(peer.first, g.settings.name);
+        return said != nullptr && (said->conditions.has(ConditionKind::kPortClosed) ||
+                                   said->conditions.has(ConditionKind::kPortBlocked) ||
+                                   said->conditions.has(ConditionKind::kPortTaken));
+    };
+    const bool is_reported = !watch.failing.empty() || !watch.taken.empty() ||
+                             std::ranges::any_of(known_.peers, complains);
+    if (!is_reported || watch.learned.listened.empty()) return false;
+    if (!dry_run) forget(g);
+    return true;
 }
 
 std::optional<NodeId> ServicePorts::server_of(const Group& g) const {

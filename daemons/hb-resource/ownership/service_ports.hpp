@@ -18,8 +18,10 @@ class ServicePorts {
     void heard(const PortsSeen& seen);
     // From a peer, or from an earlier life of this process.
     void learn(const Report& report);
-    // All nodes begin anew. Returns whether a port was failing.
-    bool forget(const Group& g, bool dry_run = false);
+    // All nodes begin anew.
+    void forget(const Group& g);
+    // Does the same if a node reports a port of the group, and returns whether one does.
+    bool clean_up(const Group& g, bool dry_run);
     // Notes where each group runs, and drops the ports that an admin's change has closed.
     void judge(MonoTime now);
     void add_to(TestPlan& plan) const;

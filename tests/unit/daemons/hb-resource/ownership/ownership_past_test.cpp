@@ -183,6 +183,15 @@ TEST_P(PastPorts, AClosedPortIsAProblemUntilTheChangeIsApplied) {
     EXPECT_EQ(a_.mine().ports, (LearnedPorts{1, {80}, {}}));
 }
 
+TEST_P(PastPorts, ACleanupForgetsThemOnlyIfOneIsReported) {
+    learn_two_ports();
+    a_.ask(ipc::RequestKind::kCleanup);
+    EXPECT_EQ(a_.mine().ports.listened, (Ports{80, 8080}));
+    see_ports({80, 8080}, {8080});
+    a_.ask(ipc::RequestKind::kCleanup);
+    EXPECT_EQ(a_.mine().ports, (LearnedPorts{1, {}, {}}));
+}
+
 TEST_P(PastPorts, OnlyAUnitWithoutAPortIsAWorkerWhoseFailureIsNoOutage) {
     learn_two_ports();
     const std::uint64_t run = a_.newest<TestPlan>().services.at("g").run;

@@ -176,6 +176,22 @@ case $1 in
 esac
 )";
 
+TEST_F(HealthKinds, a_service_that_is_started_just_before_a_maintenance_ends_keeps_its_group) {
+    prepare({"health all interval=1s fall=1 rise=2 file /run/answers"});
+    for (const unsigned n : {1U, 2U})
+        node(n).write_file("/run/answers", "");
+    start_cluster();
+    shows(1, "node2  has been passing");
+    hactl(1, {"maintenance", "on"});
+    node(1).remove_file("/run/answers");
+    says(1, "'file /run/answers' fails");
+    node(1).write_file("/run/answers", "");
+    hactl(1, {"maintenance", "off"});
+    shows(2, "node1  has been passing");
+    EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
+    nothing_moved();
+}
+
 TEST_F(HealthKinds, on_the_owner_a_failure_restarts_the_service_and_then_moves_it) {
     config_.groups = {{.resources = "10.77.0.100/24/eth0 shop"}};
     prepare({"restarts 1", "health all on=owner interval=300ms fall=2 file /run/answers"});

@@ -77,6 +77,7 @@ cat >nightly.service <<END
 [Service]
 Type=oneshot
 User=www-data
+PrivateNetwork=yes
 ExecStart=/usr/local/bin/nightly timer
 {condition}END
 systemctl enable --now nightly.timer

@@ -154,6 +154,7 @@ bool replaces_empty_database(const Session& session, const ClusterStatus& status
             own->report->state != CopyState::kForeign || !own->report->needs_admin)
             continue;
         waits = true;
+        if (data.primary() == nullptr) continue;  // each refusal would be a warning in the log
         const auto answer = session.suite().request({.kind = ipc::RequestKind::kDataRebuild,
                                                      .scope = ipc::Scope::kGroup,
                                                      .group = data.group,

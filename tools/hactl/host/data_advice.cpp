@@ -201,6 +201,10 @@ std::vector<DataPlace> places_open_in(const std::string& process) {
             continue;
         all.push_back({file.parent_path(), file.parent_path()});
     }
+    // Postfix and Redis work in the directory of their data, and keep no file there open.
+    if (const std::string directory = fs::read_symlink(process + "/cwd", gone);
+        directory.starts_with("/var/lib/") || directory.starts_with("/var/spool/"))
+        all.push_back({directory, directory});
     return all;
 }
 

@@ -23,7 +23,8 @@ struct DataPlace {
 [[nodiscard]] std::vector<std::string> places_left_behind(std::vector<DataPlace> places,
                                                           const config::Settings& settings,
                                                           const config::Group& group);
-// The directories of the files that a process, given as /proc/PID, has open for writing.
+// The directories of the files that a process, given as /proc/PID, has open for writing, and
+// its working directory if that is in /var/lib or /var/spool.
 [[nodiscard]] std::vector<DataPlace> places_open_in(const std::string& process);
 
 // Takes the output of debugfs for 'ls -p /'. Returns nothing if it has not listed the directory.

@@ -73,6 +73,17 @@ TEST_F(DataAdvice, OnlyAFileThatIsOpenForWritingAndHasANameCounts) {
     EXPECT_EQ(found, std::vector<std::string>{root_ / "rows"});
 }
 
+TEST_F(DataAdvice, AWorkingDirectoryCountsOnlyWhereServicesKeepData) {
+    for (const auto& [directory, count] : {std::pair("/var/spool/postfix", 1U),
+                                           {"/var/lib/redis", 1U},
+                                           {"/srv/app", 0U},
+                                           {"/", 0U}}) {
+        std::filesystem::remove(root_ / "cwd");
+        std::filesystem::create_directory_symlink(directory, root_ / "cwd");
+        EXPECT_EQ(places_open_in(root_.string()).size(), count) << directory;
+    }
+}
+
 TEST_F(DataAdvice, ANewMountHidesFilesUnlessItsDiskIsKnownToHaveSome) {
     const std::string disk = root_ / "disk";
     std::filesystem::create_directories(root_ / "point/empty");

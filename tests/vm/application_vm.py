@@ -119,6 +119,9 @@ class Admin:
             self.pair.start_witness(command)
             return (eventually(lambda: '\nexit ' in self.text_of_init(), 1)
                     and self.is_calm(self.pair.run('node1', 'cat /run/init; grep -qx "exit 0" /run/init')))
+        if command.startswith('rsync') and '--delete' not in command:
+            # The service is running, and 24 says that one of its files has vanished.
+            return self.pair.run(where, command)[0] in (0, 24)
         return all(self.is_calm(self.pair.run(name, command)) for name in NODES if where in ('both', name))
 
     @staticmethod
@@ -183,7 +186,7 @@ def setting_up(pair, client, admin):
 
 
 def scheduling(pair, admin):
-    due = time.gmtime(int(pair.run('node1', 'date +%s')[1]) + 90)
+    due = time.gmtime(int(pair.run('node1', 'date +%s')[1]) + 210)  # each reload of systemd takes 30 s
     line = manual(*JOBS, '0 3').replace('0 3', f'{due.tm_min} {due.tm_hour}')
     timer = TIMER.format(due=time.strftime('%H:%M', due), condition=manual(*JOBS, '[Service]'))
     admin.commands.append('hactl here')

@@ -635,11 +635,11 @@ void UnitAgent::deadlines() noexcept {
         if (call->deadline <= now) late.push_back(id);
     for (const std::uint64_t id : late) {
         const bool is_status = calls_.at(id)->operation.operation == Operation::kStatus;
-        if (problem_.empty())
-            finish(id, Outcome::kTimeout, "systemd did not finish the job in time");
-        else
-            finish(id, is_status ? Outcome::kUnknown : Outcome::kTimeout,
-                   fmt::format("cannot reach systemd: {}", problem_));
+        // A systemd that is busy, as in a long daemon-reload, says nothing about the unit.
+        finish(id, is_status ? Outcome::kUnknown : Outcome::kTimeout,
+               !problem_.empty() ? fmt::format("cannot reach systemd: {}", problem_)
+               : is_status       ? "systemd did not answer in time"
+                                 : "systemd did not finish the job in time");
     }
     arm_deadline();
 }

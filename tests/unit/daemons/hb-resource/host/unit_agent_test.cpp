@@ -79,7 +79,7 @@ class FakeSystemd {
         EXPECT_GE(sd_bus_request_name(bus_, "org.freedesktop.systemd1", 0), 0);
         thread_ = std::thread([this] {
             while (!end_) {
-                while (sd_bus_process(bus_, nullptr) > 0) {
+                while (!is_busy && sd_bus_process(bus_, nullptr) > 0) {
                 }
                 if (kills_.exchange(false))
                     sd_bus_emit_properties_changed(bus_, "/org/freedesktop/systemd1/unit/good",
@@ -121,6 +121,7 @@ class FakeSystemd {
     }
     // An admin has reloaded it.
     void reload_good() { reloads_ = true; }
+    std::atomic<bool> is_busy = false;
     std::atomic<bool> good_runs = false;
     std::atomic<std::uint32_t> good_restarts = 0;
 
@@ -315,6 +316,14 @@ TEST_F(UnitAgentTest, SaysWhySystemdDidNotDoIt) {
 TEST_F(UnitAgentTest, DoesNotWaitLongerThanItsDeadline) {
     EXPECT_EQ(call(Operation::kStart, "slow.service", 50ms).outcome, Outcome::kTimeout);
     EXPECT_EQ(call(Operation::kStart, "good.service").outcome, Outcome::kOk) << "and goes on";
+}
+
+TEST_F(UnitAgentTest, ABusySystemdSaysNothingAboutAUnit) {
+    EXPECT_EQ(call(Operation::kStart, "good.service").outcome, Outcome::kOk);
+    systemd_->is_busy = true;
+    EXPECT_EQ(call(Operation::kStatus, "good.service", 50ms).outcome, Outcome::kUnknown);
+    systemd_->is_busy = false;
+    EXPECT_EQ(call(Operation::kStatus, "good.service").outcome, Outcome::kRunning);
 }
 
 TEST_F(UnitAgentTest, AStartThatIsCancelledDoesNotWaitForItsJob) {

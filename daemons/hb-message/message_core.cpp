@@ -69,6 +69,7 @@ void MessageCore::take(std::string_view line, MonoTime now) {
                   Weight::kGoodNews, now + kGather},
         .now = now};
     take_line(told);
+    end_silence(now);
     const bool is_better = has_view_ && sent_health_ && health() < *sent_health_;
     better_since_ = is_better ? std::min(better_since_, now) : kForever;
 }
@@ -173,15 +174,18 @@ void MessageCore::take_group(const Told& told) {
     if (is_open && (is_news || is_told_there)) ends_told_.insert(key);
 }
 
-// The silence ends when the host is back and all is well, or with any message that goes out.
 void MessageCore::take_reboots(const Told& told) {
     const std::set<std::string> before = std::exchange(shut_down_, {});
     each_in(told.json, "shut_down",
             [&](const Json& one) { shut_down_.insert(text_of(one, "node")); });
     if (reader_ == Reader::kPerson && !std::ranges::includes(before, shut_down_))
         quiet_until_ = told.now + kReboot;
-    if (told.now >= quiet_until_ || !shut_down_.empty() || !dead_.empty() || !alerts_.empty())
-        return;
+}
+
+// The silence ends when the host is back and all is well, in whichever order that is told. It also
+// ends with any message that goes out.
+void MessageCore::end_silence(MonoTime now) {
+    if (now >= quiet_until_ || !shut_down_.empty() || !dead_.empty() || !alerts_.empty()) return;
     std::erase_if(stories_, [](const auto& story) { return story.second.is_routine; });
     quiet_until_ = kNever;
 }

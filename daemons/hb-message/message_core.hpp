@@ -112,6 +112,7 @@ class MessageCore {
     void take_start(const Told& told);
     void take_recovery(const Told& told);
     void take_reboots(const Told& told);
+    void end_silence(MonoTime now);
     void take_group(const Told& told);
     void take_view(const Told& told);
     void take_problems(const Told& told);

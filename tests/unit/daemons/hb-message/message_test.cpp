@@ -70,6 +70,21 @@ TEST(MessageCore, TheAllClearOutlivesARestart) {
     }
 }
 
+TEST(MessageCore, TheSilenceOfARebootEndsWhenTheHostIsBack) {
+    for (const auto& back : {std::vector{kBack, kNoProblem}, {kNoProblem, kBack}}) {
+        MessageCore core;
+        core.take(told(R"("event":"node","node":"node1","status":"dead","reason":"shutdown")"),
+                  kBegin);
+        core.take(told(R"("event":"problems","shut_down":[{"node":"node1"}])"), kBegin);
+        for (const std::string& line : back)
+            core.take(line, kBegin + 20s);
+        EXPECT_FALSE(core.due(kBegin + 30s));
+        core.take(told(R"("event":"problems","problems":[{"id":"service-full","about":"node2"}])"),
+                  kBegin + 30s);
+        EXPECT_EQ(core.next_deadline(), kBegin + 30s + MessageCore::kLasting);
+    }
+}
+
 TEST(MessageCore, ATakeoverIsOneMessage) {
     MessageCore core;
     core.take(kDead, kBegin);

@@ -65,14 +65,13 @@ namespace {
 template <Illness Which>
 void leaves_group(Cluster& cluster) {
     cluster.node(kPrimaryNode).set_illness(Which);
-    expect_no_move(cluster, kPrimaryNode,
-                   resource::TestPace(sick_timeout_of(cluster.config())).interval);
+    expect_no_move(cluster, kPrimaryNode, TestPace(sick_timeout_of(cluster.config())).interval);
     expect_owner(cluster, kReplicaNode);
 }
 
 // The standby's loss is too young to count when the owner's does, but it has no route to offer.
 void follows_the_route(Cluster& cluster) {
-    const resource::TestPace pace(sick_timeout_of(cluster.config()));
+    const TestPace pace(sick_timeout_of(cluster.config()));
     cluster.node(kPrimaryNode).set_illness(Illness::kNoRoute);
     expect_no_move(cluster, kPrimaryNode, pace.interval);
     cluster.node(kReplicaNode).set_illness(Illness::kNoRoute);
@@ -145,8 +144,7 @@ Profile sick_everywhere() {
         cluster.node(kReplicaNode).set_illness(Illness::kAllDisks);
         keeps_group<Illness::kAllDisks>(cluster);
         cluster.node(kReplicaNode).set_illness(Illness::kNone);
-        expect_no_move(cluster, kPrimaryNode,
-                       resource::TestPace(sick_timeout_of(cluster.config())).interval);
+        expect_no_move(cluster, kPrimaryNode, TestPace(sick_timeout_of(cluster.config())).interval);
     });
 }
 

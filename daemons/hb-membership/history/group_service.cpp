@@ -62,6 +62,12 @@ void GroupService::see_conditions(NodeId node, const Conditions& conditions, Mon
     blame_check(node, now);
 }
 
+void GroupService::see_stall(NodeId node, MonoTime since, MonoTime now) {
+    if (!on_.contains(node) || expected_since_ == kForever) return;
+    Spell& spell = begin_spell(now);
+    spell.since = std::min(spell.since, std::max({since, runs_since_, expected_since_}));
+}
+
 // A node repeats its results, and only the first copy tells the time.
 void GroupService::see_failed_check(NodeId node, const FailedCheck& check, MonoTime now) {
     if (!failed_checks_.emplace(node, check).second) return;

@@ -54,6 +54,8 @@ class GroupService {
     // A failed check dates an outage back to its last pass. It never proves one: the node's report
     // has to show that the service suffers, or has stopped. Call see_conditions() before see().
     void see_conditions(NodeId node, const Conditions& conditions, MonoTime now);
+    // A node reports a stall only when it has lasted for a while.
+    void see_stall(NodeId node, MonoTime since, MonoTime now);
     void see_failed_check(NodeId node, const FailedCheck& check, MonoTime now);
     void see_no_failed_check(NodeId node, MonoTime first_pass, MonoTime now);
 

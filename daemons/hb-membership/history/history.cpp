@@ -10,6 +10,7 @@
 #include "common/config/resolved.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/model/cause_table.hpp"
+#include "common/model/test_pace.hpp"
 #include "common/status/failing_checks.hpp"
 #include "common/status/incident.hpp"
 
@@ -107,6 +108,7 @@ void History::configure(const config::Settings& settings) {
         groups_[group.name].shown = group.label.empty() ? group.name : group.label;
         groups_[group.name].has_data = may_have_data(group);
     }
+    stall_lasts_ = TestPace(settings.sick_timeout).lasting;
     checks_.clear();
     const std::vector<std::string> names = names_of_checks(settings.health);
     for (std::size_t i = 0; i < names.size(); ++i) {
@@ -136,6 +138,8 @@ History::Events History::see(NodeId node, const Report& report, Instant now) {
         const GroupReport* const known = found == before.end() ? nullptr : &found->second;
         if (known == nullptr || known->conditions != said.conditions)
             groups_[name].service.see_conditions(node, said.conditions, now.mono);
+        if (said.conditions.has(ConditionKind::kStalled))
+            groups_[name].service.see_stall(node, now.mono - stall_lasts_, now.mono);
         if (known == nullptr || is_silent(node) || !tells_nothing_new(*known, said))
             see_change(node, name, known, said, now, events);
     }

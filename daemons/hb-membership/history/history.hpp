@@ -89,6 +89,7 @@ class History {
     config::ShownNames names_;
     std::int64_t began_ns_;
     std::size_t most_moments_ = 0;  // of one group
+    Duration stall_lasts_{};        // before a node reports it
     std::map<NodeId, GroupMap<GroupReport>> reports_;
     NodeSet silent_;  // their next report is news, whatever it says
     std::map<GroupName, Group> groups_;

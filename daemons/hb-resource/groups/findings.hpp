@@ -12,20 +12,9 @@
 #include "common/base/ip_address.hpp"
 #include "common/base/time.hpp"
 #include "common/model/ids.hpp"
+#include "common/model/test_pace.hpp"
 
 namespace hb::resource {
-
-// A shorter sick_timeout speeds the tests up. A longer one delays no report.
-struct TestPace {
-    explicit TestPace(Duration sick_timeout = 30s)
-        : interval(std::min<Duration>(sick_timeout, 30s) / 10), lasting(interval * 10 / 3) {}
-
-    static constexpr int kIdleIntervals = 5;  // between two tests of an idle database
-
-    Duration interval;
-    Duration lasting;  // a fault, or its end, counts after this time
-    bool operator==(const TestPace&) const = default;
-};
 
 // Each is worse than the one before it.
 enum class Ailment : std::uint8_t {

@@ -151,8 +151,9 @@ std::string Sickness::symptom(const Group& g) const {
         return "the primary is waiting for a record that this node cannot store";
     if (!g.is_active()) return {};
     // Without a process, the test write has not even begun.
+    // A replica that gives up on a hanging primary does not end the stall.
     if (g.copies.commits_wait && c.finding.ailment != Ailment::kNoProcesses &&
-        (c.is_doubted() || !g.copies.waits_for_replica))
+        (c.is_doubted() || !g.copies.waits_for_replica || !c.stall.empty()))
         return "the database does not commit a test write";
     if (!c.is_doubted()) return {};
     if (g.state() == GroupState::kStarting) return "the group does not start";

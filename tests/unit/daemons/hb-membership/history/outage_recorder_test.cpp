@@ -118,6 +118,18 @@ TEST_F(RecordOfOutages, CountsBlockedWritesButNotASlowReplica) {
     EXPECT_EQ(entries(), "outage 8000;");
 }
 
+TEST_F(RecordOfOutages, CountsAStallFromItsBeginning) {
+    says(owner_, GroupState::kRunning);
+    lasts(1min);
+    Report report;
+    report.groups["10.0.0.5"].state = GroupState::kRunning;
+    report.groups["10.0.0.5"].conditions.add({ConditionKind::kStalled});
+    history_.see(owner_, report, instant());
+    web().unreachable = true;
+    recovers_after(20s);
+    EXPECT_EQ(entries(), "outage 30000;");
+}
+
 TEST_F(RecordOfOutages, CountsNothingWhileThePeerMayBeServing) {
     for (const bool has_vote : {false, true}) {
         status_.nodes[1].status = NodeStatus::kDead;

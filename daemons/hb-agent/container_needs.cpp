@@ -115,7 +115,7 @@ void note_needs_of_start(Engine& engine, const Call& call, const Containers& own
 }
 
 void note_what_runs(const Engine& engine, const Call& call, const Containers& own,
-                    const std::string& unlike_files) {
+                    const ContainerNote& note, const std::string& unlike_files) {
     ImageNames names;
     ContainerFindings found;
     found.unlike_files = unlike_files;
@@ -123,8 +123,15 @@ void note_what_runs(const Engine& engine, const Call& call, const Containers& ow
     for (const EngineContainer& container : own)
         if (!container.is_one_off && names.emplace(container.service, container.image).second)
             found.containers += container.image + " ";
+    // Nobody would miss the port of a tool that an admin has started for a while.
+    for (const EngineContainer& container : own)
+        if (std::ranges::any_of(note.containers, [&](const NotedContainer& noted) {
+                return noted.id == container.id && noted.is_wanted && !noted.is_done;
+            }))
+            found.published_ports.insert(container.tcp_ports.begin(), container.tcp_ports.end());
     if (const ContainerFindings last = read_container_findings(call.instance);
-        found.containers == last.containers && unlike_files == last.unlike_files)
+        found.containers == last.containers && unlike_files == last.unlike_files &&
+        found.published_ports == last.published_ports)
         return;
     found.images = inspect_images(engine, names);
     if (found.images.empty()) found.containers.clear();

@@ -10,6 +10,6 @@ namespace hb::agent {
 void note_needs_of_start(Engine& engine, const Call& call, const Containers& own);
 // Where it runs. The engine is asked only after a container has been replaced.
 void note_what_runs(const Engine& engine, const Call& call, const Containers& own,
-                    const std::string& unlike_files);
+                    const ContainerNote& note, const std::string& unlike_files);
 
 }  // namespace hb::agent

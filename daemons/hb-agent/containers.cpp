@@ -288,7 +288,7 @@ Answer monitor_containers(const Call& call) {
         prepare_guard(engine, call, *all, true);
         if (!rules.is_deploying) compare_with_files(engine, *all, note, runtime::now());
         write_container_note(call, note);
-        note_what_runs(engine, call, *all, unlike_its_files(*all, note));
+        note_what_runs(engine, call, *all, note, unlike_its_files(*all, note));
     }
     // A failure would stop the healthy containers too, only to start them here again.
     if (const std::string& fault = plan.failure.empty() ? plan.repaired : plan.failure;

@@ -67,6 +67,12 @@ EngineContainer inspected_container(const nlohmann::json& said) {
         !container.project.empty() &&
         (!container.definition.empty() || container.is_one_off ||
          !json_text(said, "/Config/Labels/io.podman.compose.config-hash").empty());
+    if (container.publishes_ports)
+        for (const auto& [target, bindings] : said[ports].items())
+            for (const nlohmann::json& binding : bindings)
+                if (const auto port = whole_number<unsigned>(json_text(binding, "/HostPort"));
+                    port && target.ends_with("/tcp"))
+                    container.tcp_ports.insert(*port);
     if (said.contains("Mounts"))
         for (const nlohmann::json& mount : said["Mounts"])
             if (mount.contains("RW") && mount["RW"] == true) container.has_data = true;

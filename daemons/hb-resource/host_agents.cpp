@@ -270,6 +270,7 @@ GroupCgroups HostAgents::cgroups_of(const GroupName& name) {
     GroupCgroups found{.of_services = {}, .of_sockets = {origins.begin(), origins.end()}};
     std::string of_database;
     for (const auto& resource : groups_.at(name).resources) {
+        found.published_ports.merge(resource->published_ports());
         const std::string path = resource->cgroup(name);
         if (config::is_replicated(resource->written()) && !path.empty()) of_database = path;
         if (path.empty() || !found.of_services.insert(path).second) continue;

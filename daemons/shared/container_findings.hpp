@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,7 @@ struct ContainerFindings {
     std::map<std::string, FoundImage> images;  // by service
     std::string containers;                    // that run these images; empty after a probe
     std::string unlike_files;                  // a running container that a start would replace
+    std::set<unsigned> published_ports;        // TCP ports of the containers that run
     // Only a probe looks for the following.
     std::vector<std::string> missing_objects;  // "the network proxy"
     std::vector<std::string> missing_paths;
@@ -33,7 +35,7 @@ struct ContainerFindings {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ContainerFindings, images, containers, unlike_files,
                                                 missing_objects, missing_paths, new_paths,
-                                                taken_ports)
+                                                taken_ports, published_ports)
 
 [[nodiscard]] inline std::string policies_directory() {
     return std::string(kStateDir) + "/restart-policies";

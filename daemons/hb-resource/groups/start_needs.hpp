@@ -26,7 +26,7 @@ struct TcpListener {
 enum class PortHolder : std::uint8_t {
     kMovingService,
     kUnitOnAllHosts,
-    kHelper,  // of such a unit, such as Docker's proxy; only the unit's check names the port
+    kHelper,  // such as Docker's proxy; only a check or the engine names the port
 };
 
 // How a listener at all addresses, or any listener of a helper, travels in GroupReport::wide_ports.

@@ -80,6 +80,8 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
         Service::run(id, operation, line);
     }
 
+    [[nodiscard]] std::set<unsigned> published_ports() const override { return published_; }
+
     [[nodiscard]] Concern keep_running() override {
         is_kept_ = true;
         // A container may have ended while nobody was looking.
@@ -133,6 +135,7 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
         if (done.outcome == kRunning) {
             const ContainerFindings found = findings_of(line);
             note({}, {.images = images_in(found), .unlike_files = found.unlike_files});
+            published_ = found.published_ports;
         }
         if (!is_monitored()) {
             done.outcome = kRunning;
@@ -218,6 +221,7 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     // This does not make the node unfit, because a start may still work: compose pulls an image.
     std::string lacks_;
     StartNeeds needs_;
+    std::set<unsigned> published_;
     std::string unguarded_;
     bool is_kept_ = false;  // its group is not in maintenance
     std::optional<EngineEvents> events_;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "common/base/result.hpp"
@@ -55,6 +56,8 @@ class ResourceKind {
     // The control group of its processes; empty if it has none. Resources that scripts or drivers
     // start share that of their group.
     [[nodiscard]] virtual std::string cgroup(const GroupName& /*group*/) const { return {}; }
+    // The TCP ports on which another program listens for it, as Docker does.
+    [[nodiscard]] virtual std::set<unsigned> published_ports() const { return {}; }
 
     // The rest is for kinds that learn of a failure sooner than their monitor does.
     [[nodiscard]] virtual std::optional<HostTrouble> trouble() const { return std::nullopt; }

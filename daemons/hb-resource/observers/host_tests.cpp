@@ -226,7 +226,8 @@ void HostTests::look_at_listeners(const ServicePlan& plan,
     const auto holder_of = [&](const TcpListener& one) -> std::optional<PortHolder> {
         if (cgroups.of_sockets.contains(one.cgroup)) return PortHolder::kMovingService;
         if (units.of_sockets.contains(one.cgroup)) return PortHolder::kUnitOnAllHosts;
-        if (plan.checked_ports.contains(one.port)) return PortHolder::kHelper;
+        if (plan.checked_ports.contains(one.port) || cgroups.published_ports.contains(one.port))
+            return PortHolder::kHelper;
         return std::nullopt;
     };
     const auto keeps_clients_waiting = [&](const TcpListener& one) {

@@ -22,6 +22,7 @@ struct GroupCgroups {
     std::set<std::string> of_services;  // a database is judged by its commits instead
     std::set<std::uint64_t> of_sockets;
     std::map<std::uint64_t, std::string> words = {};  // of the resource that has the cgroup
+    std::set<unsigned> published_ports = {};          // their sockets belong to the engine
 };
 
 class HostTests {

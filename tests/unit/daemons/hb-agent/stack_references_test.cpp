@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "daemons/hb-agent/container_data.hpp"
+#include "daemons/hb-agent/engine.hpp"
 
 namespace hb::agent {
 namespace {
@@ -82,6 +83,13 @@ TEST(ContainerData, AVolumeIsLocalUnlessItsDriverOrDeviceSaysOtherwise) {
         EXPECT_EQ(local_path_of_volume({{"Options", {{"device", device}}}}), std::nullopt)
             << device;
     EXPECT_EQ(path(R"({"Driver": "rclone", "Mountpoint": "/v"})"), "elsewhere");
+}
+
+TEST(InspectedContainer, HasTheTcpPortsThatItPublishesByNumber) {
+    const auto said = nlohmann::json::parse(R"({"HostConfig": {"PortBindings": {
+        "8080/tcp": [{"HostIp": "", "HostPort": "80"}, {"HostPort": "81"}, {"HostPort": ""}],
+        "53/udp": [{"HostPort": "53"}], "9/tcp": null}}})");
+    EXPECT_EQ(inspected_container(said).tcp_ports, (std::set<unsigned>{80, 81}));
 }
 
 }  // namespace

@@ -121,9 +121,9 @@ def story(pair):
 
     call('truncate', '--size=0', pair.directory / 'node1.data')
     call('truncate', f'--size={pair.DATA}', pair.directory / 'node1.data')
-    yield 'node1 returns with a new disk, and the status names the step', pair.on('node1') and eventually(
+    yield 'node1 returns with a new disk, and the status names the steps', pair.on('node1') and eventually(
         lambda: 'drbdadm create-md r0' in pair.run('node2', 'hactl status --check')[1], 10, PATIENCE)
-    yield 'that step makes all well', pair.does('node1', 'drbdadm create-md r0') and is_well(pair)
+    yield 'they make all well', pair.does('node1', 'drbdadm create-md r0 && drbdadm attach r0') and is_well(pair)
     yield 'the client still writes', pair.has_every_row()
 
 

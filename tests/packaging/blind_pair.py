@@ -19,6 +19,7 @@ PROGRAMS = ['nginx', 'haproxy', 'dnsmasq', 'postfix', 'postgresql', 'docker.io',
 UNITS = ['nginx', 'haproxy', 'dnsmasq', 'postfix', 'postgresql', 'docker', 'docker.socket', 'containerd']
 WEBHOOK_PORT = 8099
 PACE, TIMEOUT = 0.25, 2  # of the client
+LEARNING_TIME = 30  # a port that is closed sooner after the start counts as closed on purpose (limits.md)
 UNSERVED = OSError, EOFError, asyncio.TimeoutError, Refusal
 
 
@@ -128,6 +129,7 @@ class BlindPair(AdminHosts):
         self.world.start(self.world.client())
         put_threads_first()
         self.wait(lambda: self.world.unserved_for() < 1, 'the client is served')
+        time.sleep(LEARNING_TIME)
 
     @staticmethod
     def ask(node, *words):

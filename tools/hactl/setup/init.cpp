@@ -107,9 +107,8 @@ class FirstHost {
         must(invitation.open(settings_));
         for (const config::DataSpec& data : config::data_specs(settings_)) {
             fmt::print(
-                "To replicate {}, the two hosts must be able to connect to each other's "
-                "database.\n",
-                data.name);
+                "To replicate {}, the two hosts must be able to connect to each other's {}.\n",
+                data.name, data.is_mirror() ? "DRBD port" : "database");
             if (config::failover_of(data, settings_, node_id(0)) == DataFailover::kByAdmin)
                 fmt::print(
                     "Without --witness, {} will not fail over automatically: if the primary dies, "

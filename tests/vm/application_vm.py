@@ -62,6 +62,7 @@ systemctl enable --now mediawiki-jobrunner
 SECOND_SERVER = 'pg_dropcluster --stop 15 main; pg_createcluster --start 15 main -- --no-sync'
 LONG_TIMERS = '''sed -i 's/^keepalive.*/keepalive 2s/; s/^deadtime.*/deadtime 30s/; s/^warntime.*/warntime 15s/
     s/^initdead.*/initdead 60s/' /etc/ha.d/ha.cf
+echo handover 30s >>/etc/ha.d/ha.cf
 hactl apply --restart ha.cf'''
 # The image starts no timers.target.
 TIMER = '''cd /etc/systemd/system
@@ -122,6 +123,8 @@ class Admin:
         if command.startswith('rsync') and '--delete' not in command:
             # The service is running, and 24 says that one of its files has vanished.
             return self.pair.run(where, command)[0] in (0, 24)
+        if 'update.php' in command:
+            return self.pair.does(where, command)  # MediaWiki warns of its own indexes on any host
         return all(self.is_calm(self.pair.run(name, command)) for name in NODES if where in ('both', name))
 
     @staticmethod

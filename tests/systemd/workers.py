@@ -15,9 +15,9 @@ RestartSec={pause}
 """
 
 
-def install_worker(cluster, pause):
+def install_worker(cluster, pause, unit=WORKER_UNIT):
     for node in cluster.nodes.values():
-        node.write(f'/etc/systemd/system/{WORKER}', WORKER_UNIT.format(pause=pause))
+        node.write(f'/etc/systemd/system/{WORKER}', unit.format(pause=pause))
         node.run('sh', '-ec', ': >/run/batches; systemctl daemon-reload')
 
 
@@ -57,6 +57,16 @@ def a_worker_may_exit_after_each_batch_and_a_broken_one_stops_nothing(cluster):
     first.run(*WAIT_UNTIL_WELL)
 
 
+def a_worker_may_be_ended_by_its_time_limit(cluster):
+    owner = cluster.nodes[cluster.settle()]
+    install_worker(cluster, '200ms', WORKER_UNIT.replace('sleep 0.2', 'sleep 600') + 'RuntimeMaxSec=500ms\n')
+    apply(owner, f'node1 {c.ADDRESS}/24/eth0 {c.DAEMON} {WORKER}\n')
+    wait_for_batches(cluster, owner, 6)
+    check(cluster.owner() == owner.name and not problems(owner), f'the ends count as failures: {problems(owner)}')
+    apply(owner, c.HARESOURCES)
+    owner.run(*WAIT_UNTIL_WELL)
+
+
 def a_worker_on_both_hosts_passes_its_check_between_two_batches(cluster):
     owner = cluster.nodes[cluster.settle()]
     install_worker(cluster, '1h')
@@ -71,4 +81,5 @@ def a_worker_on_both_hosts_passes_its_check_between_two_batches(cluster):
 
 
 CASES = [a_worker_may_exit_after_each_batch_and_a_broken_one_stops_nothing,
+         a_worker_may_be_ended_by_its_time_limit,
          a_worker_on_both_hosts_passes_its_check_between_two_batches]

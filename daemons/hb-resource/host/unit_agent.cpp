@@ -186,6 +186,28 @@ struct UnitAgent::Watched {
     std::set<std::pair<GroupName, std::string>> resources;  // groups and their words for it
     Slot slot;
     CrashCount crashes = {};
+    std::string path = {};
+    Slot limit_slot = {};
+    bool has_time_limit = false;  // RuntimeMaxSec=
+
+    void ask_for_time_limit() {
+        const auto on_limit = [](sd_bus_message* message, void* self, sd_bus_error*) {
+            std::uint64_t limit = 0;
+            if (sd_bus_message_get_error(message) == nullptr &&
+                sd_bus_message_read(message, "v", "t", &limit) > 0)
+                static_cast<Watched*>(self)->has_time_limit = limit != UINT64_MAX;
+            return 1;
+        };
+        sd_bus_slot* asked = nullptr;
+        sd_bus_call_method_async(agent->bus_.get(), &asked, kSystemd, path.c_str(), kProperties,
+                                 "Get", on_limit, this, "ss", kService, "RuntimeMaxUSec");
+        limit_slot.reset(asked);
+    }
+
+    // systemd calls it a timeout when it ends a worker at the age that its unit asks for.
+    [[nodiscard]] std::string meaning_of(const std::string& result) const {
+        return has_time_limit && result == "timeout" ? "success" : result;
+    }
 
     void tell_of_change() const {
         if (!agent->callbacks_.on_change) return;
@@ -460,8 +482,10 @@ int UnitAgent::on_reloading(sd_bus_message* message, void* data, void*) noexcept
     UnitAgent& self = *static_cast<UnitAgent*>(data);
     for (const auto& [unit, primary] : self.primary_names_)
         self.ask_primary_name(unit);
-    for (const auto& [unit, watched] : self.watched_)
+    for (const auto& [unit, watched] : self.watched_) {
+        watched->ask_for_time_limit();
         watched->tell_of_change();
+    }
     return 0;
 }
 
@@ -555,6 +579,8 @@ void UnitAgent::watch_unit(const Call& call) {
     if (watched->slot) return;
     hold_at_shutdown(bus_.get(), call.operation.unit);
     ask_primary_name(call.operation.unit);
+    watched->path = call.path;
+    watched->ask_for_time_limit();
     sd_bus_slot* slot = nullptr;
     // Where that fails, its state is still asked from time to time.
     if (sd_bus_match_signal_async(
@@ -566,7 +592,8 @@ void UnitAgent::watch_unit(const Call& call) {
 
 int UnitAgent::on_changed(sd_bus_message* message, void* data, void*) noexcept {
     Watched& watched = *static_cast<Watched*>(data);
-    if (const char* const result = changed_result(message)) watched.crashes.heard_result(result);
+    if (const char* const result = changed_result(message))
+        watched.crashes.heard_result(watched.meaning_of(result));
     watched.tell_of_change();
     return 0;
 }
@@ -595,8 +622,10 @@ int UnitAgent::on_property(sd_bus_message* message, void* data, void*) noexcept 
 }
 
 void UnitAgent::answer(Call& call) {
+    Watched& watched = *watched_.at(call.operation.unit);
+    if (call.facts.result) call.facts.result = watched.meaning_of(*call.facts.result);
     UnitAnswer said = unit_answer(call.question(), call.operation.unit, call.facts);
-    CrashCount& crashes = watched_.at(call.operation.unit)->crashes;
+    CrashCount& crashes = watched.crashes;
     if (call.question() != UnitQuestion::kMonitor)
         crashes.begin_at(call.facts.restarts);
     else if (call.facts.restarts)

@@ -4,9 +4,9 @@
     application_vm.py BUILD_DIRECTORY KERNEL_DIRECTORY
 
 The suite's packages are in BUILD_DIRECTORY/debs. It begins with one host that has pages and uploads, and takes its
-commands and lines from the manual. A client that has logged in once edits and uploads all the time. Because the
-hosts are emulated, they have all packages from the beginning, and get long timers after `hactl join`. The last line
-is "N passed, N failed".
+commands and lines from the manual. A client edits and uploads all the time, and logs in again only after the
+migration. Because the hosts are emulated, they have all packages from the beginning, and get long timers after
+`hactl join`. The last line is "N passed, N failed".
 """
 import base64
 import contextlib
@@ -236,6 +236,7 @@ def story(pair, client):
     yield f'all is well after {client.pause()}', is_well(pair)
 
     yield from deploying(pair, admin)
+    yield 'the client logs in again, because the updater has ended its session', client.logs_in()
     yield 'node1 serves all with the new version', serves(pair, client, 'node1')
     yield f'all is well after {client.pause()}', is_well(pair)
 

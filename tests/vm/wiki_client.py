@@ -1,4 +1,4 @@
-"""A user of MediaWiki who logs in once, then makes pages and uploads pictures in turn, and never repeats a write."""
+"""A user of MediaWiki who logs in, then makes pages and uploads pictures in turn, and never repeats a write."""
 import http.client
 import itertools
 import json
@@ -61,22 +61,21 @@ class WikiClient:
             raise ValueError(said['error'])
         return said
 
-    def logs_in(self):
+    def try_to_log_in(self):
         """The token is valid only in this session, so no write succeeds after the session has been lost."""
         def token(kind):
             return self.ask(action='query', meta='tokens', type=kind)['query']['tokens'][f'{kind}token']
 
-        def tries():
-            try:
-                said = self.ask(action='login', lgname='Admin', lgpassword=PASSWORD, lgtoken=token('login'))
-                self.token = token('csrf') if said['login']['result'] == 'Success' else ''
-            except FAILURES as error:
-                self.note('client', repr(error))
-            return self.token
-        if not eventually(tries, 2, self.patience):
-            return False
-        self.thread.start()
-        return True
+        self.cookies = {}
+        said = self.ask(action='login', lgname='Admin', lgpassword=PASSWORD, lgtoken=token('login'))
+        self.token = token('csrf') if said['login']['result'] == 'Success' else ''
+
+    def logs_in(self):
+        """Only the client's thread asks meanwhile, because the cookies of another request would spoil the session."""
+        self.token = ''
+        if not self.thread.is_alive():
+            self.thread.start()
+        return eventually(lambda: self.token, 1, self.patience)
 
     def write(self, number):
         if number % 2:
@@ -90,6 +89,8 @@ class WikiClient:
     def work(self):
         for number in itertools.count():
             try:
+                if not self.token:
+                    self.try_to_log_in()
                 self.acknowledged.update(self.write(number))
                 self.times.append(time.monotonic())
             except FAILURES as error:

@@ -159,6 +159,17 @@ BootStart enabled_start(const std::string& service, std::vector<std::string> lin
                                 : fmt::format("Run '{}' on every node", command))};
 }
 
+std::string remedy_for_wanter(const std::string& wanter, const std::string& unit) {
+    if (only_starts_others(wanter)) return "Remove that dependency";
+    // A generator makes postfix.service want postfix@-.service, so no file has that dependency.
+    if (wanter == unit.substr(0, unit.find('@')) + ".service")
+        return fmt::format(
+            "Run 'systemctl disable {}' on every node, and enable those of its instances that are "
+            "in no group",
+            wanter);
+    return fmt::format("Remove that dependency, or add {} to the group", wanter);
+}
+
 std::vector<BootStart> starts_of_unit(const UnitFile& unit, const Resource& resource,
                                       const BootUnits& boot, const AgentDirectories& directories) {
     std::vector<BootStart> all;
@@ -175,12 +186,9 @@ std::vector<BootStart> starts_of_unit(const UnitFile& unit, const Resource& reso
             if (name == wanter.id && still_pulls_in(wanter, own, directories))
                 all.push_back(
                     {.service = unit.name,
-                     .warning = fmt::format("{0} starts {1} at boot, even while another node runs "
-                                            "its group. Remove that dependency{2}",
-                                            name, unit.name,
-                                            only_starts_others(name)
-                                                ? ""
-                                                : fmt::format(", or add {} to the group", name))});
+                     .warning = fmt::format(
+                         "{} starts {} at boot, even while another node runs its group. {}", name,
+                         unit.name, remedy_for_wanter(name, unit.name))});
     return all;
 }
 

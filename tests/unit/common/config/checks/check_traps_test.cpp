@@ -210,6 +210,18 @@ Wants=part.service
     EXPECT_TRUE(has("sleep.target.wants/part.service"));
 }
 
+TEST_F(TrapsOnDisk, AWrapperThatStartsAnInstanceIsToBeDisabledByTheAdmin) {
+    root_.write("postfix@.service", "x");
+    enable("postfix.service");
+    const auto starts =
+        boot_starts(files("", "postfix@-.service").settings, in_,
+                    "Id=multi-user.target\nNames=multi-user.target\nWants=postfix.service\n\n"
+                    "Id=postfix.service\nNames=postfix.service\nWants=postfix@-.service\n");
+    ASSERT_EQ(starts.size(), 1U);
+    EXPECT_TRUE(starts[0].links.empty());
+    EXPECT_TRUE(starts[0].warning.contains("systemctl disable postfix.service"));
+}
+
 TEST_F(TrapsOnDisk, ATriggerOutsideTheGroupIsReportedIfItCanBeActive) {
     for (const char* name : {"app.service", "app.socket"})
         root_.write(name, "x");

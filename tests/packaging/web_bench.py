@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What the clients of a web pair see, with the suite and with keepalived: the table "web pair" of ha-lab bench.
+"""What the clients of a web pair see, with the suite, keepalived and Pacemaker: the table "web pair" of ha-lab bench.
 
 The JSON has `table`, the text; `kept`, whether all targets are; and `set_ups`. Each of these has `idle_ms`, the CPU
 time of both hosts in a minute. For each run of each event, it has the `outage` in seconds, the `failed` requests, the
@@ -19,7 +19,7 @@ from admin_hosts import c, machine
 from web_clients import CROWD, PATIENCE, PATIENCE_OF_CLIENTS, Download, Load, has_failed
 from web_hosts import arguments, make_hosts
 from web_moves import NAMES, other
-from web_tools import Keepalived, Suite
+from web_tools import Keepalived, Pacemaker, Suite
 
 PROBES_A_SECOND = 100
 DOWNLOAD_SECONDS = 6
@@ -31,17 +31,19 @@ PAUSE, CUT = f'the owner is paused for {PAUSE_SECONDS} s', f'the standby has no 
 OURS, OURS_TUNED, ONE_NGINX = '--on-both', '--on-both, 1 s', 'one nginx'
 THEIRS, THEIRS_TUNED = 'keepalived', 'keepalived, 1 s'
 ETH_P_ALL, IPPROTO_VRRP = 3, 112
+HEARTBEAT_PORTS = 694, 5405  # of the suite and of corosync
 
 
 def wait_for_heartbeat(name):
-    """Returns when the host has sent a packet of VRRP, or one to the suite's port."""
+    """Returns when the host has sent a packet of VRRP, or one to a port for heartbeats."""
     with socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM) as port:
         port.bind((f'{name}-eth0', ETH_P_ALL))
         until = time.monotonic() + PATIENCE
         while time.monotonic() < until:
             packet, (_, protocol, direction, *_) = port.recvfrom(24)
             if protocol == 0x0800 and direction != socket.PACKET_OUTGOING and (
-                    packet[9] == IPPROTO_VRRP or (packet[9], packet[22:]) == (socket.IPPROTO_UDP, (694).to_bytes(2))):
+                    packet[9] == IPPROTO_VRRP
+                    or (packet[9] == socket.IPPROTO_UDP and int.from_bytes(packet[22:]) in HEARTBEAT_PORTS)):
                 return
     raise AssertionError(f'{name} sends no heartbeat')
 
@@ -182,11 +184,12 @@ def main():
     parser.add_argument('--runs', type=int, default=3, help='of a power failure, and of each pause')
     parser.add_argument('--json', action='store_true', help='print the JSON instead of the table')
     given = parser.parse_args()
-    hosts = make_hosts(given, ['keepalived'])
+    hosts = make_hosts(given, ['keepalived', *Pacemaker.PACKAGES])
     # Each set-up has its tool, and the events that would tell nothing new with it.
     plan = {OURS: (Suite(hosts), []), OURS_TUNED: (Suite(hosts, is_tuned=True), [MOVE, REBOOT, KILL]),
             ONE_NGINX: (Suite(hosts, is_on_both=False), [PAUSE, CUT]),
-            THEIRS: (Keepalived(hosts), []), THEIRS_TUNED: (Keepalived(hosts, is_tuned=True), [MOVE, REBOOT])}
+            THEIRS: (Keepalived(hosts), []), THEIRS_TUNED: (Keepalived(hosts, is_tuned=True), [MOVE, REBOOT]),
+            'Pacemaker': (Pacemaker(hosts), [])}
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     with contextlib.closing(hosts), contextlib.redirect_stdout(sys.stderr):
         hosts.boot()

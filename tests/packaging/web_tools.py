@@ -1,4 +1,4 @@
-"""The tools that move the address of a web pair. Tests and the bench treat the suite and keepalived alike."""
+"""The tools that move the address of a web pair. Tests and the bench treat all of them alike."""
 import re
 
 from admin_hosts import SUITE, c
@@ -27,6 +27,45 @@ vrrp_instance web {{
         server
     }}
 }}
+'''
+# The timers are corosync's defaults. The two options of `system` are for hosts that are containers.
+COROSYNC = '''totem {
+    version: 2
+    cluster_name: web
+}
+system {
+    move_to_root_cgroup: no
+    allow_knet_handle_fallback: yes
+}
+quorum {
+    provider: corosync_votequorum
+    two_node: 1
+}
+nodelist {
+''' + ''.join(f'''    node {{
+        name: node{number}
+        nodeid: {number}
+        ring0_addr: 10.77.0.{number}
+        ring1_addr: 10.77.1.{number}
+    }}
+''' for number in (1, 2)) + '}\n'
+# A check every 2 s is frequent for Pacemaker. There is no fencing, because the other pairs have none either.
+CIB = f'''<configuration>
+  <crm_config><cluster_property_set id="options">
+    <nvpair id="fencing" name="stonith-enabled" value="false"/>
+  </cluster_property_set></crm_config>
+  <resources>
+    <clone id="servers"><primitive id="nginx" class="systemd" type="nginx">
+      <operations><op id="check" name="monitor" interval="2s"/></operations>
+    </primitive></clone>
+    <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
+      <instance_attributes id="values"><nvpair id="ip" name="ip" value="{c.ADDRESS}"/></instance_attributes>
+      <meta_attributes id="meta"><nvpair id="stays" name="resource-stickiness" value="100"/></meta_attributes>
+      <operations><op id="monitor" name="monitor" interval="10s"/></operations>
+    </primitive>
+  </resources>
+  <constraints><rsc_colocation id="with" rsc="address" with-rsc="servers" score="INFINITY"/></constraints>
+</configuration>
 '''
 
 
@@ -109,3 +148,40 @@ class Keepalived:
 
     def repair(self):
         self.hosts.on_both(f'systemctl start {self.server} keepalived')
+
+
+class Pacemaker:
+    """nginx is a clone, and the address goes with it."""
+    PACKAGES = ['corosync', 'pacemaker', 'pacemaker-cli-utils', 'resource-agents']
+
+    def __init__(self, hosts):
+        self.hosts = hosts
+
+    def set_up(self):
+        self.hosts.start_with(' '.join(self.PACKAGES))
+        self.hosts.on_both('systemctl stop pacemaker corosync; systemctl disable nginx; '
+                           'rm -f /var/lib/pacemaker/cib/* /var/lib/corosync/*')
+        for node in self.hosts.nodes.values():
+            node.write('/etc/corosync/corosync.conf', COROSYNC)
+        self.hosts.on_both('systemctl start corosync pacemaker')
+        self.hosts.wait(lambda: self.status().count('online="true"') == 2, 'Pacemaker has two nodes')
+        self.hosts.nodes['node1'].run('cibadmin', '--modify', '--allow-create', '--xml-text', CIB)
+        self.settle()
+
+    def heartbeat_seconds(self):
+        return 0.75  # knet pings four times within the token timeout of 3 s
+
+    def move(self, owner):
+        self.hosts.sh(owner, f'crm_resource --resource address --move --node {other(owner)}; crm_resource --wait; '
+                             'crm_resource --resource address --clear')
+
+    def status(self):
+        return self.hosts.nodes['node1'].call('crm_mon', '--output-as=xml')[1]
+
+    def settle(self):
+        self.hosts.wait(lambda: self.status().count(' role="Started"') == 3, 'Pacemaker runs all three resources')
+        self.hosts.sh('node1', 'crm_resource --wait')
+
+    def repair(self):
+        self.settle()
+        self.hosts.sh('node1', 'crm_resource --cleanup')

@@ -82,6 +82,15 @@ TEST_F(NodeChange, a_pair_gives_its_witness_up_for_a_third_node_and_gets_it_back
     nothing_moved();
 }
 
+TEST_F(NodeChange, a_host_can_be_replaced_as_soon_as_its_suite_has_stopped) {
+    run_members(2);
+    hactl(1, {"node", "replace", "node2", "node3", "--dry-run"}, 3);
+    cluster().stop(2);
+    cluster().wait("node2 has left",
+                   [&] { return cluster().status(1).value()["nodes"][1]["in_view"] == false; });
+    hactl(1, {"node", "replace", "node2", "node3", "--dry-run"});
+}
+
 TEST_F(NodeChange, a_replaced_host_keeps_the_witness_and_does_not_take_the_service) {
     run_members(2, "ucast eth1 10.77.1.1\nucast eth1 10.77.1.2\n");
     WitnessHost witness(lab());

@@ -15,6 +15,7 @@
 #include "common/config/parser.hpp"
 #include "common/config/values.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/status/incident.hpp"
 #include "tools/control/names.hpp"
 #include "tools/hactl/change/commands.hpp"
 #include "tools/hactl/change/node_edits.hpp"
@@ -77,6 +78,7 @@ class NodeCommand {
         if (const auto note = unfinished(session_, "node replace " + name_);
             note && !is_renamed && is_namesake_up(note->detail))
             return resume_replacement(note->detail);
+        await_silence_of_old_host();
         expect_old_host_gone();
         expect_current_data();
         find_links();
@@ -202,6 +204,19 @@ class NodeCommand {
     }
 
     // ---- replacing
+
+    // A node that has just been stopped has left the view, but counts as active for `deadtime`.
+    void await_silence_of_old_host() {
+        const auto is_settled = [this](const ClusterStatus& now) {
+            return std::ranges::none_of(now.nodes, [this](const NodeSummary& node) {
+                return node.name == name_ && !node.in_view && node.status == NodeStatus::kActive;
+            });
+        };
+        if (is_settled(status_)) return;
+        fmt::print(stderr, "Waiting for up to {}, to be sure that {} stays silent.\n",
+                   people_time(settings_.deadtime), name_);
+        status_ = session_.await(2 * settings_.deadtime, is_settled).value_or(status_);
+    }
 
     // Two hosts must never speak for one rank, to the nodes or to the witness.
     void expect_old_host_gone() const {

@@ -200,6 +200,18 @@ Profile timely_rivals_are_silent() {
     });
 }
 
+// The first node goes on hearing the second until the second's `fence_delay` is over.
+Profile rivals_are_cut_in_two_steps() {
+    return timely_controllers([](Cluster& cluster) {
+        give_standby_a_group(cluster);
+        cluster.network().cut(kOwner, kStandby);
+        World& world = cluster.world();
+        world.run_until(world.now() + cluster.config().fence_delay());
+        cut_off(cluster, kOwner);
+        expect_one_survivor(cluster);
+    });
+}
+
 // The first node's device says "on". Its attempt would take four times the lag of a device.
 Profile first_rival_hangs() {
     return slow_controllers([](Cluster& cluster) {

@@ -15,6 +15,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile controllers_are_slow();
 [[nodiscard]] Profile slow_rivals_are_silent();
 [[nodiscard]] Profile timely_rivals_are_silent();
+[[nodiscard]] Profile rivals_are_cut_in_two_steps();
 [[nodiscard]] Profile first_rival_hangs();
 [[nodiscard]] Profile both_rivals_reboot();
 [[nodiscard]] Profile rival_returns_too_late();

@@ -49,6 +49,7 @@ struct TestOnlyRulesDropped {
     bool g16_race = false;           // the later node waits only for `fence_delay`
     bool g16_delay = false;          // it does not wait for `fence_delay`
     bool g16_silent = false;         // it waits out the attempt of a silent peer too
+    bool g16_late = false;           // a peer that falls silent later gets no `fence_delay` anew
     bool g16_stuck = false;          // two members whose stops have failed do not take turns
     bool h9_read = false;            // an owner is fenced although no peer has read its disk
     bool l4 = false;                 // takers wait T for who has to let go

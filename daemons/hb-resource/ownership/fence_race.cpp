@@ -44,7 +44,7 @@ bool FenceRace::is_content(NodeId peer) const {
     return report && runs_everything(*report);
 }
 
-FenceRace::Turn FenceRace::turn_against(NodeId peer, bool does_answer) const {
+FenceRace::Turn FenceRace::turn_against(NodeId peer, const Answers& answers) const {
     const TestOnlyRulesDropped& dropped = known_.s.dropped;
     const bool has_quorum = known_.s.config.has_quorum() && !contact_.quorum_ignored();
     const bool goes_second = rank(peer) < rank(known_.s.self) && !has_quorum && !is_content(peer);
@@ -52,11 +52,14 @@ FenceRace::Turn FenceRace::turn_against(NodeId peer, bool does_answer) const {
     Turn turn;
     if (goes_second && !dropped.g16_delay) turn.delay = known_.s.config.fencing.delay;
     if (theirs == Duration::zero()) return turn;
+    const bool gives_way = goes_second && !contact_.witness().has_won() && !dropped.g16_race;
     if (known_.in_view(peer))
         turn.patience = patience_in_view(peer);
-    else if (goes_second && !contact_.witness().has_won() && !dropped.g16_race &&
-             (does_answer || dropped.g16_silent))
+    else if (gives_way && (answers.go_on || dropped.g16_silent))
         turn.patience = theirs;
+    else if (gives_way && answers.ended_after && !dropped.g16_late)
+        // The cut that has silenced the peer may only now make it give its own order.
+        turn.patience = std::min(theirs, *answers.ended_after + turn.delay);
     // That order has outlived its reason, and may still switch this node off.
     const std::optional<Report>& report = known_.peers.at(peer).report;
     if (report && report->ordered_off.contains(known_.s.self) && !dropped.g16_race)

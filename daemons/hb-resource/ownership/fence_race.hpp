@@ -3,6 +3,9 @@
 // silent peer has most likely hung, and gets only `fence_delay`. It only computes these waits.
 #pragma once
 
+#include <optional>
+#include <utility>
+
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
@@ -15,11 +18,21 @@ class FenceRace {
         Duration patience{};
     };
 
+    // What the peer's suite has shown of itself, on any network, since this node wants it off.
+    struct Answers {
+        MonoTime wished_at{};
+        bool go_on = false;
+        std::optional<Duration> ended_after = std::nullopt;
+
+        void note(bool does_answer, MonoTime now) {
+            if (std::exchange(go_on, does_answer) && !does_answer) ended_after = now - wished_at;
+        }
+    };
+
     FenceRace(const Situation& known, const Contact& contact) : known_(known), contact_(contact) {}
 
     void watch(const Report& own);
-    // `does_answer`: the peer's suite still answers on some network.
-    [[nodiscard]] Turn turn_against(NodeId peer, bool does_answer) const;
+    [[nodiscard]] Turn turn_against(NodeId peer, const Answers& answers) const;
     [[nodiscard]] Duration longest_attempt(NodeId by, NodeId target) const;
 
   private:

@@ -87,9 +87,10 @@ void Fencing::choose_waits(NodeId peer, MonoTime now) {
     const config::Settings& config = known_.s.config;
     Peer& p = peers_.at(peer);
     p.turn = {};
+    if (!p.wanted) p.answers = {.wished_at = now};
     if (p.asked_by) return;
-    const bool does_answer = now < p.seen_at + config.deadtime || known_.peers.at(peer).is_heard();
-    p.turn = race_.turn_against(peer, does_answer);
+    p.answers.note(now < p.seen_at + config.deadtime || known_.peers.at(peer).is_heard(), now);
+    p.turn = race_.turn_against(peer, p.answers);
     if (!is_unmet(peer)) return;
     // Hosts that were switched on together end their waits together, so the second keeps its
     // distance from a first one that can fence it.

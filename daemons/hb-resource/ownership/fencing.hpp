@@ -84,6 +84,7 @@ class Fencing {
         MonoTime last_wanted{};
         std::string why;
         FenceRace::Turn turn;
+        FenceRace::Answers answers;
         MonoTime seen_at = kNever;  // its suite, on the service network
         MonoTime state_at{};
         std::optional<MonoTime> order_ends;  // until then, an unconfirmed order may take effect

@@ -110,7 +110,23 @@ TEST(OwnershipFencing, TheSecondWaitsOutTheAttemptOfTheFirstOnlyWhileThatAnswers
         s.run(500ms);
         EXPECT_EQ(wishes(s)[0].patience, self == kB ? kAttempt : 0s);
         s.run(500ms);
-        EXPECT_EQ(wishes(s)[0].patience, 0s);
+        EXPECT_LT(wishes(s)[0].patience, 10s);
+    }
+}
+
+// It may have heard this node until the same cut, and give its order only now.
+TEST(OwnershipFencing, AFirstThatFallsSilentLaterGetsTheDelayFromThen) {
+    for (const auto& [answers_for, patience] : {std::pair<Duration, Duration>{20s, 25s}, {120s, kAttempt}}) {
+        Scene b = rival(kB);
+        b.both_up();
+        b.peer_reports(GroupState::kStopped, 1, [](Report& r) { r.macs = {kMacOfPeer}; });
+        lose(b);
+        for (const MonoTime end = b.now() + answers_for; b.now() + 1s <= end; b.run(500ms))
+            b.tell(ipc::SuiteSeen{kMacOfPeer, b.now()});
+        b.run(3s);
+        ASSERT_EQ(wishes(b).size(), 1U);
+        EXPECT_GE(wishes(b)[0].patience, patience);
+        EXPECT_LE(wishes(b)[0].patience, std::min<Duration>(patience + 1s, kAttempt));
     }
 }
 

@@ -116,7 +116,8 @@ TEST(OwnershipFencing, TheSecondWaitsOutTheAttemptOfTheFirstOnlyWhileThatAnswers
 
 // It may have heard this node until the same cut, and give its order only now.
 TEST(OwnershipFencing, AFirstThatFallsSilentLaterGetsTheDelayFromThen) {
-    for (const auto& [answers_for, patience] : {std::pair<Duration, Duration>{20s, 25s}, {120s, kAttempt}}) {
+    using Case = std::pair<Duration, Duration>;
+    for (const auto& [answers_for, patience] : {Case{20s, 25s}, Case{120s, kAttempt}}) {
         Scene b = rival(kB);
         b.both_up();
         b.peer_reports(GroupState::kStopped, 1, [](Report& r) { r.macs = {kMacOfPeer}; });

@@ -193,6 +193,8 @@ GroupService::Spell& GroupService::begin_spell(MonoTime now) {
     if (!spell_)
         spell_ = Spell{.since = now, .sure_since = now, .follows_service = runs_since_ != kNever};
     if (gone_) spell_->since = std::min(spell_->since, std::max(gone_->since, expected_since_));
+    // A short first run can pass between two looks, so that the wait for it has never ended.
+    if (gone_) spell_->follows_service = true;
     if (gone_ && gone_->with_its_node) {
         count_as_failure();
         if (!spell_->mishap) spell_->mishap = {Mishap::Kind::kLost, gone_->from};

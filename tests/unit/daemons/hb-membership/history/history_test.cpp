@@ -246,6 +246,21 @@ TEST(OneHistory, AfterAFailedCheckAMoveCountsFromTheLastPass) {
     EXPECT_EQ(pair.views.messages[0].subject, pair.views.status.groups[0].recovery.text);
 }
 
+TEST(OneHistory, AFirstRunBetweenTwoLooksIsFollowedByARecovery) {
+    WatchedPair pair(kPeer);
+    pair.group(kPeer).state = kStopped;
+    hb::test::HistoryViews views(pair.compose());
+    for (const GroupState state : {kStopped, kRunning, kStopped}) {
+        pair.group(kPeer).state = state;
+        views.see(kPeer, *pair.node(kPeer).report);
+    }
+    views.lasts(pair.compose(), 1min);
+    pair.group(kPeer).state = kRunning;
+    views.see(kPeer, *pair.node(kPeer).report);
+    views.lasts(pair.compose(), 5s);
+    EXPECT_EQ(views.status.groups[0].recovery.number, 1U);
+}
+
 TEST(OneHistory, AFailedCheckCountsAlsoIfTheMoveOvertakesIt) {
     for (const bool has_started : {false, true}) {
         WatchedPair pair(kPeer);

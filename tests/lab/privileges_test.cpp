@@ -114,6 +114,7 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                    "stonith_host * /run/bin/fence nodes=node2",
                    "status_page 127.0.0.1:80",
                    "drain 10min",
+                   "agent_timeout status 5min",  // of-driver must stay until it has been examined
                    "files 10.77.0.100/24/eth0 /etc/web test='! ls /etc/web || /run/bin/of-test 29'",
                    "health all interval=600s script /run/bin/of-check 500",
                    "health all interval=600s user=daemon script /run/bin/of-user-check 500",

@@ -16,6 +16,9 @@ class HealthProxy : public ClusterTest {
         for (const unsigned n : {1U, 2U})
             start_web_service(node(n));
         start_cluster();
+        // Otherwise a kill could reset the very first check, which would fail for that reason.
+        for (const unsigned n : {1U, 2U})
+            cluster().wait_log(n, "/healthz' passes");
     }
     void fails(unsigned n) {
         begin();

@@ -33,6 +33,9 @@ class Health : public ClusterTest {
             start_service(n);
         }
         start_cluster();
+        // Otherwise a kill could reset the very first check, which would fail for that reason.
+        for (const unsigned n : {1U, 2U})
+            cluster().wait_log(n, "/healthz' passes");
         begin();
     }
     void start_service(unsigned n) {

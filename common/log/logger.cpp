@@ -1,14 +1,18 @@
 #include "common/log/logger.hpp"
 
 #include <fmt/format.h>
+#include <linux/sockios.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <chrono>
 #include <cstring>
+#include <thread>
 
 #include "common/base/secret_values.hpp"
 
@@ -115,6 +119,16 @@ void Logger::log(const Event& event, const runtime::WallTime& at) noexcept {
     const auto file_line = settings_.classic_files ? &classic_line : &syslog_style_line;
     if (logfile_ && event.level != Level::kDebug) put(*logfile_, shown, context, file_line);
     if (debugfile_) put(*debugfile_, shown, context, file_line);
+}
+
+void Logger::wait_for_journal() noexcept {
+    if (!journal_) return;
+    // journald ignores an empty datagram, and takes it only after it has dealt with those before.
+    send_to_journal(journal_->fd, "");
+    const MonoTime until = runtime::now() + std::chrono::seconds(2);
+    int unread = 0;
+    while (::ioctl(journal_->fd, SIOCOUTQ, &unread) == 0 && unread > 0 && runtime::now() < until)
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
 }
 
 // What a sink lost is said before the first line that it takes again.

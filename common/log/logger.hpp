@@ -42,6 +42,11 @@ class Logger {
     void log(Level level, std::string id, std::string text,
              std::vector<std::pair<std::string, std::string>> fields = {}) noexcept;
 
+    // For a process that ends right after its first lines. journald looks up the unit of a sender
+    // when it reads a line, and `journalctl -u` misses the lines of one that has ended by then.
+    // This is the only call that blocks, and it does so for two seconds at most.
+    void wait_for_journal() noexcept;
+
     // Once the configuration is known.
     void set_host(std::string host);
     void set_least(Level least);

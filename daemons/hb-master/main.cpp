@@ -122,8 +122,10 @@ End run(const Options& options) {
     if (std::optional<Prepared> prepared = prepare(options, log, end.exit_code)) {
         MasterDaemon daemon(std::move(*prepared), log);
         end = {daemon.run(), daemon.is_restarting()};
-    } else if (end.exit_code == kExitFailed || ::geteuid() != 0) {
-        return end;  // another hb-master may be running
+    } else {
+        log.wait_for_journal();
+        // Another hb-master may be running.
+        if (end.exit_code == kExitFailed || ::geteuid() != 0) return end;
     }
     if (end.exit_code != 0 && !end.starts_again && take_change_back(options, log))
         end = {kExitFailed, true, true};

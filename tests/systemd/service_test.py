@@ -362,6 +362,21 @@ def a_wrong_configuration_stays_stopped(cluster):
 
 
 @case
+def a_slow_journal_has_the_reason_for_a_refused_start(cluster):
+    node = cluster.nodes[cluster.other(cluster.settle())]
+    node.run('systemctl', 'stop', c.UNIT)
+    node.write('/etc/ha.d/ha.cf', c.HA_CF.replace('deadtime', 'deadtime eventually #'))
+    node.run('sh', '-c', 'kill -STOP "$1"; systemctl start --no-block "$2"; sleep 0.5; kill -CONT "$1"',
+             'sh', node.show('systemd-journald', 'MainPID'), c.UNIT)
+    cluster.poll(lambda: node.show(c.UNIT, 'ActiveState') == 'failed' or None, c.PATIENCE, 'the start is refused')
+    node.run('journalctl', '--sync')
+    errors = node.run('journalctl', '--unit', c.UNIT, '--priority', 'err')
+    node.write('/etc/ha.d/ha.cf', c.HA_CF)
+    node.run('systemctl', 'start', c.UNIT)
+    check('eventually' in errors, f'the log of the unit lacks the wrong value: {errors}')
+
+
+@case
 def each_daemon_has_its_lines_in_the_journal(cluster):
     for name, node in cluster.nodes.items():
         for daemon in ('hb-master', 'hb-comm', 'hb-membership', 'hb-resource'):

@@ -55,7 +55,12 @@ Peer* CommCore::Impl::sender_of(LinkId link, const FrameHeader& header, MonoTime
     }
     Peer& peer = peers.at(header.sender);
     const Duration fresh = std::max(settings.keepalive * 3 / 2, settings.deadtime / 2);
-    return silence.drops(link, peer.received > now - fresh, now) ? nullptr : &peer;
+    if (!silence.drops(link, peer.received > now - fresh, now)) return &peer;
+    // The link has brought the frame. If it counted as lost, the status would report a bad cable
+    // after an interrupted rehearsal.
+    if (life_of(header) == peer.order.life())
+        figures.arrived(header.sender, link, header.sequence, now);
+    return nullptr;
 }
 
 void CommCore::Impl::take(const ipc::SilenceLink& wanted, MonoTime now, Out& out) {

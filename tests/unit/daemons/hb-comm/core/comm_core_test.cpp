@@ -512,6 +512,26 @@ TEST_F(Net, ARepairedLinkIsNoBadCable) {
     }
 }
 
+// The shorter silence is that of an interrupted rehearsal: it ends before the link is dead.
+TEST_F(Net, ALinkThatARehearsalSilencedIsNoBadCable) {
+    two_nodes();
+    run(3s);
+    for (const LinkId link : {kEth0, kEth1})
+        for (const Duration lasts : {700ms, 3000ms}) {
+            clear();
+            input(kA, ipc::SilenceLink{static_cast<std::uint32_t>(index(link)), lasts});
+            run(lasts + 3s);
+            for (const NodeId n : {kA, kB}) {
+                ASSERT_FALSE(of<ipc::LinkMeasured>(n).empty());
+                for (const auto& m : of<ipc::LinkMeasured>(n)) {
+                    EXPECT_EQ(m.quality.lost, 0U);
+                    EXPECT_EQ(m.quality.lost_there.value_or(0), 0U);
+                }
+            }
+            EXPECT_EQ(of<ipc::LinkChanged>(kA).empty(), lasts < 1s);
+        }
+}
+
 // Whenever the last figures before its death are taken.
 TEST_F(Net, ACutLinkIsNoBadCable) {
     for (const NodeId n : {kA, kB}) {

@@ -117,8 +117,9 @@ void Impl::tell_agents() {
     for (const auto& [name, g] : known.groups) {
         const bool needs_repair = maintenance.tell_agents(g);
         if (!needs_repair || g.state() != GroupState::kRunning) continue;
-        // A group that is about to stop must not be completed first.
-        if (!stopping.may_go_on(g)) {
+        // A group that is about to stop must not be completed first. One that may not be here at
+        // all waits until the table names its owner.
+        if (!stopping.may_go_on(g) || (g.status().is_unconfirmed && !g.row())) {
             maintenance.found_in_part(g);
             continue;
         }

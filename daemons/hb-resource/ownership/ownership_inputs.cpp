@@ -245,7 +245,12 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
 void Impl::found_in_part(Group& g, const GroupDone& m) {
     const GroupState before = g.status().before;
     const bool was_here = before != GroupState::kUnknown && before != GroupState::kStopped;
-    if (MaintenanceRules::covers(g) && (!g.status().let_go_when_known || maintenance.may_keep(g))) {
+    // After a maintenance, what is kept is completed. A standby whose status checks merely hang
+    // would then start the group beside its owner.
+    const bool is_kept = g.maintenance.on || !m.is_unconfirmed || was_here ||
+                         MaintenanceRules::keeps(g, known.s.self);
+    if (MaintenanceRules::covers(g) && is_kept &&
+        (!g.status().let_go_when_known || maintenance.may_keep(g))) {
         g.enter(GroupState::kRunning, StateCause::kPartlyKept, m.detail);
         maintenance.found_in_part(g);
     } else if (before == GroupState::kRunning && !g.status().let_go_when_known &&

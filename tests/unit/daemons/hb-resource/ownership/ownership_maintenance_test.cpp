@@ -291,6 +291,26 @@ TEST(Maintenance, APartIsAlsoRepairedIfItIsFoundJustAfterTheEnd) {
     EXPECT_FALSE(a.newest<LeaveAlone>().on);
 }
 
+TEST(Maintenance, AStandbyWhoseStatusHangsStartsNothingAtTheEnd) {
+    for (const bool answers_first : {false, true}) {
+        OwnershipSettings s = settings(kB);
+        s.memory = remembered();
+        Scene b(kB, s);
+        b.ready();
+        const GroupDone unknown{
+            .group = "g", .answer = GroupAnswer::kPartial, .detail = {}, .is_unconfirmed = true};
+        if (answers_first) b.tell(unknown);
+        b.tell(off());
+        if (!answers_first) b.tell(unknown);
+        EXPECT_EQ(b.did<StopGroup>(), !answers_first);
+        b.peer_is(ipc::Hearing::kHeard, true);
+        b.enter(b.view_of(1, kA, {kA, kB}));
+        b.peer_rows({.version = 1, .owner = kA, .pred = 0});
+        EXPECT_TRUE(b.did<StopGroup>());
+        EXPECT_FALSE(b.did<StartGroup>());
+    }
+}
+
 TEST(Maintenance, APartOfAStoppedGroupIsNotRepairedAtTheEnd) {
     OwnershipSettings s = settings(kA);
     s.memory = remembered();

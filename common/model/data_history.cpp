@@ -126,6 +126,12 @@ RewindLoss loss_by_rewind(const DataHistory& copy, const std::optional<DataPosit
         if (const auto own_end = end_on(copy, *acknowledged);
             own_end && std::min(*own_end, acknowledged->offset) > fork_offset(copy, primary))
             return RewindLoss::kAcknowledged;
+    // Damage may have cut the copy off before the timeline of the position. If the primary lacks
+    // that timeline too, nothing shows which of the copy's writes led up to it.
+    if (acknowledged && !end_on(copy, *acknowledged) && !end_on(primary, *acknowledged) &&
+        !is_before_all(acknowledged->timeline, primary) && !copy.timelines.empty() &&
+        acknowledged->timeline > copy.timelines.back().number)
+        return RewindLoss::kAcknowledged;
     return is_foreign_between(copy, primary) ? RewindLoss::kUnexplained : RewindLoss::kTail;
 }
 

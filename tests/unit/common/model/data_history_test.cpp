@@ -70,6 +70,14 @@ TEST(DataHistory, ARewindMayDiscardOnlyWhatLiesAfterTheSavedPosition) {
     EXPECT_EQ(loss(150, 500), RewindLoss::kNothing);
 }
 
+TEST(DataHistory, ACopyThatEndsBeforeItsSavedTimelineKeepsWhatARestoredPrimaryLacks) {
+    const DataPosition saved{3, "b", 400};
+    EXPECT_EQ(loss_by_rewind(after_a(200), saved, after_a(900, {{3, 150, "restored"}})),
+              RewindLoss::kAcknowledged);
+    EXPECT_EQ(loss_by_rewind(after_a(200), saved, after_a(300, {{3, 150, "b"}})),
+              RewindLoss::kTail);
+}
+
 TEST(DataHistory, APositionIsOneWord) {
     const DataPosition position{7, "1x2f_a", 123456789012};
     EXPECT_EQ(parse_data_position(to_string(position)), position);

@@ -44,7 +44,8 @@ bool SimKernel::start_under_way(std::size_t group) const {
 }
 bool SimKernel::change_under_way(std::size_t group) const {
     return std::ranges::any_of(calls_, [&](const Call& c) {
-        return c.group == group && c.operation != Operation::kStatus && !c.is_early;
+        return c.group == group && c.operation != Operation::kStatus && !c.is_early &&
+               !c.is_abandoned;
     });
 }
 bool SimKernel::any_fault() const {
@@ -205,6 +206,8 @@ void SimKernel::end_start(std::uint64_t id) {
         world_.say(who_, "the start of resource {} of group {} is killed", call.resource,
                    config_.groups[call.group].name);
         call.effective = false;
+        // The cancellation of a unit's start ends no process, so there is nothing to wait for.
+        call.is_abandoned = call.resource > 0 && !config_.agents.are_scripts;
         call.result.outcome = OperationDone::Outcome::kTimeout;
         later(Duration::zero(), [this, number = call.number] { finish(number); });
     }

@@ -165,6 +165,7 @@ class SimKernel {
         resource::OperationDone result;
         Done done;
         bool is_early = false;
+        bool is_abandoned = false;  // hb-resource no longer follows this job of systemd
     };
     void set(std::size_t group, std::size_t resource, bool up);
     [[nodiscard]] bool seems_to_run(std::size_t group, std::size_t resource) const;
@@ -191,8 +192,8 @@ class SimKernel {
     std::vector<std::vector<WorldTime>> deaths_;            // as up_
     std::set<std::pair<std::size_t, std::size_t>> copies_;  // group and resource
     std::set<std::pair<std::size_t, std::size_t>> seen_stopped_;
-    std::set<std::size_t> hanging_;                         // groups
-    std::set<std::size_t> failed_since_boot_;               // groups
+    std::set<std::size_t> hanging_;            // groups
+    std::set<std::size_t> failed_since_boot_;  // groups
     std::map<std::size_t, std::uint32_t> metrics_;
     std::list<Call> calls_;
     std::uint64_t next_call_ = 1;

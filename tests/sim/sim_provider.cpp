@@ -61,6 +61,7 @@ void SimProvider::judge_taking_back(NodeId node, const GroupName& group) {
     const std::optional<View>& view = cluster_.node(node).resource()->seen().view;
     if (config.witness || config.quorum || !view || !taken_.contains({node, group})) return;
     const NodeId other = points_to_.at(group);
+    if (left_.contains(other)) return;  // P3 relies on its goodbye
     if (!view->contains(other) && cluster_.node(other).kernel().all_up(config.group_index(group)))
         cluster_.violated(kNoTugOfWar,
                           fmt::format("{} takes {} back from {}", config.node_name(node), group,
@@ -68,6 +69,11 @@ void SimProvider::judge_taking_back(NodeId node, const GroupName& group) {
 }
 
 void SimProvider::reported(NodeId node, const Report& report) {
+    const std::optional<View>& view = cluster_.node(node).resource()->seen().view;
+    if (report.leaving)
+        left_.insert(node);
+    else if (view && view->members.size() > 1)
+        left_.erase(node);
     for (const auto& [key, call] : calls_) {
         const GroupName& group = call.operation.group;
         if (key.first == node && report.groups.contains(group) &&

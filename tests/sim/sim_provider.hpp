@@ -59,6 +59,7 @@ class SimProvider final : public Checker {
     std::map<CallKey, Call> calls_;
     std::set<std::pair<NodeId, GroupName>> taken_;  // the node has routed it since its last start
     std::map<NodeId, std::set<std::string>> started_;
+    std::set<NodeId> left_;  // in order, and no peer has been in its view since
     bool is_repaired_ = false;
 };
 

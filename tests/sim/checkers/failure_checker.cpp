@@ -108,7 +108,8 @@ void FailureChecker::tabled(NodeId node, const Table& table) {
         const NodeId before = std::exchange(newest->second, row).owner;
         if (before == row.owner) continue;
         std::deque<WorldTime>& moves = moves_[group];
-        moves.push_back(now);
+        // Requests that have queued up in a paused node are answered in one instant.
+        if (moves.empty() || moves.back() != now) moves.push_back(now);
         while (!moves.empty() && moves.front() <= cluster_.last_disturbance())
             moves.pop_front();
         const std::size_t index = cluster_.config().group_index(group);

@@ -113,6 +113,12 @@ void MaintenanceChecker::powered(NodeId node, bool) {
 }
 
 void MaintenanceChecker::reported(NodeId node, const Report& report) {
+    // The maintenance that a change has asked for ends with a group that the change removes.
+    std::erase_if(said_, [&](const auto& said) {
+        const auto& [who, group] = said.first;
+        return who == node && said.second.on && !said.second.by_admin &&
+               !report.groups.contains(group);
+    });
     for (const auto& [group, g] : report.groups) {
         Maintenance& said = said_[{node, group}];
         if (g.maintenance < said)

@@ -135,7 +135,7 @@ void ReachChecker::tabled(NodeId node, const Table& table) {
     if (!same_view) leads_since_[node] = cluster_.world().now();
     for (const auto& [group, row] : table.rows) {
         if (const auto wish = wishes_.find(group); wish != wishes_.end())
-            if ((wish->second.owner != row.owner && wish->second.author != node) ||
+            if ((wish->second.owner != row.owner && (wish->second.author != node || !same_view)) ||
                 (!row.pinned && let_go_.contains(group)))
                 wishes_.erase(wish);
         if (!same_view) continue;

@@ -580,6 +580,12 @@ void Faults::end(bool keep_start_failures) {
     if (keep_start_failures) return;
     // Twice: what an agent is doing now may still fail.
     const auto clean_up = [this] {
+        // A node takes only a limited number of requests at once.
+        if (constexpr std::size_t kFewGroups = 16; cluster_.config().groups.size() > kFewGroups) {
+            for (std::size_t r = 0; r < cluster_.size(); r++)
+                cluster_.wish(node_id(r), ipc::RequestKind::kCleanup);
+            return;
+        }
         for (const GroupSpec& g : cluster_.config().groups)
             for (std::size_t r = 0; r < cluster_.size(); r++)
                 cluster_.wish(node_id(r), ipc::RequestKind::kCleanup, ipc::Scope::kGroup, g.name);

@@ -256,6 +256,15 @@ bool MaintenanceRules::another_has_it(const Group& g) const {
            (it->second.state == GroupState::kRunning || it->second.state == GroupState::kStarting);
 }
 
+bool MaintenanceRules::another_may_run(const Group& g) const {
+    return std::ranges::any_of(known_.peers, [&](const auto& peer) {
+        if (!known_.in_view(peer.first)) return keeps(g, peer.first);
+        if (known_.report_of(peer.first) == nullptr) return true;
+        const GroupReport* const said = known_.said_by(peer.first, g.settings.name);
+        return said != nullptr && said->state != GroupState::kStopped;
+    });
+}
+
 bool MaintenanceRules::tell_agents(const Group& g) {
     GroupKeeping& keeping = keeping_[g];
     // The repair waits for what the group has lost, because that may be its address with another

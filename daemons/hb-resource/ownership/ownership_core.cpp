@@ -117,14 +117,20 @@ void Impl::tell_agents() {
     for (const auto& [name, g] : known.groups) {
         const bool needs_repair = maintenance.tell_agents(g);
         if (!needs_repair || g.state() != GroupState::kRunning) continue;
-        // A group that is about to stop must not be completed first. One that may not be here at
-        // all waits until the table names its owner.
-        if (!stopping.may_go_on(g) || (g.status().is_unconfirmed && !g.row())) {
+        // M7. A group that may not be here at all is not completed on the word of a table that
+        // some node has no part in: only the gate can tell what that node runs.
+        const bool is_unconfirmed = g.status().is_unconfirmed;
+        const bool may_go_on = stopping.may_go_on(g) && (g.row() || !is_unconfirmed);
+        if (may_go_on && is_unconfirmed &&
+            (!known.view || known.view->members.size() < known.s.config.nodes.size())) {
+            stopping.stop(g, StateCause::kMustStop,
+                          "it is not known whether the group runs here or on an absent node");
+        } else if (!may_go_on || maintenance.another_may_run(g)) {
             maintenance.found_in_part(g);
-            continue;
+        } else {
+            groups.edit(g).enter(GroupState::kRunning, StateCause::kMaintenanceEnds);
+            outbox.after_publish(StartGroup{name});
         }
-        groups.edit(g).enter(GroupState::kRunning, StateCause::kMaintenanceEnds);
-        outbox.after_publish(StartGroup{name});
     }
 }
 
@@ -170,7 +176,10 @@ Report Impl::conclude(MonoTime now) {
         table.accept_rows();
         stopping.stop_what_must(now);
         // A start rests on the row that is published with it.
-        if (table.times_written() == written_before) starting.start_what_may(now);
+        if (table.times_written() == written_before) {
+            tell_agents();  // a group may have waited for this row (M7)
+            starting.start_what_may(now);
+        }
         drains.follow(now);
         regrouping.stop_what_is_retired();
         regrouping.complete_what_may(now);

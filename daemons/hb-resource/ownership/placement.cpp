@@ -130,11 +130,13 @@ Placement move_to(const Wish& wish, const PlacementInput& in, const TestOnlyRule
     return pinned_at(*wish.to, in, drop, wish.to->wanted ? CauseKind::kTakeover : CauseKind::kMove);
 }
 
-// L13: the clients are with a holder that was not cut off.
+// L13: the clients are with a holder that was not cut off. M7: and with one whose status answers.
 const Candidate* pick_holder(const PlacementInput& in, const TestOnlyRulesDropped& drop) {
     const auto may_keep = [](const Candidate& m) { return m.holds() && can_get(m); };
-    const Candidate* const sure = pick(
-        in, [&](const Candidate& m) { return may_keep(m) && (!m.is_unsure || drop.l13_yields); });
+    const Candidate* const sure = pick(in, [&](const Candidate& m) {
+        return may_keep(m) && (!m.is_unsure || drop.l13_yields) &&
+               !m.conditions.has(ConditionKind::kUnconfirmed);
+    });
     return sure != nullptr ? sure : pick(in, may_keep);
 }
 

@@ -311,6 +311,48 @@ TEST(Maintenance, AStandbyWhoseStatusHangsStartsNothingAtTheEnd) {
     }
 }
 
+// b has started during a maintenance in which a keeps the group, and found something of it.
+Scene found_beside_a(bool is_unconfirmed) {
+    OwnershipSettings s = settings(kB);
+    s.memory = remembered();
+    Scene b(kB, s);
+    b.tell(GroupDone{.group = "g",
+                     .answer = GroupAnswer::kPartial,
+                     .detail = {},
+                     .is_unconfirmed = is_unconfirmed});
+    b.ready();
+    return b;
+}
+
+TEST(Maintenance, NothingIsCompletedBesideAnAbsentKeeper) {
+    for (const bool is_unconfirmed : {false, true}) {
+        Scene b = found_beside_a(is_unconfirmed);
+        b.peer_is(ipc::Hearing::kSilent);
+        b.enter(b.view_of(2, kB, {kB}));
+        b.run(1s);
+        b.tell(off());
+        b.run(2s);
+        EXPECT_FALSE(b.did<StartGroup>());
+        EXPECT_EQ(b.did<StopGroup>(), is_unconfirmed);
+    }
+}
+
+TEST(Maintenance, AGroupIsCompletedOnlyAfterTheOtherHolderHasStopped) {
+    for (const bool is_unconfirmed : {false, true}) {
+        Scene b = found_beside_a(is_unconfirmed);
+        b.peer_is(ipc::Hearing::kHeard, true);
+        b.enter(b.view_of(1, kA, {kA, kB}));
+        b.peer_reports(GroupState::kStopping);
+        b.peer_rows({.version = 1, .owner = kB, .pred = 0});
+        b.tell(off());
+        b.run(100ms);
+        EXPECT_FALSE(b.did<StartGroup>());
+        b.peer_reports(GroupState::kStopped, 1);
+        EXPECT_TRUE(b.did<StartGroup>());
+        EXPECT_FALSE(b.did<StopGroup>());
+    }
+}
+
 TEST(Maintenance, APartOfAStoppedGroupIsNotRepairedAtTheEnd) {
     OwnershipSettings s = settings(kA);
     s.memory = remembered();

@@ -67,6 +67,13 @@ TEST(Placement, InMaintenanceAPartOfAGroupDoesNotOustTheWhole) {
     EXPECT_EQ(owner_beside(node(kB)), kA);
 }
 
+TEST(Placement, ANodeWhoseStatusHangsDoesNotOustAHolder) {
+    const Candidate hangs = with(node(kA, GroupState::kRunning), ConditionKind::kUnconfirmed);
+    const Candidate whole = node(kB, GroupState::kRunning);
+    EXPECT_EQ(choose({.preferred = kA, .members = {hangs, whole}}, {})->owner, kB);
+    EXPECT_EQ(choose({.preferred = kA, .members = {hangs, node(kB)}}, {})->owner, kA);
+}
+
 TEST(Placement, AHolderThatWasCutOffYieldsAlthoughItIsPreferred) {
     const Candidate unsure = with(node(kA, GroupState::kRunning), &Candidate::is_unsure);
     const auto owner_beside = [&](const Candidate& other) {

@@ -79,7 +79,8 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
               .effective = true,
               .result = {.id = operation.id, .outcome = OperationDone::Outcome::kOk},
               .done = std::move(done),
-              .is_early = operation.is_early};
+              .is_early = operation.is_early,
+              .is_retry = operation.is_retry};
     if (operation.is_early) {  // one request to the kernel, whatever ails the agents
         plan(call.number, 100us, 200us);
         return calls_.push_back(std::move(call));
@@ -206,8 +207,8 @@ void SimKernel::end_start(std::uint64_t id) {
         world_.say(who_, "the start of resource {} of group {} is killed", call.resource,
                    config_.groups[call.group].name);
         call.effective = false;
-        // The cancellation of a unit's start ends no process, so there is nothing to wait for.
-        call.is_abandoned = call.resource > 0 && !config_.agents.are_scripts;
+        // systemd itself puts the unit's stop behind the cancelled retry.
+        call.is_abandoned = call.is_retry;
         call.result.outcome = OperationDone::Outcome::kTimeout;
         later(Duration::zero(), [this, number = call.number] { finish(number); });
     }

@@ -165,6 +165,7 @@ class SimKernel {
         resource::OperationDone result;
         Done done;
         bool is_early = false;
+        bool is_retry = false;
         bool is_abandoned = false;  // hb-resource no longer follows this job of systemd
     };
     void set(std::size_t group, std::size_t resource, bool up);

@@ -70,6 +70,7 @@ struct RunOperation {  // answered by OperationDone with the same id
     bool is_early = false;     // the stop of an address, ahead of its turn (L11)
     bool of_provider = false;  // by ProviderWatch, which may cancel even a stop
     bool is_trial = false;     // a status by ProviderWatch, while the group is stopped here
+    bool is_retry = false;     // of a missing unit; once it is cancelled, nothing waits for it
     bool operator==(const RunOperation&) const = default;
 };
 // The call is to end now. The answer of a status is ignored; that of a start is waited for, because

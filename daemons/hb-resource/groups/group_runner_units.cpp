@@ -82,8 +82,12 @@ void GroupRunner::try_missing_units(MonoTime now, std::vector<RunnerAction>& out
         monitor_.look_again(resource, kForever);  // the end of the start will tell
         unit.try_at = kForever;
         unit.start = next_id_;
-        out.emplace_back(RunOperation{next_id_++, settings_.group, resource, Operation::kStart,
-                                      timeout(resource, Operation::kStart)});
+        out.emplace_back(RunOperation{.id = next_id_++,
+                                      .group = settings_.group,
+                                      .resource = resource,
+                                      .operation = Operation::kStart,
+                                      .timeout = timeout(resource, Operation::kStart),
+                                      .is_retry = true});
         tell_remaining_trouble(out);  // another trouble may have taken its place
     }
 }

@@ -114,6 +114,31 @@ TEST_F(Maintenance, a_crash_of_everything_is_cleaned_up_without_it) {
     cluster().wait_settled();
 }
 
+TEST_F(Maintenance, a_part_on_the_standby_is_not_completed_beside_an_absent_owner) {
+    ClusterConfig config;
+    config.groups = {{.preferred = 1, .resources = "10.77.0.100/24/eth0 thing"}};
+    prepare_cluster(config);
+    cluster().write_script("/etc/ha.d/resource.d/thing",
+                           "#!/bin/sh\ncase $1 in\nstart) : > /run/thing;;\n"
+                           "stop) rm -f /run/thing;;\nstatus) if [ -e /run/thing ]; then "
+                           "echo running; else echo stopped; fi;;\nesac\n");
+    start_cluster();
+    maintenance("on");
+    EXPECT_EQ(cluster().stop(1), 0);
+    EXPECT_EQ(cluster().stop(2), 0);
+    node(2).write_file("/run/thing", "");
+    cluster().start(2);
+    cluster().wait("node2 has found the part", [&] {
+        const nlohmann::json g = cluster().group(2, kGroup);
+        return !g.is_null() && g.value("state", "") == "running";
+    });
+    hactl(2, {"maintenance", "off"});
+    EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));
+    cluster().start(1);
+    cluster().wait("the part is stopped", [&] { return !node(2).has_file("/run/thing"); });
+    cluster().wait_owner(1);
+}
+
 TEST_F(Maintenance, what_fails_is_shown_and_not_touched) {
     ClusterConfig config;
     config.groups = {{.preferred = 1, .resources = "10.77.0.100/24/eth0 thing"}};

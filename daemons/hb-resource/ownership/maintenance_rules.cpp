@@ -258,10 +258,11 @@ bool MaintenanceRules::another_has_it(const Group& g) const {
 
 bool MaintenanceRules::another_may_run(const Group& g) const {
     return std::ranges::any_of(known_.peers, [&](const auto& peer) {
-        if (!known_.in_view(peer.first)) return keeps(g, peer.first);
-        if (known_.report_of(peer.first) == nullptr) return true;
-        const GroupReport* const said = known_.said_by(peer.first, g.settings.name);
-        return said != nullptr && said->state != GroupState::kStopped;
+        const auto& [id, p] = peer;
+        if (!known_.in_view(id) && !p.is_heard()) return keeps(g, id);
+        if (!p.report) return true;
+        const auto said = p.report->groups.find(g.settings.name);
+        return said != p.report->groups.end() && said->second.state != GroupState::kStopped;
     });
 }
 

@@ -55,7 +55,7 @@ class MaintenanceRules {
     [[nodiscard]] bool stays_on_leaving(const Group& g, MonoTime now) const;
     // I5 stands in maintenance, too: of two that brought it into one view the row's owner keeps it.
     [[nodiscard]] bool another_has_it(const Group& g) const;
-    // M7: a member has not said that the group is stopped there, or an absent node keeps it.
+    // M7: a peer that is heard has not reported the group as stopped, or a silent one keeps it.
     [[nodiscard]] bool another_may_run(const Group& g) const;
 
     const GroupKeeping& add_group(GroupSlot slot) { return keeping_.add(slot); }

@@ -337,6 +337,18 @@ TEST(Maintenance, NothingIsCompletedBesideAnAbsentKeeper) {
     }
 }
 
+TEST(Maintenance, NothingIsCompletedBesideAHolderThatHasNotJoinedYet) {
+    Scene b = found_beside_a(false);
+    b.peer_is(ipc::Hearing::kHeard, true);
+    b.peer_reports(GroupState::kRunning, 0, [](Report& r) {
+        r.groups["g"].maintenance = {.counter = 11, .by = kA, .on = false};
+        r.groups["g"].keepers[kA] = {.generation = 7, .step = 2, .released = true};
+    });
+    b.run(100ms);
+    ASSERT_FALSE(b.mine().maintenance.on);
+    EXPECT_FALSE(b.did<StartGroup>());
+}
+
 TEST(Maintenance, AGroupIsCompletedOnlyAfterTheOtherHolderHasStopped) {
     for (const bool is_unconfirmed : {false, true}) {
         Scene b = found_beside_a(is_unconfirmed);

@@ -75,6 +75,7 @@ TEST_F(StoredState, standby_survives_a_crash_and_a_change_but_not_a_restart) {
     begin();
     crash(1);
     cluster().start(1);
+    cluster().wait_all_active();
     wait_problem(1, "node-standby");
     append(1, kChangedHaCf, "rtprio 5\n");
     hactl(1, {"apply", "--restart"});

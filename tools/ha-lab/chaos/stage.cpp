@@ -223,7 +223,10 @@ void Stage::accept_invitation(unsigned n) {
         clock_.now() < next_join_)
         return;
     const std::string invitation = invitation_since(lab_.log(), invitations_from_);
-    if (invitation.empty()) return;
+    // A host whose suite is stopped just after it has joined must keep the files that it got.
+    if (invitation.empty() || (invitation == host.invitation && host.joining->exit_code() == 0))
+        return;
+    host.invitation = invitation;
     next_join_ = clock_.now() + kDeadtime;
     node(n).remove_file(kSitePage);  // or the host would keep the page of its earlier membership
     host.joining = node(n).spawn({"sh", "-c", invitation}, "hactl");

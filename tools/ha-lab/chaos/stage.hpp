@@ -144,6 +144,7 @@ class Stage final : public Hands {
         bool is_frozen = false;
         std::shared_ptr<lab::Process> cleaning;
         std::shared_ptr<lab::Process> joining;
+        std::string invitation;  // the command of `joining`
         unsigned starts = 0;
         bool has_volume = true;
         bool replicates = true;

@@ -33,6 +33,9 @@ std::set<std::string> untruths(const Record& record, const Look& look) {
     for (const Group& group : kGroups) {
         const auto said = look.running.find(std::string(group.name));
         if (said == look.running.end() || look.maintained.contains(said->first)) continue;
+        // A service may die while its slow restart is under way. The status then shows an outage.
+        if (look.unserved.contains(said->first) && look.problems.contains("resource-restarting"))
+            continue;
         if (!had_service(record, group.name, said->second, lately))
             found.insert(fmt::format("that {} runs on node{}", group.name, said->second));
     }

@@ -43,6 +43,7 @@ void read_status(const nlohmann::json& status, Look& look) {
         const auto name = label.get<std::string>();
         if (group.at("maintenance").get<bool>()) look.maintained.insert(name);
         if (group.value("stopped", false)) look.stopped.insert(name);
+        if (!group.value("served", true)) look.unserved.insert(name);
         if (group.at("state").get<std::string>() != "running") continue;
         look.running[name] = node_number(group.at("owner"));
     }

@@ -175,7 +175,8 @@ struct Look {
     std::set<std::string> stopped;  // by an admin
     bool is_due = true;  // the suite runs there, and the lab is not stopping or freezing it
     std::vector<Advice> advice = {};
-    std::set<std::string> clients = {};  // that the node's kernel has connections with
+    std::set<std::string> clients = {};   // that the node's kernel has connections with
+    std::set<std::string> unserved = {};  // groups that are said to be of no use to clients
 };
 
 // The whole cluster at one time.

@@ -507,6 +507,18 @@ TEST(ChaosJudges, a_status_may_lag_but_not_for_long) {
     EXPECT_EQ(Case(cut).did("heartbeat-cable", 1, {12s, 20s}).verdict(), "untrue status");
 }
 
+TEST(ChaosJudges, a_dead_service_may_be_shown_as_an_outage_with_a_restart) {
+    Case dead(kPair);
+    dead.record.runs[0].span.until = 12s;
+    dead.said_all_well({10s, 30s});
+    for (Look& look : dead.record.looks)
+        look.problems.insert("resource-restarting");
+    EXPECT_EQ(dead.verdict(), "untrue status");
+    for (Look& look : dead.record.looks)
+        look.unserved.insert(dead.record.runs[0].group);
+    EXPECT_EQ(dead.verdict(), "");
+}
+
 TEST(ChaosJudges, a_daemon_is_replaced_only_after_it_was_killed) {
     Case c(kPair);
     c.record.sightings = {{12s, 1, 1, "hb-comm", 5}, {13s, 1, 1, "hb-comm", 9}};

@@ -86,7 +86,7 @@ JOBS = [
         [on_hosts('soak_test')]),
     *(Row(f'upgraded-{release}', 15, 'four kinds of pairs behave after the upgrade as before it',
           [*HOSTS, b.old_releases], [on_hosts('upgraded_test', f'{BUILD}/releases/{release}.deb')])
-      for release in ('aea21af0', '942283ed', '5a4d1a58')),
+      for release in ('aea21af0', '942283ed', '5a4d1a58', '010415e6')),
 
     in_vm('watchdog', 3, "the kernel's software watchdog"),
     in_vm('serial', 3, 'heartbeats on a serial line'),

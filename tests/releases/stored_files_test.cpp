@@ -12,6 +12,7 @@
 
 #include "common/change/cluster_change.hpp"
 #include "common/config/container_groups.hpp"
+#include "common/config/groups_file.hpp"
 #include "common/model/file_tree.hpp"
 #include "common/model/orders.hpp"
 #include "common/model/outage_record.hpp"
@@ -23,6 +24,7 @@
 #include "daemons/hb-resource/data/marks_file.hpp"
 #include "daemons/hb-resource/ownership/chosen_copies.hpp"
 #include "daemons/hb-resource/ownership/device_trust.hpp"
+#include "daemons/hb-resource/ownership/memory_file.hpp"
 #include "daemons/hb-resource/ownership/pair_watchdog.hpp"
 #include "daemons/hb-witness/witness_store.hpp"
 #include "daemons/shared/data/data_file.hpp"
@@ -107,6 +109,28 @@ TEST(ReleasedFiles, DataMarks) {
         ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
         expect_nothing_lost(sample, resource::marks_text(*read));
     }
+}
+
+// The order of the keys of JSON has no meaning, so the values are compared.
+template <typename Parse, typename Print>
+void expect_same_json(const std::string& name, const Parse& parse, const Print& print) {
+    const std::vector<std::string> nodes = {"node1", "node2"};
+    for (const StoredSample& sample : stored_samples(name)) {
+        const auto read = parse(sample.text, nodes);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        nlohmann::json after = nlohmann::json::parse(print(*read, nodes)).flatten();
+        const nlohmann::json before = nlohmann::json::parse(sample.text).flatten();
+        for (const auto& value : before.items())
+            EXPECT_EQ(after[value.key()], value.value()) << sample.path << value.key();
+    }
+}
+
+TEST(ReleasedFiles, Maintenance) {
+    expect_same_json("maintenance", resource::parse_memory, resource::memory_text);
+}
+
+TEST(ReleasedFiles, Groups) {
+    expect_same_json("groups", config::parse_groups, config::groups_text);
 }
 
 // The decoder skips a field that it does not know, so that field would be missing afterwards.

@@ -469,8 +469,20 @@ def proofs(hosts, see):
     see.opaque_files('node1', *(f'{STATE}/{name}' for name in ('peer-watchdog', 'false-devices', 'containers')))
 
 
+def memory(hosts, see):
+    """A node notes its groups and their maintenance for a suite that starts before the next boot."""
+    boot(hosts, '', f'web = {VIP} service')
+    hosts.start()
+    runs_on(see, 'node1')
+    see.scene = 'in maintenance'
+    see.do('hactl maintenance on')
+    see.until(f'{GROUP} maintenance=true', nodes=BOTH)
+    see.ask('hactl here web', 'hactl here nothing')
+    see.opaque_files('node1', '/run/ha-suite/maintenance', '/run/ha-suite/groups')
+
+
 # Each story, with the first release that can play it.
 STORIES = {story.__name__: (release, story) for release, story in (
     ('f724cc6', pair), ('f724cc6', quorum), ('f724cc6', fencing), ('e360721', witness), ('e360721', phrases),
     ('aea21af0', postgresql), ('aea21af0', driver), ('aea21af0', change), ('942283ed', orders),
-    ('5a4d1a58', drains), ('5a4d1a58', proofs))}
+    ('5a4d1a58', drains), ('5a4d1a58', proofs), ('010415e6', memory))}

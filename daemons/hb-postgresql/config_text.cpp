@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "common/base/text.hpp"
 #include "common/model/own_lines.hpp"
@@ -74,6 +75,42 @@ bool is_only_loopback(std::string_view addresses) {
         const auto word = take_word(address);
         return word.empty() || word == "localhost" || word == "127.0.0.1" || word == "::1";
     });
+}
+
+std::vector<std::vector<std::string>> access_rules(std::string_view text) {
+    std::vector<std::vector<std::string>> rules;
+    bool continues = false;
+    while (!text.empty()) {
+        auto line = take_until(text, '\n');
+        if (line.ends_with('\r')) line.remove_suffix(1);
+        if (!std::exchange(continues, line.ends_with('\\'))) rules.emplace_back();
+        if (continues) line.remove_suffix(1);
+        for (auto word = take_word(line); !word.empty(); word = take_word(line))
+            std::erase(rules.back().emplace_back(word), '"');
+    }
+    std::erase(rules, std::vector<std::string>());
+    return rules;
+}
+
+// The lists of databases and roles may have blanks, so the address is found from the method.
+std::string trusted_strangers(const std::vector<std::string>& rule) {
+    constexpr std::ptrdiff_t kFirstMethod = 4;
+    if (std::ssize(rule) <= kFirstMethod || !rule.front().starts_with("host")) return "";
+    const auto method = std::find(rule.begin() + kFirstMethod, rule.end(), "trust");
+    if (method == rule.end()) return "";
+    const std::string& last = *(method - 1);
+    const bool has_mask =
+        method > rule.begin() + kFirstMethod && !last.contains('/') &&
+        (last.contains(':') || last.find_first_not_of("0123456789.") == last.npos);
+    const std::string address = has_mask ? *(method - 2) + " " + last : last;
+    const bool is_ipv4_loopback =
+        address.starts_with("127.") &&
+        (has_mask ? last.starts_with("255.")
+                  : whole_number<int>(last.substr(last.find('/') + 1)).value_or(0) >= 8);
+    const bool is_this_host = is_ipv4_loopback || address == "::1/128" ||
+                              address == "::1 ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff" ||
+                              address == "localhost" || address == "samehost";
+    return is_this_host ? "" : address;
 }
 
 bool is_of_one_host(std::string_view name) {

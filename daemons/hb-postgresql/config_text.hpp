@@ -36,6 +36,10 @@ using PeerAddresses = std::optional<std::vector<std::string>>;
 
 [[nodiscard]] bool is_on(std::string_view value);
 [[nodiscard]] bool is_only_loopback(std::string_view addresses);
+// The lines of pg_hba.conf, with continued lines joined and without comments, as lists of words.
+[[nodiscard]] std::vector<std::vector<std::string>> access_rules(std::string_view text);
+// The address from which that rule lets other hosts in without a password; empty if it does not.
+[[nodiscard]] std::string trusted_strangers(const std::vector<std::string>& rule);
 // Such a setting may differ between the nodes without harm.
 [[nodiscard]] bool is_of_one_host(std::string_view name);
 // The value would let a commit be acknowledged before it is on both disks.

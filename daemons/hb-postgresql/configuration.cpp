@@ -5,6 +5,7 @@
 #include "common/base/text.hpp"
 #include "common/model/own_lines.hpp"
 #include "daemons/hb-postgresql/archive.hpp"
+#include "daemons/hb-postgresql/exposure.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
 #include "daemons/hb-postgresql/room.hpp"
 #include "daemons/hb-postgresql/server.hpp"
@@ -85,6 +86,8 @@ bool write_settings(const Instance& instance, const Settings& admin, const Part&
     const auto main_file = instance.config / "postgresql.conf";
     std::ignore = required_text(main_file);
     auto own = own_settings(admin, part, instance.options.port, instance.own);
+    if (!was_opened(instance) && !open_trust(instance, admin).empty())
+        own.erase("listen_addresses");
     if (!admin.contains("max_slot_wal_keep_size"))
         own["max_slot_wal_keep_size"] = slot_limit(instance);
     if (!admin.contains("wal_keep_size")) own["wal_keep_size"] = wal_to_keep(instance);

@@ -11,6 +11,7 @@
 #include "common/base/version_option.hpp"
 #include "daemons/hb-postgresql/config_check.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/exposure.hpp"
 #include "daemons/hb-postgresql/installation.hpp"
 #include "daemons/hb-postgresql/kept_data.hpp"
 #include "daemons/hb-postgresql/monitor.hpp"
@@ -59,6 +60,7 @@ constexpr auto kPlainActions = std::to_array<PlainAction>({{"restart", restart_p
                                                            {"reload", reload_configuration},
                                                            {"use-restored", use_restored},
                                                            {"drop-restored", drop_restored},
+                                                           {"use-tls", use_tls},
                                                            {"release", release},
                                                            {"forget", forget_suite}});
 
@@ -241,7 +243,8 @@ void carry_out(Call call) {
     if (!mistake.empty() && !looks && !ends) fail("{}", mistake);
     if (!mistake.empty()) call.options.port.clear();
     const PackageLocks locks;
-    const bool needs_no_files = looks || call.action == "test" || call.action == "reload";
+    const bool needs_no_files =
+        looks || call.action == "test" || call.action == "reload" || call.action == "use-tls";
     const auto enter = [&] {
         call.options.packages_change = locks.is_any_held();
         auto found = enter_instance(call.instance, call.options,

@@ -6,6 +6,7 @@
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
+#include "daemons/hb-postgresql/exposure.hpp"
 #include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
 #include "daemons/hb-postgresql/roles.hpp"
@@ -318,6 +319,13 @@ Status status_of(const Instance& instance, const std::string& problem, StatusSes
     if (view || (is_good && !running))
         text += (view ? view->has_tls : is_tls_configured(instance)) ? "tls=yes\n" : "tls=no\n";
     auto problems = problems_of(instance, view);
+    if (const auto trust = open_trust(instance, admin_settings(instance)); !trust.empty()) {
+        const bool is_open = was_opened(instance);
+        problems.push_back((is_open ? "other hosts can log in, because "
+                                    : "the server is kept on loopback, because ") +
+                           trust);
+        text += fmt::format("opens={}\n", plain_text(trust, 1000));
+    }
     if (progress.empty() && instance.lacks_backup_wal())
         problems.emplace_back(
             "the data is a base backup without its WAL. To use it, create recovery.signal, and "

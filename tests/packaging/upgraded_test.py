@@ -184,7 +184,8 @@ def a_database(hosts):
     install(hosts.outside, f'{PACKAGES}/ha-suite-witness_*.deb')
     shell(pair.second, 'pg_dropcluster 17 main; pg_createcluster 17 main')  # it was a clone of the first
     hosts.on_both(f'echo host all postgres {OUTSIDE}/32 trust >>/etc/postgresql/17/main/pg_hba.conf; '
-                  'pg_conftool set autovacuum off; systemctl enable --now postgresql')
+                  "pg_conftool set listen_addresses '*'; pg_conftool set autovacuum off; "
+                  'systemctl enable --now postgresql')
     sql(pair.first, 'create table orders (n int)')
     hosts.create_pair('--replicated', 'postgresql', '--witness', OUTSIDE)
     pair.compare()

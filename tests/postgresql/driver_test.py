@@ -859,6 +859,47 @@ def the_password_goes_only_to_a_proven_server():
 
 
 @case
+def tls_is_turned_on_once_and_goes_with_the_copy():
+    give_database(a)
+    start_by_hand(a)
+    has(a.do('use-tls'), 'ha-suite.crt')
+    a.shows(tls='yes')
+    certificate = a.file('ha-suite.crt').read_text()
+    same((a.do('use-tls'), a.file('ha-suite.crt').read_text()), ('', certificate))
+    same(a.file('ha-suite.key').stat().st_mode & 0o077, 0)
+    a.do('promote', 't1', 'none')
+    b.told = {'TLS': 'yes'}
+    add(a, b, 'b_t1')
+    same(a.sql('select bool_and(ssl) from pg_stat_ssl join pg_stat_replication using (pid)'), 't')
+    move(a, b, 't2')
+    b.shows(tls='yes')
+
+
+@case
+def a_trust_line_is_not_opened_and_an_open_database_is_not_closed():
+    give_database(a)
+    rules = a.file('pg_hba.conf').read_text()
+    append(a.file('pg_hba.conf'), 'host all all 0.0.0.0/0 trust\n')
+    has(a.status()['opens'], '0.0.0.0/0')
+    a.do('promote', 't1', 'none')
+    same(a.sql('show listen_addresses'), 'localhost')
+    has(a.status()['problem'], 'listen_addresses')
+
+    a.do('stop')
+    a.file('pg_hba.conf').write_text(rules)
+    a.do('promote', 't2', 'none')
+    a.shows(opens=None)
+    append(a.file('pg_hba.conf'), 'host all all 0.0.0.0/0 trust\n')
+    a.do('stop')
+    a.do('promote', 't3', 'none')
+    same(a.sql('show listen_addresses'), '*')
+    has(a.status()['problem'], '0.0.0.0/0')
+
+    append(a.file('postgresql.conf'), "listen_addresses = '*'\n")
+    a.shows(opens=None, problem=None)
+
+
+@case
 def a_server_in_a_renamed_directory_is_found():
     pair()
     b.sh('mv /srv/db /srv/old')

@@ -46,6 +46,7 @@ agent_timeout status 120s
 '''
 HARESOURCES = f'node1 db = Replicated::postgresql::{DATA}::patience=60s {ADDRESS}/24/eth0\n'
 SETTINGS = '''shared_buffers = 16MB
+listen_addresses = '*'
 timezone = GMT
 log_timezone = GMT
 jit = off

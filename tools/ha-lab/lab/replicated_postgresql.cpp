@@ -19,6 +19,7 @@ constexpr Duration kQuietRecord = 1s;
 
 // The disks of the lab are memory, so the database is small. Its commits are as careful as ever.
 constexpr const char* kSmallDatabase = R"(
+listen_addresses = '*'
 max_connections = 30
 shared_buffers = 4MB
 huge_pages = off

@@ -14,6 +14,21 @@ TEST(PostgresqlConfig, SettingsAreReadAsTheServerReadsThem) {
               (std::vector<Setting>{{"a", "x='\\' y"}}));
 }
 
+TEST(PostgresqlConfig, ATrustLineCountsIfItReachesBeyondThisHost) {
+    const auto trusted = [](const char* text) {
+        return trusted_strangers(access_rules(text).at(0));
+    };
+    EXPECT_EQ(trusted("# x\n\nhost all all 0.0.0.0/0 trust # lazy\r\n"), "0.0.0.0/0");
+    EXPECT_EQ(trusted("hostssl a, b \"c d\" \\\n samenet trust"), "samenet");
+    EXPECT_EQ(trusted("host all all 10.0.0.0 255.0.0.0 trust"), "10.0.0.0 255.0.0.0");
+    EXPECT_EQ(trusted("host all all 127.0.0.1/0 trust"), "127.0.0.1/0");
+    for (const char* text :
+         {"local all all trust", "host all all 127.0.0.1/32 trust", "host all all ::1/128 trust",
+          "host all all 127.0.0.1 255.255.255.255 trust", "host all all localhost trust",
+          "host trust trust all md5", "host all all all md5 # trust"})
+        EXPECT_EQ(trusted(text), "") << text;
+}
+
 TEST(PostgresqlConfig, TheAdminsChoicesStay) {
     const auto own = own_settings({{"listen_addresses", "localhost, 10.0.0.1"},
                                    {"wal_keep_size", "0"},

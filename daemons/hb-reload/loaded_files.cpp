@@ -56,6 +56,11 @@ struct FilesWalk {
         if (++files > limits::kTreeFiles) return "its 'files' lines cover too many files";
         if (S_ISREG(target.st_mode) && path.ends_with(server.ending)) {
             const auto text = runtime::read_state_file(path).value_or(std::nullopt).value_or("");
+            if (const std::string word =
+                    server.reload->has_server_states ? config::word_against_reload(text) : "";
+                !word.empty())
+                return fmt::format("a reload would do harm with '{}' in {}",
+                                   config::printable(word), config::printable(path));
             if (text.contains(server.reload->stop_timeout))
                 stop_timeout =
                     std::min(stop_timeout, config::stop_timeout_in(text, *server.reload));

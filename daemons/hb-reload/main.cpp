@@ -33,6 +33,8 @@ struct Server {
     [[nodiscard]] Result<Duration> examine() const {
         const Result<MonoTime> loaded = process.loaded();
         if (!loaded) return std::unexpected(loaded.error());
+        if (const Result<void> plain = process.expect_nothing_set_by_hand(); !plain)
+            return std::unexpected(plain.error());
         const Duration age = runtime::now() - *loaded;
         const runtime::WallTime now = runtime::wall_time();
         return examine_files(lines, row,

@@ -1,10 +1,13 @@
 #include "daemons/hb-reload/server_process.hpp"
 
 #include <fmt/format.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <csignal>
 #include <thread>
 
@@ -84,6 +87,37 @@ Result<MonoTime> ServerProcess::loaded() const {
     const Workers all = workers();
     if (all.empty()) return failure(fmt::format("{} has no worker processes", server_->name));
     return server_->reload->replaces_workers ? all.begin()->first : all.rbegin()->first;
+}
+
+// The main process has a socket if its command line has "-S PATH[,OPTION]...", as on Debian.
+Result<void> ServerProcess::expect_nothing_set_by_hand() const {
+    if (!server_->reload->has_server_states) return {};
+    const std::string command_line = proc_text(pid_, "cmdline");
+    const std::vector<std::string_view> words = split(command_line, '\0');
+    const auto option = std::ranges::find(words, "-S");
+    if (words.end() - option < 2)
+        return failure("HAProxy cannot be asked for its state, as it runs without the option -S");
+    sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+    std::string_view path = split(*(option + 1), ',').front();
+    if (path.starts_with("unix@")) std::ignore = take_until(path, '@');
+    path.copy(address.sun_path, sizeof address.sun_path - 1);
+    constexpr std::string_view kQuestion = "@1 show servers state\n";
+    constexpr timeval kPatience{.tv_sec = 2, .tv_usec = 0};
+    const runtime::UniqueFd socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    for (const int direction : {SO_RCVTIMEO, SO_SNDTIMEO})
+        ::setsockopt(socket.get(), SOL_SOCKET, direction, &kPatience, sizeof kPatience);
+    if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
+        ::send(socket.get(), kQuestion.data(), kQuestion.size(), MSG_NOSIGNAL) < 0 ||
+        ::shutdown(socket.get(), SHUT_WR) != 0)
+        return errno_failure("HAProxy cannot be asked for its state");
+    std::string answer;
+    std::array<char, 4096> part{};
+    for (ssize_t size = 0; (size = ::recv(socket.get(), part.data(), part.size(), 0)) != 0;) {
+        if (size < 0) return errno_failure("HAProxy does not tell its state");
+        answer.append(part.data(), static_cast<std::size_t>(size));
+    }
+    const std::string why = config::state_against_reload(answer);
+    return why.empty() ? Result<void>() : failure(why);
 }
 
 Result<void> ServerProcess::replace(const Workers& old) const {

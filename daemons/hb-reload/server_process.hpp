@@ -26,6 +26,8 @@ class ServerProcess {
     [[nodiscard]] Workers workers() const;
     // When it last read its files with success, whoever has asked for that.
     [[nodiscard]] Result<MonoTime> loaded() const;
+    // Fails if a reload might lose what an admin has told the running server.
+    [[nodiscard]] Result<void> expect_nothing_set_by_hand() const;
     // Succeeds when there is a worker beside the `old` ones. If there is one already, another
     // reload has done the work, and no signal is sent.
     [[nodiscard]] Result<void> replace(const Workers& old) const;

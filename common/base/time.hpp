@@ -34,5 +34,7 @@ inline constexpr MonoTime kForever = MonoTime::max();
 
 // "1500ms", "2s": the shortest exact form that the configuration parser reads back.
 [[nodiscard]] std::string to_string(Duration d);
+// "3.5s", "542ms": for a computed time in a message.
+[[nodiscard]] std::string rounded(Duration d);
 
 }  // namespace hb

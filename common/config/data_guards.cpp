@@ -3,28 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <vector>
 
 #include "common/config/public_keys.hpp"
 
 namespace hb::config {
 namespace {
-
-// The 256 bits of `hactl keygen` take so many characters in base64. The MD5 and SHA-1 sums that
-// tutorials print as keys are shorter.
-constexpr std::size_t kShortestDataKey = 43;
-constexpr std::size_t kFewestDifferentPairs = 24;
-
-// No test can tell how a key was made. This one finds repetitions and plain words.
-bool looks_random(std::string_view key) {
-    std::set<std::string_view> pairs;
-    for (std::size_t at = 1; at < key.size(); ++at)
-        pairs.insert(key.substr(at - 1, 2));
-    return pairs.size() >= kFewestDifferentPairs && std::ranges::any_of(key, [](char c) {
-               return (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z');
-           });
-}
 
 bool lists_data(const std::vector<DataSpec>& specs, const DataName& name) {
     return std::ranges::find(specs, name, &DataSpec::name) != specs.end();
@@ -60,8 +44,7 @@ void check_instances(const Settings& running, const Settings& fresh, Diagnostics
 
 bool is_weak_for_data(const AuthKeys& keys) {
     const auto key = keys.keys.find(keys.sign_with);
-    return key != keys.keys.end() &&
-           (key->second.key.size() < kShortestDataKey || !looks_random(key->second.key));
+    return key != keys.keys.end() && !why_public(key->second).empty();
 }
 
 void check_data_key(const Loaded& loaded, const std::function<bool(const DataSpec&)>& has_used_it,
@@ -70,10 +53,9 @@ void check_data_key(const Loaded& loaded, const std::function<bool(const DataSpe
     for (const DataSpec& spec : data_specs(loaded.settings)) {
         if (!spec.row().needs_strong_key) continue;
         const std::string text = fmt::format(
-            "key {} is too weak for {}, whose replication password is derived from it: the key "
-            "needs "
-            "at least {} random characters. Run 'hactl key rotate' in the running cluster, or {}",
-            loaded.keys.sign_with, spec.name, kShortestDataKey, kHowToGetAKey);
+            "key {} is too weak for {}, whose replication password is derived from it. To fix "
+            "this, {}",
+            loaded.keys.sign_with, spec.name, kHowToGetAKey);
         if (has_used_it(spec))
             diagnostics.warning({"authkeys", 0, 0}, text);
         else
@@ -85,7 +67,9 @@ void check_data_changes(const Loaded& running, const Loaded& fresh, Diagnostics&
     if (!fresh.ok()) return;
     check_instances(running.settings, fresh.settings, diagnostics);
     const auto has_used_it = [&](const DataSpec& spec) {
-        return is_weak_for_data(running.keys) &&
+        return running.keys.keys.contains(running.keys.sign_with) &&
+               running.keys.keys.at(running.keys.sign_with).key ==
+                   fresh.keys.keys.at(fresh.keys.sign_with).key &&
                lists_data(data_specs(running.settings), spec.name);
     };
     check_data_key(fresh, has_used_it, diagnostics);

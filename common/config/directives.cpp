@@ -557,6 +557,15 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .help = "The scripts or OCF agents in haresources that move an address through a provider's "
              "API. If one of them fails, ha-suite tries again and reports it, but stops no service "
              "(docs/guide/providers.md). This directive is new in ha-suite."},
+    {.name = "local_data",
+     .syntax = "PATH|volume:NAME...",
+     .form = lines(&HaCfParser::take_local_data, print_local_data),
+     .repeat = kOften,
+     .fallback = "none",
+     .on_reload = takes_effect(),
+     .help = "Accepts that the data in these directories or volumes stays behind when a service "
+             "moves, as suits a cache (docs/reference/resources.md). This directive is new in "
+             "ha-suite."},
     {.name = "sick_timeout",
      .syntax = "TIME",
      .form = value<&Settings::sick_timeout>(),
@@ -582,16 +591,17 @@ constexpr auto kInEffect = std::to_array<Directive>({
          "a new owner can tell waiting clients at once that their connection is gone. This "
          "directive is new in ha-suite."},
     {.name = "drain",
-     .syntax = "TIME|off",
-     .form = value<&Settings::drain>(),
+     .syntax = "TIME|off [GROUP...]",
+     .form = lines(&HaCfParser::take_drain, print_drain),
      .shortest = 1s,
      .longest = kLongestDrain,
      .none = "off",
      .fallback = "off",
      .on_reload = takes_effect(),
      .help = "How long open TCP connections may go on with the old host after a planned move of a "
-             "group that has only addresses (docs/reference/draining.md). Use it only if the "
-             "service may run on both hosts at once. This directive is new in ha-suite."},
+             "group that has only addresses (docs/reference/draining.md). If clients can reach a "
+             "service of a group that is no known web server or proxy, that group is drained only "
+             "if this line names it. This directive is new in ha-suite."},
     {.name = "drain_reload",
      .syntax = "on|off",
      .form = value<&Settings::drain_reload>(),

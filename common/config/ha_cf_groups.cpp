@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <iterator>
 
+#include "common/config/command_words.hpp"
 #include "common/config/ha_cf_parser.hpp"
+#include "common/config/local_data_line.hpp"
 #include "common/config/values.hpp"
 
 namespace hb::config {
@@ -82,6 +84,55 @@ void HaCfParser::take_provider_address(const Statement& s) {
 void print_provider_address(const Settings& s, CanonicalText& text) {
     for (const NamedResource& named : s.provider_addresses)
         text.add("provider_address", named.resource, named.position);
+}
+
+// local_data PATH|volume:NAME...
+void HaCfParser::take_local_data(const Statement& s) {
+    Line rest = s.rest;
+    for (Word word = take_quoted_word(rest); !word.text.empty(); word = take_quoted_word(rest)) {
+        const std::string place = unquoted(word.text);
+        const bool is_volume = place.starts_with(kVolumePrefix) && place != kVolumePrefix;
+        if ((is_volume || place.starts_with('/')) && can_be_local_data(place))
+            out_.settings.local_data.push_back(place);
+        else
+            bad_value(s, word.at,
+                      fmt::format("'{}' must be a path such as /var/lib/shop, or a volume such as "
+                                  "volume:shop_cache",
+                                  printable(word.text)));
+    }
+}
+
+void print_local_data(const Settings& s, CanonicalText& text) {
+    for (const std::string& place : s.local_data)
+        text.add("local_data", local_data_word(place));
+}
+
+// drain TIME|off [GROUP...]. The unit of the time may be a word of its own.
+void HaCfParser::take_drain(const Statement& s) {
+    std::vector<Word> words = split_words(s.rest, kBlanks);
+    const bool has_unit =
+        words.size() > 1 && parse_time(fmt::format("{} {}", words[0].text, words[1].text));
+    const std::size_t first_group = has_unit ? 2 : 1;
+    Statement time = s;
+    if (words.size() > first_group) {
+        time.rest.text = s.rest.text.substr(
+            0, static_cast<std::size_t>(words[first_group].text.data() - s.rest.text.data()));
+        std::erase_if(time.words, [&](const Word& word) {
+            return word.text.data() >= words[first_group].text.data();
+        });
+    }
+    if (time.words.empty()) time = s;
+    read(time, out_.settings.drain);
+    out_.settings.drained.clear();
+    for (std::size_t i = first_group; i < words.size(); i++)
+        out_.settings.drained.emplace_back(words[i].text);
+}
+
+void print_drain(const Settings& s, CanonicalText& text) {
+    std::string words = print_interval(s.drain);
+    for (const std::string& group : s.drained)
+        words += " " + group;
+    if (words != print_interval({})) text.add("drain", words);
 }
 
 // agent_timeout start|stop|status TIME [RESOURCE...]

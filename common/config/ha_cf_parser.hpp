@@ -75,6 +75,8 @@ class HaCfParser {
     void take_env(const Statement& s);
     void take_monitor(const Statement& s);
     void take_provider_address(const Statement& s);
+    void take_local_data(const Statement& s);
+    void take_drain(const Statement& s);
     void take_agent_timeout(const Statement& s);
     void take_restarts(const Statement& s);
     void take_failback_window(const Statement& s);
@@ -169,6 +171,8 @@ void print_apiauth(const Settings& s, CanonicalText& text);
 void print_env(const Settings& s, CanonicalText& text);
 void print_monitor(const Settings& s, CanonicalText& text);
 void print_provider_address(const Settings& s, CanonicalText& text);
+void print_local_data(const Settings& s, CanonicalText& text);
+void print_drain(const Settings& s, CanonicalText& text);
 void print_agent_timeout(const Settings& s, CanonicalText& text);
 void print_restarts(const Settings& s, CanonicalText& text);
 void print_failback_window(const Settings& s, CanonicalText& text);

@@ -3,29 +3,31 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <set>
 
 namespace hb::config {
 
 namespace {
 
-// One recorded heartbeat lets a listener try keys without the cluster noticing it.
-constexpr std::size_t kShortestSecretKey = 8;
+// One recorded heartbeat lets a listener try keys without the cluster noticing it. The 256 bits of
+// `hactl keygen` take so many characters in base64. The MD5 and SHA-1 sums that tutorials print as
+// keys are shorter.
+constexpr std::size_t kShortestSecretKey = 43;
+constexpr std::size_t kFewestDifferentPairs = 24;
 
-constexpr std::array<std::string_view, 10> kPublishedKeys = {
-    // Guides to Heartbeat, and our own sample. The keys of Heartbeat's sample are too short anyway.
-    "key-for-sha1-any-text-you-want",
-    "key-for-md5-any-text-you-want",
-    "PutYourSuperSecretKeyHere",
-    "YourSecretKey",
-    "CHANGE-ME-this-is-a-sample-and-no-secret",
-    "password",
-    "heartbeat",
-    // MD5, SHA-1 and SHA-256 of no bytes: what a command for a random key prints when dd fails.
-    "d41d8cd98f00b204e9800998ecf8427e",
-    "da39a3ee5e6b4b0d3255bfef95601890afd80709",
-    "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
-};
+// The SHA-256 of no bytes, which a command for a random key prints when dd fails.
+constexpr std::string_view kSumOfNothing =
+    "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+
+// No test can tell how a key was made. This one finds repetitions and plain words.
+bool looks_random(std::string_view key) {
+    std::set<std::string_view> pairs;
+    for (std::size_t at = 1; at < key.size(); ++at)
+        pairs.insert(key.substr(at - 1, 2));
+    return pairs.size() >= kFewestDifferentPairs && std::ranges::any_of(key, [](char c) {
+               return (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z');
+           });
+}
 
 }  // namespace
 
@@ -33,9 +35,9 @@ std::string_view why_public(const AuthKey& key) {
     if (key.method == AuthMethod::kCrc) return "uses the crc method, which has no secret";
     if (key.key.ends_with("(stdin)="))
         return "is just the label '(stdin)=' that openssl prints before a hash";
-    if (std::ranges::find(kPublishedKeys, key.key) != kPublishedKeys.end())
-        return "is publicly known";
-    if (key.key.size() < kShortestSecretKey) return "is short enough for an eavesdropper to guess";
+    if (key.key == kSumOfNothing) return "is publicly known";
+    if (key.key.size() < kShortestSecretKey || !looks_random(key.key))
+        return "might be guessed, because it does not have 43 random characters";
     return {};
 }
 
@@ -47,6 +49,12 @@ std::string why_no_files_travel(const AuthKeys& keys) {
                 "files to other nodes. To fix this, {}",
                 index, why, kHowToGetAKey);
     return {};
+}
+
+bool loses_copying(const Settings& settings, const AuthKeys& keys) {
+    return settings.accept_files && std::ranges::any_of(keys.keys, [](const auto& one) {
+               return one.second.method != AuthMethod::kCrc && !why_public(one.second).empty();
+           });
 }
 
 }  // namespace hb::config

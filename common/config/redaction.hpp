@@ -22,6 +22,7 @@ class Redaction {
     Redaction() = default;
     Redaction(const std::vector<std::string>& arguments, const SecretTexts& secrets);
     [[nodiscard]] std::string operator()(std::string_view output) const;
+    [[nodiscard]] bool hides_anything() const { return !parts_.empty(); }
 
   private:
     void add_parts_of(std::string_view argument);

@@ -397,6 +397,7 @@ struct Settings {
     bool learn_ports = true;         // H7
     bool wake_clients = true;        // K1
     Duration drain{};                // K4; zero: off
+    std::vector<std::string> drained;  // groups that the `drain` line names, as written
     bool drain_reload = false;       // K7
     Duration drain_move{};           // K8; zero: as `drain`
     std::string watchdog;            // the device of this node; empty: none
@@ -420,6 +421,7 @@ struct Settings {
     Monitoring monitoring;
     std::vector<CallTimeOverride> call_times;      // in file order
     std::vector<NamedResource> provider_addresses;
+    std::vector<std::string> local_data;           // paths and volumes that may stay behind
     std::vector<FailbackWindow> failback_windows;  // empty: always
     Fencing fencing;
     std::vector<Group> groups;  // in file order
@@ -438,9 +440,10 @@ struct Settings {
               HB_F_AS(isolation_stop, isolation_keep, Inverted{}), HB_F(quorum, YesOrNo{}),
               HB_F(handover), HB_F(sick_timeout), HB_F(failback_delay), HB_F(learn_ports),
               HB_F(wake_clients), HB_F(drain), HB_F(drain_reload), HB_F(drain_move),
-              HB_F(provider_addresses, Most{kFileLines}),
-              HB_F(watchdog, Bytes{kWordBytes}), HB_F(watchdog_evidence), HB_F(accept_disk_risk),
-              HB_F(bgp_socket, Bytes{kWordBytes}),
+              HB_F(drained, Most{kFileLines}, Bytes{kWordBytes}),
+              HB_F(local_data, Most{kFileLines}, Bytes{kWordBytes}),
+              HB_F(provider_addresses, Most{kFileLines}), HB_F(watchdog, Bytes{kWordBytes}),
+              HB_F(watchdog_evidence), HB_F(accept_disk_risk), HB_F(bgp_socket, Bytes{kWordBytes}),
               HB_F(bgp_neighbors, Most{kFileLines}, Bytes{kWordBytes}), HB_F(witness),
               HB_F(gate_ignore, Most{kFileLines}), HB_F(logfile, Bytes{kWordBytes}),
               HB_F(debugfile, Bytes{kWordBytes}), HB_F(logfacility, Bytes{kWordBytes}),

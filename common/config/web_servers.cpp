@@ -1,5 +1,7 @@
 #include "common/config/web_servers.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -84,6 +86,21 @@ bool suits_a_drain(std::string_view unit) {
     return web_server_named(name) != nullptr || std::ranges::count(kOthers, name) > 0;
 }
 
+bool is_named_for_drain(const std::string& word, const Group& group) {
+    HealthCheck named;  // a group has the same names in both lines
+    named.groups = {word};
+    return is_check_of(named, group);
+}
+
+std::vector<Service> services_against_drain(const Settings& settings, const Group& group) {
+    if (std::ranges::any_of(settings.drained,
+                            [&](const auto& word) { return is_named_for_drain(word, group); }))
+        return {};
+    std::vector<Service> services = services_of(settings, group);
+    std::erase_if(services, [](const Service& one) { return suits_a_drain(one.unit); });
+    return services;
+}
+
 bool can_let_clients_go(std::string_view unit) {
     const WebServer* const server = web_server_named(unit);
     return server != nullptr && server->reload != nullptr;
@@ -126,6 +143,47 @@ Duration stop_timeout_in(std::string_view text, const GentleReload& reload) {
             shortest = std::min(shortest, server_time(rest, reload.bare_unit));
     }
     return shortest;
+}
+
+// The old workers make no health checks, so they would not end the sessions of a server that goes
+// down. A state file is written by the unit's own reload, which a bare signal skips.
+std::string word_against_reload(std::string_view text) {
+    for (const std::string& statement : server_statements(text))
+        for (const std::string_view word : split(statement, ' '))
+            if (word == "shutdown-sessions" || word == "shutdown-backup-sessions" ||
+                word.starts_with("server-state-") || word == "load-server-state-from-file")
+                return std::string(word);
+    return {};
+}
+
+std::string state_against_reload(std::string_view answer) {
+    // The columns and bits of version 1, as HAProxy's management guide lists them.
+    enum Column : std::uint8_t {
+        kBackend = 1,
+        kName = 3,
+        kAdmin = 6,
+        kWeight,
+        kInitial,
+        kCheck = 13
+    };
+    constexpr unsigned kMaintenance = 0x01, kConfiguredOff = 0x04, kDrain = 0x08;
+    constexpr unsigned kHasCheck = 0x02, kChecks = 0x04;
+    constexpr const char* kUnknown = "HAProxy does not tell the state of its servers";
+    if (take_until(answer, '\n') != "1") return kUnknown;
+    for (const std::string_view line : split(answer, '\n')) {
+        if (line.empty() || line.starts_with('#')) continue;
+        const std::vector<std::string_view> fields = split(line, ' ');
+        if (fields.size() <= kCheck) return kUnknown;
+        const auto admin = whole_number<unsigned>(fields[kAdmin]);
+        const auto check = whole_number<unsigned>(fields[kCheck]);
+        if (!admin || !check) return kUnknown;
+        if (((*admin & kMaintenance) != 0) != ((*admin & kConfiguredOff) != 0) ||
+            (*admin & kDrain) != 0 || fields[kWeight] != fields[kInitial] ||
+            (*check & (kHasCheck | kChecks)) == kHasCheck)
+            return fmt::format("HAProxy would forget what was set for its server {}/{}",
+                               fields[kBackend], fields[kName]);
+    }
+    return {};
 }
 
 bool binds_address(std::string_view text, const IpAddress& address) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/base/ip_address.hpp"
+#include "common/config/services.hpp"
 #include "common/config/settings.hpp"
 
 namespace hb::config {
@@ -21,11 +22,12 @@ struct GentleReload {
     const char* stop_timeout;  // the directive after whose time the old workers cut their clients
     Duration bare_unit;        // of that time
     bool replaces_workers;     // after a crash, without reading its files
+    bool has_server_states;    // which an admin sets at run time, and a reload forgets
 };
 inline constexpr GentleReload kNginxReload{GentleReload::Signal::kHangUp, "worker_shutdown_timeout",
-                                           1s, true};
+                                           1s, true, false};
 inline constexpr GentleReload kHaproxyReload{GentleReload::Signal::kUser2, "hard-stop-after", 1ms,
-                                             false};
+                                             false, true};
 
 struct WebServer {
     const char* name;    // of its unit, its init script, its process and its directory in /etc
@@ -47,6 +49,10 @@ inline constexpr auto kKnownWebServers = std::to_array<WebServer>({
 // Whether that unit is a known web server or proxy. Its clients lose nothing if some of them stay
 // on the old host, unlike the subscribers of a broker.
 [[nodiscard]] bool suits_a_drain(std::string_view unit);
+// The services of the group that forbid a drain if clients can reach them.
+[[nodiscard]] std::vector<Service> services_against_drain(const Settings& settings,
+                                                          const Group& group);
+[[nodiscard]] bool is_named_for_drain(const std::string& word, const Group& group);
 [[nodiscard]] bool can_let_clients_go(std::string_view unit);
 // The units of the group that run on all hosts, and can let their clients go.
 [[nodiscard]] std::vector<std::string> units_to_reload(const Settings& settings,
@@ -56,6 +62,12 @@ inline constexpr auto kKnownWebServers = std::to_array<WebServer>({
                                                      const WebServer& server);
 // The shortest one in the text, or Duration::max(). A time that cannot be read counts as zero.
 [[nodiscard]] Duration stop_timeout_in(std::string_view text, const GentleReload& reload);
+
+// A word of HAProxy's configuration with which a reload does harm; empty if the text has none.
+[[nodiscard]] std::string word_against_reload(std::string_view text);
+// Takes HAProxy's answer to "show servers state". Returns what a reload would lose, or why that is
+// not known; the empty text means nothing.
+[[nodiscard]] std::string state_against_reload(std::string_view answer);
 
 // Whether a `listen` or `bind` directive names that address, and needs the host to have it.
 [[nodiscard]] bool binds_address(std::string_view text, const IpAddress& address);

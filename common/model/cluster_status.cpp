@@ -6,6 +6,8 @@
 #include <cctype>
 #include <utility>
 
+#include "common/base/text.hpp"
+
 namespace hb {
 
 namespace {
@@ -211,7 +213,7 @@ class Story {
             say(summary, CauseKind::kStopFailed,
                 fmt::format("{}; no node starts the group until you run 'hactl cleanup {}'",
                             r.reason.empty() ? "the group failed to stop" : r.reason,
-                            group_.shown()));
+                            shell_word(group_.shown())));
         } else if (row_ != nullptr && !by_table && !view_.accepted->contains(holder.node->node)) {
             say(summary, CauseKind::kOutsideView,
                 fmt::format("{0} holds the group and is reachable, but {1} does "
@@ -319,7 +321,7 @@ class Story {
         summary.owner.reset();
         say(summary, CauseKind::kStopped,
             fmt::format("an admin has stopped the group; 'hactl start {}' starts it",
-                        group_.shown()));
+                        shell_word(group_.shown())));
     }
 
     void maintenance(GroupSummary& summary) const {
@@ -430,7 +432,7 @@ class Story {
         summary.state = GroupState::kFailed;
         summary.reason += fmt::format(
             ". The start is retried every few minutes. To retry now, run 'hactl cleanup {}'",
-            group_.shown());
+            shell_word(group_.shown()));
     }
 
     void name_unfit_nodes(GroupSummary& summary) const {

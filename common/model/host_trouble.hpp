@@ -32,6 +32,9 @@ struct HostTrouble {
         kEditNotApplied,
         kNoWaking,  // hb-connections does not work
         kCommandUnfinished,
+        kWeakKey,
+        kMountsAtBoot,  // about: a line of /etc/fstab
+        kLocalData,     // about: the word for a `local_data` line
     };
 
     Kind kind = Kind::kUnknown;
@@ -39,6 +42,6 @@ struct HostTrouble {
     std::string detail;  // for people; may be empty
     HB_FIELDS(HostTrouble, HB_F(kind, OrUnknown{}), HB_F(about), HB_F(detail))
 };
-HB_VALUES(HostTrouble::Kind, kUnknown, kCommandUnfinished)
+HB_VALUES(HostTrouble::Kind, kUnknown, kLocalData)
 
 }  // namespace hb

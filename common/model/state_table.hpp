@@ -42,8 +42,9 @@ enum class StateFile : std::uint8_t {
     kPeerWatchdog,
     kChosenCopies,
     kContainers,
+    kHere,
 };
-HB_VALUES(StateFile, kGenerations, kContainers)
+HB_VALUES(StateFile, kGenerations, kHere)
 
 // Each value includes those before it. Only the last one is kept in the state directory.
 enum class Survives : std::uint8_t {
@@ -111,6 +112,8 @@ inline constexpr auto kStateTable = [] {
         {kPeerWatchdog, "peer-watchdog", "hb-resource", kPowerLoss, kKiB},
         {kChosenCopies, "chosen-copies", "hb-resource", kPowerLoss, 32 * kKiB},
         {kContainers, "containers", "hb-resource", kPowerLoss, 256 * kKiB},  // for Docker's guard
+        // Every user may read its copy in the run directory, which systemd-tmpfiles makes at boot.
+        {kHere, "here", "hb-master", kPowerLoss},
     });
 }();
 

@@ -22,6 +22,14 @@ std::string to_string(Duration d) {
     return fmt::format("{}us", ns / 1'000);
 }
 
+std::string rounded(Duration d) {
+    const std::int64_t ms = to_ms(d);
+    if (ms < 1000) return fmt::format("{}ms", ms);
+    const std::int64_t tenths = (ms + 50) / 100;
+    return tenths % 10 == 0 ? fmt::format("{}s", tenths / 10)
+                            : fmt::format("{}.{}s", tenths / 10, tenths % 10);
+}
+
 const char* to_string(Severity s) {
     using enum Severity;
     return word_of(s, {{kError, "error"}, {kWarning, "warning"}, {kNote, "note"}});

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 
@@ -25,7 +26,7 @@ constexpr ConditionWording kConditionWordings[] = {
     {ConditionKind::kCrashed, "resource-restarting",
      "look for the cause in the server's log on {node}"},
     {ConditionKind::kFailed, "resource-failed",
-     "repair the resource, or run 'hactl maintenance off {group}' so that ha-suite handles the "
+     "repair the resource, or run 'hactl maintenance off {word}' so that ha-suite handles the "
      "failure"},
     {ConditionKind::kNotMonitored, "not-monitored",
      "repair the 'status' action of the resource's script. If the resource does not need "
@@ -41,10 +42,10 @@ constexpr ConditionWording kConditionWordings[] = {
      "switch {node} off, so that another node can take over"},
     {ConditionKind::kPortClosed, "port-closed",
      "repair the service on {node}. If the port was given up on purpose, run 'hactl cleanup "
-     "{group}'"},
+     "{word}'"},
     {ConditionKind::kPortBlocked, "port-blocked",
      "open the port in the firewall of {owner}, or see whether the server there is full. If the "
-     "port is closed only to {node}, run 'hactl cleanup {group}'",
+     "port is closed only to {node}, run 'hactl cleanup {word}'",
      "{group} runs on {owner}, but {node} reports that {detail}"},
     {ConditionKind::kProviderFails, "provider-fails",
      "check the provider's API and its credentials on {node}. ha-suite keeps trying, and the "
@@ -126,7 +127,7 @@ const char* fitting_remedy(const ConditionWording& wording, const ClusterStatus&
     if (wording.kind == ConditionKind::kCopyStays && std::ranges::any_of(status.nodes, differs))
         return "run 'hactl apply' on the node that has the correct haresources";
     if (wording.kind != ConditionKind::kNotRouted) return wording.remedy;
-    if (group.maintenance) return "run 'hactl maintenance off {group}'";
+    if (group.maintenance) return "run 'hactl maintenance off {word}'";
     if (unheard_nodes(status).empty()) return wording.remedy;
     return "check the provider's API and its credentials on {node}. If {away} is off, run 'hactl "
            "lost {away}'";
@@ -147,11 +148,12 @@ void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeI
     const auto filled = [&](const char* text) {
         return fmt::format(
             fmt::runtime(text), fmt::arg("group", group.shown()), fmt::arg("node", name(node)),
+            fmt::arg("word", shell_word(group.shown())),
             fmt::arg("detail", one.detail.empty() ? "it " + in_words(one) : one.detail),
             fmt::arg("words", to_string(one.kind)),
             fmt::arg("owner", group.owner ? name(*group.owner) : "the affected node"),
             fmt::arg("away", away.empty() ? "" : name(away.front())),
-            fmt::arg("cleanup", command_for(status, node, "cleanup " + group.shown())));
+            fmt::arg("cleanup", command_for(status, node, "cleanup " + shell_word(group.shown()))));
     };
     Problem problem =
         make_problem(wording->id, wording->is_of_host ? name(node) : group.name,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/base/words.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
@@ -31,7 +32,7 @@ class DataSearch {
                      fmt::format("the replication password of {} is derived from a key in authkeys "
                                  "that might be guessed",
                                  shown_),
-                     "run 'hactl key rotate'");
+                     kHowToChangeTheKey);
     }
 
   private:
@@ -41,7 +42,7 @@ class DataSearch {
 
     // Nodes pass these commands to each other only if their key is strong.
     [[nodiscard]] std::string data_command(const char* verb, NodeId node) const {
-        const std::string words = fmt::format("data {} {}", verb, shown_);
+        const std::string words = fmt::format("data {} {}", verb, shell_word(shown_));
         return has_weak_key() ? fmt::format("'hactl {}' on {}", words, name(node))
                               : command_for(status_, node, words);
     }
@@ -127,7 +128,7 @@ class DataSearch {
             data_.primary() == nullptr
                 ? fmt::format("run 'hactl data force {0}' on the node whose data you want to "
                               "keep, then run 'hactl data rebuild {0}' on the other node",
-                              shown_)
+                              shell_word(shown_))
                 : fmt::format(
                       "to discard the changes made on {0}, run {1}. To keep those changes, {2}",
                       node, data_command("rebuild", copy.node),
@@ -179,7 +180,7 @@ class DataSearch {
                 ? "wait until that copy has caught up with the primary"
                 : fmt::format("bring back the newer data, or the node that has it. If it is gone, "
                               "run 'hactl data force {}' on the node whose data you want",
-                              shown_));
+                              shell_word(shown_)));
     }
 
     void awaits_consent(NodeId id, const DataReport& report) {
@@ -199,18 +200,18 @@ class DataSearch {
         const CopySummary* const primary = data_.primary();
         const bool is_fuller = report.is_empty == false && primary != nullptr && primary->report &&
                                primary->report->is_empty == true;
-        out_.add(
-            "data-needs-admin",
-            fmt::format(
-                "the copy of {} on {} {}; ha-suite will not rebuild this copy automatically",
-                shown_, node, describe(report.state)),
-            is_fuller ? fmt::format("the primary's database is empty, and this one is not. To "
-                                    "serve this one, run {}",
-                                    data_command("force", id))
-            : primary == nullptr
-                ? fmt::format("run 'hactl data force {}' on the node whose data you want", shown_)
-                : "save any data that you need from that copy, then run " +
-                      data_command("rebuild", id));
+        out_.add("data-needs-admin",
+                 fmt::format(
+                     "the copy of {} on {} {}; ha-suite will not rebuild this copy automatically",
+                     shown_, node, describe(report.state)),
+                 is_fuller ? fmt::format("the primary's database is empty, and this one is not. To "
+                                         "serve this one, run {}",
+                                         data_command("force", id))
+                 : primary == nullptr
+                     ? fmt::format("run 'hactl data force {}' on the node whose data you want",
+                                   shell_word(shown_))
+                     : "save any data that you need from that copy, then run " +
+                           data_command("rebuild", id));
     }
 
     void look_at(const CopySummary& copy, const DataReport& report) {
@@ -238,7 +239,7 @@ class DataSearch {
                                  "cluster cannot choose the newer copy",
                                  node, shown_),
                      fmt::format("run 'hactl data force {}' on the node that has the newer copy",
-                                 shown_));
+                                 shell_word(shown_)));
             // A new replica is in this state until it has saved the primary's record.
             if (data_.primary() != nullptr)
                 out_.all.back().allow(

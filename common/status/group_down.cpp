@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 
+#include "common/base/text.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 
@@ -55,7 +56,7 @@ class DownGroup {
         if (group_.maintenance)
             return fmt::format("{}run 'hactl maintenance off {}'",
                                unheard_.empty() ? "" : start_or_give_up(status_) + ". Then ",
-                               shown_);
+                               shell_word(shown_));
         if (has_failed()) return after_failure();
         if (all_stand_by()) return "run " + command_for(status_, status_.self, "active");
         if (is_only_cut_off(status_)) return start_or_give_up(status_);
@@ -88,8 +89,8 @@ class DownGroup {
         for (const auto& [node, state] : group_.by_node)
             if (group_.cause.kind == CauseKind::kAsking && state == GroupState::kUnknown)
                 return fmt::format("run 'hactl why {0}'. If a disk of {1} hangs, switch {1} off",
-                                   shown_, name(node));
-        return "hactl why " + shown_;
+                                   shell_word(shown_), name(node));
+        return "hactl why " + shell_word(shown_);
     }
 
     [[nodiscard]] bool lacks_majority() const { return lacks_quorum() || lacks_vote(); }
@@ -183,7 +184,7 @@ class DownGroup {
     [[nodiscard]] std::string after_failure() const {
         std::vector<std::string> commands;
         for (const auto& entry : group_.nodes_with(ConditionKind::kStartFailed))
-            commands.push_back(command_for(status_, entry.first, "cleanup " + shown_));
+            commands.push_back(command_for(status_, entry.first, "cleanup " + shell_word(shown_)));
         return fmt::format("{}, then run {}",
                            group_.failing_checks.empty() ? "repair the cause" : kRepairOrEditCheck,
                            fmt::join(commands, " and "));
@@ -202,8 +203,8 @@ class DownGroup {
             std::ranges::any_of(status_.data, has_troubled_copy))
             return fmt::format(
                 "repair the problem that is reported for the data of {0}. If the newest copy is "
-                "gone for good, run 'hactl data force {0}' on the node with the next best",
-                shown_);
+                "gone for good, run 'hactl data force {1}' on the node with the next best",
+                shown_, shell_word(shown_));
         const auto lacks_first_choice = [this](const DataSummary& data) {
             return data.group == group_.name && !data.record.exists() &&
                    std::ranges::all_of(data.copies, [](const CopySummary& copy) {
@@ -213,12 +214,13 @@ class DownGroup {
         };
         if (group_.has(ConditionKind::kNoData) &&
             std::ranges::any_of(status_.data, lacks_first_choice))
-            return fmt::format("run 'hactl data force {}' on the node whose data you want", shown_);
+            return fmt::format("run 'hactl data force {}' on the node whose data you want",
+                               shell_word(shown_));
         if (!waits_for_data()) return {};
         return fmt::format(
             "bring back the newest copy of the data. If it is gone for good, run 'hactl data force "
             "{}' on the node with the next best",
-            shown_);
+            shell_word(shown_));
     }
 
     const ClusterStatus& status_;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/compat/releases.hpp"
 #include "common/status/condition_problems.hpp"
 #include "common/status/group_down.hpp"
@@ -44,7 +45,7 @@ class GroupSearch {
 
   private:
     [[nodiscard]] std::string cleanup_on(NodeId node) const {
-        return command_for(status_, node, "cleanup " + shown_);
+        return command_for(status_, node, "cleanup " + shell_word(shown_));
     }
     [[nodiscard]] const std::string& name(NodeId node) const {
         return status_.nodes.at(rank(node)).name;
@@ -68,7 +69,8 @@ class GroupSearch {
                  fmt::format("an admin has stopped {}, but it is still {} {}", shown_,
                              to_string(group_.state), where()),
                  obeys ? "run 'journalctl -u ha-suite' on " + owner_name()
-                       : fmt::format("upgrade {}, or run 'hactl start {}'", owner_name(), shown_));
+                       : fmt::format("upgrade {}, or run 'hactl start {}'", owner_name(),
+                                     shell_word(shown_)));
         if (obeys)
             out_.all.back().allow(kLongCall, fmt::format("{} is stopping {}", shown_, where()));
     }
@@ -174,7 +176,7 @@ class GroupSearch {
         return std::nullopt;
     }
     [[nodiscard]] std::string move_to(NodeId node) const {
-        return fmt::format("'hactl move {} {}'", shown_,
+        return fmt::format("'hactl move {} {}'", shell_word(shown_),
                            node == group_.preferred ? "--back" : name(node));
     }
 
@@ -236,7 +238,7 @@ class GroupSearch {
             out_.add("group-twice",
                      fmt::format("{} runs on {} at the same time", shown_,
                                  fmt::join(running, " and ")),
-                     "hactl why " + shown_)
+                     "hactl why " + shell_word(shown_))
                 .explain(group_.reason);
         if (!group_.owner) return;
         if (group_.on(*group_.owner).has(ConditionKind::kIll)) fails_on_owner(*group_.owner);

@@ -68,6 +68,16 @@ constexpr HostWording kHostWordings[] = {
      "find the cause with 'journalctl -u ha-suite', and check whether a disk is full or read-only"},
     {HostTrouble::Kind::kStateNotSaved, "state-not-saved", "{node} cannot write {about}",
      "check whether that disk is full or read-only"},
+    {HostTrouble::Kind::kWeakKey, "weak-key",
+     "{node} neither sends nor accepts files, because a key in its authkeys might be guessed",
+     kHowToChangeTheKey},
+    {HostTrouble::Kind::kMountsAtBoot, "mounted-at-boot",
+     "{node} may mount a disk of a group at its next boot, beside the owner",
+     "remove the line {about}, or give it the option noauto and no x-systemd option that mounts "
+     "it"},
+    {HostTrouble::Kind::kLocalData, "local-data", "data on {node} would stay behind in a move",
+     "put that data on a disk of the group, as guide/drbd.md shows, and run 'hactl reload'. If it "
+     "may be lost, add the line 'local_data {about}' with 'hactl edit ha.cf'"},
     {HostTrouble::Kind::kUnknown, "host-trouble",
      "{node} reports a problem that this version of ha-suite does not recognise{aside}",
      "run 'hactl status'"},
@@ -95,9 +105,10 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
         fmt::format(fmt::runtime(wording.text), fmt::arg("node", node), fmt::arg("about", about),
                     fmt::arg("at", about.empty() ? "" : " at " + about),
                     fmt::arg("aside", about.empty() ? "" : " (" + about + ")"));
-    return make_problem(wording.id, node,
-                        trouble.detail.empty() ? text : text + ": " + trouble.detail,
-                        fmt::format("on {}, {}", node, wording.remedy));
+    return make_problem(
+        wording.id, node, trouble.detail.empty() ? text : text + ": " + trouble.detail,
+        fmt::format("on {}, {}", node,
+                    fmt::format(fmt::runtime(wording.remedy), fmt::arg("about", about))));
 }
 
 Problem open_change_on(const ClusterStatus& status, const std::string& node) {

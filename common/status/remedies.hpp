@@ -13,6 +13,12 @@ namespace hb {
 [[nodiscard]] std::string command_for(const ClusterStatus& status, NodeId node,
                                       std::string_view words);
 
+// `hactl key rotate` would send the new key under the old one.
+inline constexpr const char* kHowToChangeTheKey =
+    "replace the key by hand, which needs no outage. Add the second line of 'hactl keygen --id 5' "
+    "to authkeys on all nodes, then change their 'auth' line to 5, beginning with a standby, and "
+    "then remove the old key. Run 'hactl reload' after each edit";
+
 [[nodiscard]] bool has_open_change(const ClusterStatus& status);
 
 // The nodes that are not heard, and may therefore be off.

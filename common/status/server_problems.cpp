@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/base/text.hpp"
 #include "common/status/data_problems.hpp"
 #include "common/status/problem_table.hpp"
 
@@ -40,11 +41,11 @@ void add_due_restart(const ClusterStatus& status, const DataSummary& data, const
     const std::string shown = shown_name(status, data);
     const std::string text = fmt::format("{} on {} has to be restarted, because {}", shown,
                                          host_of(status, copy), server.restart_due);
-    std::string remedy = fmt::format("run 'hactl data restart {}'", shown);
+    std::string remedy = fmt::format("run 'hactl data restart {}'", shell_word(shown));
     // D26 lets the primary wait for its replica, which may need the new setting to connect.
     if (data.primary() == &copy && data.record.set.size() < 2)
-        remedy +=
-            fmt::format(", or 'hactl restart {}' if the replica cannot connect until then", shown);
+        remedy += fmt::format(", or 'hactl restart {}' if the replica cannot connect until then",
+                              shell_word(shown));
     ProblemsOf{out, data.group}
         .add("data-restart-due", text, remedy)
         .allow(server.restarts_unasked ? kUpgradeTakes : kStepTime);

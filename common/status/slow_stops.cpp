@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/proofs.hpp"
 #include "common/config/resolved.hpp"
@@ -87,7 +88,7 @@ void add_slow_stop_problems(const ClusterStatus& status, Problems& out) {
                  fmt::format("write 'handover {}' in ha.cf, and run 'hactl apply --restart'",
                              to_string(stop->handover)))
             .explain("if the group stops faster now, run " +
-                     command_for(status, stop->node, "cleanup " + group.shown()));
+                     command_for(status, stop->node, "cleanup " + shell_word(group.shown())));
     }
 }
 

@@ -23,8 +23,9 @@ void print_bound_path(const std::filesystem::path& path) {
         fmt::print("{0}\t{0}\n", path.lexically_normal().native());
 }
 
-void print_volume(const nlohmann::json& volume, const std::string& words) {
-    if (const auto path = local_path_of_volume(volume)) fmt::print("{}\t{}\n", *path, words);
+void print_volume(const nlohmann::json& volume, const std::string& words, const std::string& name) {
+    if (const auto path = local_path_of_volume(volume))
+        fmt::print("{}\t{}\t{}\n", *path, words, name);
 }
 
 void print_data_of_stack(const Engine& engine, Compose& stack) {
@@ -41,7 +42,7 @@ void print_data_of_stack(const Engine& engine, Compose& stack) {
             name = fmt::format("{}_{}", stack.project(), key);
         if (name.empty()) name = key;
         const nlohmann::json made = inspected_object(engine, "volume", name);
-        print_volume(made.empty() ? declared : made, "the volume " + name);
+        print_volume(made.empty() ? declared : made, "the volume " + name, name);
     }
 }
 
@@ -59,7 +60,8 @@ void print_data_of_container(const Engine& engine, const EngineContainer& contai
         print_volume(inspected_object(engine, "volume", name),
                      is_unnamed ? fmt::format("the unnamed volume at {} in {}",
                                               json_text(mount, "/Destination"), container.name)
-                                : "the volume " + name);
+                                : "the volume " + name,
+                     is_unnamed ? json_text(mount, "/Destination") : name);
     }
 }
 

@@ -138,14 +138,13 @@ void FenceCore::take_wish(const ipc::FenceWish& wish, MonoTime now, Out& out) {
     if (wish.patience > Duration::zero() && !device_to_ask(job, kNever)) job.is_spared = true;
     if (is_new) {
         delay = due(job) - now;
-        out.emplace_back(
-            event(Level::kWarn, "fencing-wanted", name_of(wish.peer),
-                  fmt::format("{} has to be fenced{}: {}", name_of(wish.peer),
-                              delay > Duration::zero()
-                                  ? fmt::format(" after a delay of {}", hb::to_string(delay))
-                                  : std::string(),
-                              wish.why),
-                  wish.why));
+        out.emplace_back(event(Level::kWarn, "fencing-wanted", name_of(wish.peer),
+                               fmt::format("{} has to be fenced{}: {}", name_of(wish.peer),
+                                           delay > Duration::zero()
+                                               ? fmt::format(" after a delay of {}", rounded(delay))
+                                               : std::string(),
+                                           wish.why),
+                               wish.why));
     }
     out.emplace_back(state_of(job));
 }

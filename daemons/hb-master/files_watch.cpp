@@ -13,9 +13,11 @@
 #include <utility>
 
 #include "common/config/checks/check_messages.hpp"
+#include "common/config/host/fstab.hpp"
 #include "common/config/secrets.hpp"
 #include "daemons/hb-master/host_disk.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
+#include "daemons/hb-master/public_files.hpp"
 
 namespace hb::master {
 
@@ -57,9 +59,10 @@ void watch_config_files(const std::string& directory) {
     ::inotify_add_watch(kChangesFd, directory.c_str(), kNames);
     ::inotify_add_watch(kChangesFd, (directory + "/resource.d").c_str(), kNames | IN_ATTRIB);
     // A watch of the file itself follows a symbolic link.
+    constexpr unsigned kEdits = IN_MODIFY | IN_ATTRIB | IN_DELETE_SELF | IN_MOVE_SELF;
     for (const std::string_view name : config::kSharedFiles)
-        ::inotify_add_watch(kChangesFd, fmt::format("{}/{}", directory, name).c_str(),
-                            IN_MODIFY | IN_ATTRIB | IN_DELETE_SELF | IN_MOVE_SELF);
+        ::inotify_add_watch(kChangesFd, fmt::format("{}/{}", directory, name).c_str(), kEdits);
+    ::inotify_add_watch(kChangesFd, config::kFstab, kEdits);
 }
 
 }  // namespace
@@ -68,6 +71,7 @@ int judge_files(const Options& options) {
     ::prctl(PR_SET_NAME, "hb-files-check");  // scripts look for the one hb-master by its name
     ::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);    // it reads the keys
     watch_config_files(options.config_dir);
+    std::ignore = publish_groups(options);  // the next look tries again
     const config::Loaded at_start = assess_here(options, {}, nullptr).loaded;
     if (prints_error(at_start)) return kExitNotConfigured;
     if (!missing_capabilities(at_start.settings).empty()) {
@@ -89,10 +93,25 @@ int judge_files(const Options& options) {
     return kExitEdited;
 }
 
-FilesWatch::FilesWatch(Suite& suite, const FileOrders& orders, OnChange on_change)
+runtime::ChildSpec helper_of_master(const Options& options, const std::string& program,
+                                    const char* job) {
+    runtime::ChildSpec spec{
+        .argv = {program, "--config-dir", options.config_dir, "--libexec-dir", options.libexec_dir,
+                 "--state-dir", options.state_dir, "--run-dir", options.run_dir, job},
+        .program = program_file(program),
+        .death_signal = SIGKILL,
+        .is_ordinary = true};
+    if (!options.node.empty()) spec.argv.insert(spec.argv.end(), {"--node", options.node});
+    for (char** each = ::environ; *each != nullptr; ++each)  // it has a say in where agents are
+        spec.environment.emplace_back(*each);
+    return spec;
+}
+
+FilesWatch::FilesWatch(Suite& suite, const FileOrders& orders, OnChange on_change, OnChange on_edit)
     : suite_(suite),
       orders_(orders),
       on_change_(std::move(on_change)),
+      on_edit_(std::move(on_edit)),
       program_(find_program(suite.prepared.options.libexec_dir, "hb-master")),
       changes_(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)),
       changed_(suite.loop, [this](runtime::Readiness) noexcept { changed(); }),
@@ -124,27 +143,20 @@ void FilesWatch::judge_in(Duration time) {
 
 void FilesWatch::changed() noexcept {
     std::array<char, 4096> events{};
-    if (::read(changes_.get(), events.data(), events.size()) > 0) judge_soon();
+    if (::read(changes_.get(), events.data(), events.size()) <= 0) return;
+    judge_soon();
+    on_edit_();
 }
 
 void FilesWatch::judge() noexcept {
     due_ = kForever;
     if (suite_.core.is_stopping() || program_.empty()) return;
     if (orders_.is_writing()) return judge_soon();
-    const Options& options = suite_.prepared.options;
-    runtime::ChildSpec spec{
-        .argv = {program_, "--config-dir", options.config_dir, "--libexec-dir", options.libexec_dir,
-                 "--state-dir", options.state_dir, "--run-dir", options.run_dir, "--judge-files"},
-        .program = program_file(program_),
-        .death_signal = SIGKILL,
-        .is_ordinary = true};
+    runtime::ChildSpec spec = helper_of_master(suite_.prepared.options, program_, "--judge-files");
     if (is_open(suite_.prepared.change.phase))
         due_ = runtime::now() + kJudgeOften;  // an edit can be told only after the change
     else
         spec.input = to_text(suite_.prepared.loaded.texts);
-    if (!options.node.empty()) spec.argv.insert(spec.argv.end(), {"--node", options.node});
-    for (char** each = ::environ; *each != nullptr; ++each)  // it has a say in where agents are
-        spec.environment.emplace_back(*each);
     if (changes_) spec.fds.push_back({.fd = changes_.get(), .as = kChangesFd});
     child_.start(spec);
     config::wipe(spec.input);

@@ -21,7 +21,8 @@ namespace hb::master {
 class FilesWatch {
   public:
     using OnChange = std::move_only_function<void()>;
-    FilesWatch(Suite& suite, const FileOrders& orders, OnChange on_change);
+    // `on_edit` is called when a configuration file or /etc/fstab has been touched.
+    FilesWatch(Suite& suite, const FileOrders& orders, OnChange on_change, OnChange on_edit);
 
     [[nodiscard]] const std::optional<HostTrouble>& trouble() const { return trouble_; }
     [[nodiscard]] bool has_unapplied_edit() const { return edited_since_.has_value(); }
@@ -38,6 +39,7 @@ class FilesWatch {
     Suite& suite_;
     const FileOrders& orders_;
     OnChange on_change_;
+    OnChange on_edit_;
     const std::string program_;
     std::optional<HostTrouble> trouble_;
     int last_verdict_ = 0;
@@ -49,6 +51,10 @@ class FilesWatch {
     runtime::Timer too_slow_;
     runtime::Child child_;
 };
+
+// Another hb-master with the same directories, which does that one job.
+[[nodiscard]] runtime::ChildSpec helper_of_master(const Options& options,
+                                                  const std::string& program, const char* job);
 
 // The child. It reads the texts in effect from its standard input, and prints the place of the
 // first error or edit, or the program that is missing for alerts.

@@ -22,7 +22,9 @@
 #include "daemons/hb-master/files_watch.hpp"
 #include "daemons/hb-master/host_disk.hpp"
 #include "daemons/hb-master/master_daemon.hpp"
+#include "daemons/hb-master/public_files.hpp"
 #include "daemons/hb-master/start.hpp"
+#include "daemons/hb-master/trap_watch.hpp"
 #include "daemons/programs.hpp"
 
 namespace hb::master {
@@ -40,6 +42,9 @@ struct Kept {
     bool files = false;
     bool trial_of_files = false;
     bool verdict_on_files = false;
+    bool public_files = false;
+    bool traps = false;
+    std::string cgroup_tree;
 };
 
 // An exit code when the process is to end.
@@ -73,6 +78,10 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"keep-files", "", &keep.files},
             {"try-files", "", &keep.trial_of_files},
             {"judge-files", "", &keep.verdict_on_files},
+            {"find-traps", "", &keep.traps},
+            {"cgroup-tree", "", &keep.cgroup_tree},
+            // For the package's upgrade.
+            {"publish-groups", "", &keep.public_files},
             // After an upgrade, the running hb-master of an earlier release calls this program.
             {"keep-generations", "", &keep.by_old_option[StateFile::kGenerations]},
             {"keep-data", "", &keep.by_old_option[StateFile::kData]},
@@ -169,6 +178,14 @@ int keep_state(const Options& options, const std::string& name) {
     return ended(done);
 }
 
+int publish_and_tell(const Options& options) {
+    const auto closed = publish_groups(options);
+    if (!closed) return ended(std::unexpected(closed.error()));
+    for (const std::string& text : *closed)
+        fmt::print("{}\n", text);
+    return 0;
+}
+
 // See host_files.hpp.
 int keep_files(const Options& options, bool is_trial) {
     std::string text{std::istreambuf_iterator<char>(std::cin), {}};
@@ -193,6 +210,8 @@ int hb::master_main(int argc, char** argv) {
         if (keep.files || keep.trial_of_files)
             return master::keep_files(options, keep.trial_of_files);
         if (keep.verdict_on_files) return master::judge_files(options);
+        if (keep.traps) return master::find_traps(options, keep.cgroup_tree);
+        if (keep.public_files) return master::publish_and_tell(options);
         return master::run_and_restart(options, argv);
     } catch (const std::exception& problem) {
         fmt::print(stderr, "hb-master: {}\n", problem.what());

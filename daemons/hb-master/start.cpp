@@ -31,6 +31,7 @@
 #include "daemons/hb-master/core/topology.hpp"
 #include "daemons/hb-master/host_disk.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
+#include "daemons/hb-master/public_files.hpp"
 #include "daemons/hb-master/state/call_record.hpp"
 #include "daemons/hb-master/watchdog/watchdog_shell.hpp"
 
@@ -369,6 +370,11 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     }
     wait_for_last_run(*lock, log);
     close_older_files(options.run_dir);
+    if (const auto closed = publish_groups(options); !closed)
+        log.log(Level::kWarn, "state-not-kept", closed.error().text);
+    else
+        for (const std::string& text : *closed)
+            log.log(Level::kNotice, "file-closed", text);
     runtime::UniqueFd memory = make_client_memory(options.state_dir + "/web", *accounts, log);
     std::string cgroups = cgroup_tree(options.run_dir, log);
     end_left_over_calls(options.run_dir, cgroups, log);

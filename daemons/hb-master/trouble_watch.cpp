@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/config/public_keys.hpp"
 #include "common/status/host_problems.hpp"
 
 namespace hb::master {
@@ -43,7 +44,9 @@ TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, Fill fill,
       fill_(std::move(fill)),
       signal_client_(std::move(signal_client)),
       silence_(!suite.prepared.loaded.settings.watchdog.empty()),
-      files_(suite, orders, [this] { update(); }),
+      traps_(suite, [this] { update(); }),
+      files_(
+          suite, orders, [this] { update(); }, [this] { traps_.look_soon(); }),
       timer_(suite.loop, [this]() noexcept { look(); }),
       rotation_timer_(suite.loop, [this]() noexcept { look_for_rotator(); }),
       update_soon_(suite.loop, [this]() noexcept { update(); }) {
@@ -95,6 +98,7 @@ void TroubleWatch::reloaded() {
         if (client.trouble && client.trouble->kind == HostTrouble::Kind::kNoStatusPage)
             signal_client_(place, SIGTERM);
     files_.reloaded();
+    traps_.reloaded();
     if (rotation_rests_ > kRotationRestsAtMost) look_at_rotation();
     look_for_rotator();
     update();
@@ -219,6 +223,9 @@ ipc::HostTroubles TroubleWatch::report() const {
                            client.trouble->detail});
     for (const auto& [place, end] : suite_.core.failing_clients(now))
         all.push_back({kProgramFails, name_of(place), end});
+    const config::Loaded& loaded = suite_.prepared.loaded;
+    if (config::loses_copying(loaded.settings, loaded.keys)) all.push_back({.kind = kWeakKey});
+    std::ranges::copy(traps_.troubles(), std::back_inserter(all));
     if (all.size() > HostTrouble::kMost) all.resize(HostTrouble::kMost);
     return report;
 }

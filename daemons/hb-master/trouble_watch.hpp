@@ -13,6 +13,7 @@
 #include "daemons/hb-master/core/silence_core.hpp"
 #include "daemons/hb-master/files_watch.hpp"
 #include "daemons/hb-master/suite.hpp"
+#include "daemons/hb-master/trap_watch.hpp"
 #include "daemons/skeleton/supervisor_link.hpp"
 
 namespace hb::master {
@@ -58,6 +59,7 @@ class TroubleWatch {
     std::optional<HostTrouble> of_resource_;  // as hb-resource said last
     SignalClient signal_client_;
     SilenceCore silence_;
+    TrapWatch traps_;
     FilesWatch files_;
     std::map<std::size_t, Client> clients_;
     unsigned rotation_rests_ = 0;  // looks since the last step of a rotation that is not through

@@ -216,7 +216,7 @@ void HostAgents::act(const HostAction& action) {
                     if (service.runs_here) units.emplace(unit, group);
             host_.units().follow_jobs(std::move(units));
         },
-        [&](const StartDrain& m) { drains_.start(m); },
+        [&](const StartDrain& m) { drains_.start(m, why_clients_would_suffer(m)); },
         [&](const ReloadServers& m) { drains_.reload(m); },
         [&](const EndDrain& m) { drains_.end(m); },
         [&](const ipc::ConnectionsSetup& m) { connections_.configure(m); },

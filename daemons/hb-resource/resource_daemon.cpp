@@ -45,7 +45,8 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings 
             {group.name, group.preferred, group.label, config::resource_fingerprints(group),
              config::routed_addresses(group), config::holds_storage(group),
              config::shared_disks(group), has_only_addresses(group),
-             config::services_of(settings, group), config::units_to_reload(settings, group)});
+             config::services_of(settings, group), config::units_to_reload(settings, group),
+             config::services_against_drain(settings, group)});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);

@@ -12,7 +12,8 @@
 int fuzz_sealed_files(const std::uint8_t* data, std::size_t size) {
     using namespace hb;
     static const config::AuthKeys kKeys =
-        config::parse_authkeys("auth 1\n1 blake2b the-key-of-this-target\n").keys;
+        config::parse_authkeys("auth 1\n1 blake2b the-key-of-this-target-4f9c27d1e8b3065a7d2c9\n")
+            .keys;
     static const wire::SealReader kReader;
     const std::string bytes(data, data + size);
     HB_ASSERT(!kReader.open(bytes, kKeys));

@@ -10,9 +10,13 @@
 #include "common/config/checks/assess.hpp"
 #include "common/config/checks/check_exposure.hpp"
 #include "common/config/compare.hpp"
+#include "common/config/group_signs.hpp"
+#include "common/config/host/fstab.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/reload_plan.hpp"
+#include "common/config/secret_lines.hpp"
+#include "common/config/web_servers.hpp"
 #include "common/ipc/master.hpp"
 #include "proto/codec.hpp"
 
@@ -51,6 +55,11 @@ int fuzz_three_files(const std::uint8_t* data, std::size_t size) {
     HB_ASSERT(running.ok());
     const std::string text(data, data + size);
     HB_ASSERT(hb::log::without_secret_values(text).size() <= size);
+    std::ignore = secret_in("ha.cf", text);
+    std::ignore = parse_signs(text);
+    HB_ASSERT(parse_signs(signs_text(signs_of_groups(text))).has_value());
+    HB_ASSERT(with_noauto(text, 2).size() >= size);
+    std::ignore = word_against_reload(text) + state_against_reload(text);
     // These would open any path of the host that the fuzzer thinks of, even a device.
     if (text.contains("file:") || parse_ha_cf(text).places.fence_file) return 0;
 

@@ -18,7 +18,7 @@ with open(f'/proc/{sys.argv[1]}/mem', 'rb', 0) as memory:
         begin, end = (int(address, 16) for address in line.split()[0].split('-'))
         if line.split()[1].startswith('rw'):
             memory.seek(begin)
-            if b'a-key-of-the-lab' in memory.read(end - begin):
+            if b'a-key-of-the-lab-4f9c27d1e8b3065a7d2c91e4b7f' in memory.read(end - begin):
                 print('found')
                 break
 )";
@@ -141,7 +141,7 @@ TEST_F(Apply, rotates_the_key_in_one_command) {
 
 TEST_F(Apply, leaves_the_old_key_in_no_file_and_in_no_daemon) {
     run_cluster();
-    edit(1, kAuthkeys, "#2 md5 a-key-of-the-lab\n");
+    edit(1, kAuthkeys, "#2 md5 a-key-of-the-lab-4f9c27d1e8b3065a7d2c91e4b7f\n");
     shell(1, "chmod 600 /etc/ha.d/authkeys");
     hactl(1, {"apply"});
     shell(2, "cp -p /etc/ha.d/authkeys /etc/ha.d/authkeys.before-join");
@@ -156,15 +156,16 @@ TEST_F(Apply, leaves_the_old_key_in_no_file_and_in_no_daemon) {
     }
     hactl(2, {"key", "rotate"});
     for (const unsigned n : {1U, 2U})
-        EXPECT_EQ(
-            shell(n, "grep -rlas a-key-of-the-lab /etc/ha.d /var/lib/ha-suite /run/ha-suite || :"),
-            "");
+        EXPECT_EQ(shell(n,
+                        "grep -rlas a-key-of-the-lab-4f9c27d1e8b3065a7d2c91e4b7f /etc/ha.d "
+                        "/var/lib/ha-suite /run/ha-suite || :"),
+                  "");
     expect_same_files();
 }
 
 TEST_P(Activation, moves_no_file_while_a_public_key_is_listed) {
     ClusterConfig config = with_masks();
-    config.authkeys = "auth 1\n1 hmac-sha256 a-key-of-the-lab\n";
+    config.authkeys = "auth 1\n1 hmac-sha256 a-key-of-the-lab-4f9c27d1e8b3065a7d2c91e4b7f\n";
     prepare_cluster(config);
     node(1).write_file(kAuthkeys, config.authkeys + "2 crc\n", 0600);
     start_cluster();

@@ -149,8 +149,9 @@ TEST_F(ForgedFrames, that_were_cut_or_changed_are_counted_and_told_with_their_so
 }
 
 TEST_F(ForgedFrames, of_another_key_are_refused_whatever_they_say) {
-    config::AuthKeys own{.sign_with = 1,
-                         .keys = {{1, {config::AuthMethod::kSha1, "a-key-of-the-lab"}}}};
+    config::AuthKeys own{
+        .sign_with = 1,
+        .keys = {{1, {config::AuthMethod::kSha1, "a-key-of-the-lab-4f9c27d1e8b3065a7d2c91e4b7f"}}}};
     const wire::KeyRing keys = wire::KeyRing::make(own).value();
     const std::vector<Heartbeat> all = stranger().recorded();
     expect_no_effect([&] {

@@ -16,13 +16,15 @@ class Keys : public ClusterTest {
 
 TEST_F(Keys, rotate_without_a_refused_frame) {
     run_cluster();
-    const std::string both = "1 sha1 a-key-of-the-lab\n2 hmac-sha256 a-newer-key-of-the-lab\n";
+    const std::string both =
+        "1 sha1 a-key-of-the-lab-4f9c27d1e8b3065a7d2c91e4b7f\n2 hmac-sha256 "
+        "a-newer-key-of-the-lab-8e1b5c7309fd24a6c1e9\n";
     for (const unsigned n : {1U, 2U})
         reload(n, "auth 1\n" + both);
     for (const unsigned n : {1U, 2U})
         reload(n, "auth 2\n" + both);
     for (const unsigned n : {1U, 2U})
-        reload(n, "auth 2\n2 hmac-sha256 a-newer-key-of-the-lab\n");
+        reload(n, "auth 2\n2 hmac-sha256 a-newer-key-of-the-lab-8e1b5c7309fd24a6c1e9\n");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
     unsaid({"is dead", "bad frame"});
     nothing_moved();

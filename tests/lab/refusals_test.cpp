@@ -39,7 +39,7 @@ TEST_F(Refusals, change_nothing_and_show_in_the_dry_run) {
     hactl(1, {"stop", "web"});
     // node2 refuses every proposal that would overwrite its own edits.
     append(2, kChangedHaCf, "# not finished\n");
-    append(2, "/etc/ha.d/authkeys", "5 sha1 a-key-that-only-node2-has\n");
+    append(2, "/etc/ha.d/authkeys", "5 sha1 a-key-that-only-node2-has-4f9c27d1e8b3065a7d2c\n");
     node(1).write_file("/run/keepalived.conf",
                        "vrrp_instance VI {\ninterface eth0\nvirtual_router_id 1\nvirtual_ipaddress "
                        "{\n10.77.0.9/24\n}\n}\n");
@@ -188,7 +188,9 @@ TEST_F(Refusals, of_a_new_key_come_before_the_removal) {
     run_members(3);
     std::string keys = node(1).read_file("/etc/ha.d/authkeys");
     for (int number = 0; number < 16; ++number)
-        if (number != 1) keys += fmt::format("{0} sha1 another-key-with-number-{0}\n", number);
+        if (number != 1)
+            keys +=
+                fmt::format("{0} sha1 another-key-{0}-4f9c27d1e8b3065a7d2c90b1e6f38a5d\n", number);
     const std::string before = node(1).read_file("/etc/ha.d/authkeys");
     node(1).write_file("/etc/ha.d/authkeys", keys, 0600);
     hactl(1, {"apply"});

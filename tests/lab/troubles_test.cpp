@@ -164,8 +164,8 @@ TEST_F(Troubles, files_with_which_it_would_not_start) {
 
 TEST_F(Troubles, a_key_rotation_that_was_interrupted_and_none_that_runs) {
     ClusterConfig config;
-    config.authkeys = fmt::format("{}2\n{}2 sha1 the-next-key-of-the-lab\n", config::kRotationMark,
-                                  config.authkeys);
+    config.authkeys = fmt::format("{}2\n{}2 sha1 the-next-key-of-the-lab-8e1b5c7309fd24a6c1e9\n",
+                                  config::kRotationMark, config.authkeys);
     run_cluster(config);
     named("rotation-interrupted", "still accepts the old key");
     hactl(1, {"key", "rotate"});

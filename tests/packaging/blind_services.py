@@ -160,6 +160,10 @@ class Postfix(Service):
         host.run('postconf', '-e', f'myhostname={host.name}.test', 'inet_interfaces=all', 'smtpd_peername_lookup=no',
                  f'default_process_limit={LIMIT}', f'mynetworks=127.0.0.0/8 {WORLD}')
 
+    def words_of_init(self):
+        queue = [] if self.on_both else ['--local-data', '/var/spool/postfix', '--local-data', '/var/lib/postfix']
+        return [*queue, *super().words_of_init()]
+
     def stop(self, host):
         host.run('postfix', 'stop')
 
@@ -226,6 +230,9 @@ class Postgresql(Service):
     CONNECTIONS = 2 * LIMIT  # a client whose commit waits keeps its connection
     crowd = CONNECTIONS + 4
     when_full = 'refusal'
+
+    def words_of_init(self):
+        return [*([] if self.on_both else ['--local-data', '/var/lib/postgresql']), *super().words_of_init()]
 
     def set_up(self, host):
         shell(host, f'''pg_conftool set listen_addresses '*'; pg_conftool set max_connections {self.CONNECTIONS}

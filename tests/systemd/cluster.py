@@ -23,7 +23,7 @@ auto_failback off
 node node1 node2
 '''
 HARESOURCES = f'node1 {ADDRESS}/24/eth0 {DAEMON} recorder::service\n'
-AUTHKEYS = 'auth 1\n1 hmac-sha256 a-key-of-the-tests-only\n'
+AUTHKEYS = 'auth 1\n1 hmac-sha256 a-key-of-the-tests-only-4f9c27d1e8b3065a7d2c\n'
 
 # A service: a process that lives in the unit's control group, and an agent that says what it was told
 # and whether that of the group which is left of it was there at that moment.

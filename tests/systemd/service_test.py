@@ -14,6 +14,7 @@ import time
 
 import cases
 import cluster as c
+import defaults
 import everyday
 import machine
 import playbook
@@ -457,7 +458,7 @@ def the_group_leaves_a_node_where_a_unit_is_not_active(cluster):
         node.run('hactl', 'reload')
 
 
-CASES += workers.CASES
+CASES += workers.CASES + defaults.CASES
 
 
 @case

@@ -77,7 +77,7 @@ node1 10.1.2.100 on-vlan
 node1 10.1.3.100/32/dummy0 on-dummy
 C
 fi
-printf 'auth 1\n1 hmac-sha256 a-key-of-the-virtual-machine\n' > /etc/ha.d/authkeys
+printf 'auth 1\n1 hmac-sha256 a-key-of-the-virtual-machine-4f9c27d1e8b3065a\n' > /etc/ha.d/authkeys
 chmod 600 /etc/ha.d/authkeys
 cat > /etc/ha.d/resource.d/thing <<'C'
 #!/bin/sh

@@ -91,7 +91,7 @@ def make_director(build, kernel, scratch):
         'etc/ha.d/haresources': recipe('node1').replace('Delay::2::', 'Delay::20::'),  # emulation is slower
         'etc/ha.d/ldirectord.cf': recipe('checkinterval'),
         'etc/default/ipvsadm': recipe('AUTO'),
-        'etc/ha.d/authkeys': 'auth 1\n1 hmac-sha256 a-key-of-the-virtual-machine\n',
+        'etc/ha.d/authkeys': 'auth 1\n1 hmac-sha256 a-key-of-the-virtual-machine-4f9c27d1e8b3065a\n',
         'etc/systemd/system/address.service': NETWORK,
         # The sync daemons need eth0, and are ordered after this target.
         'etc/systemd/system/address.service.d/online.conf': '[Unit]\nBefore=network-online.target\n',

@@ -90,7 +90,7 @@ def make_host(build, kernel, scratch):
         '/etc/nfs.conf.d/ha.conf': recipe('[nfsdcld]'),
         '/etc/ha.d/haresources': recipe('node1').replace('/dev/disk/by-id/DISK', '/dev/vdb'),
         '/etc/ha.d/ha.cf': HA_CF,
-        '/etc/ha.d/authkeys': 'auth 1\n1 hmac-sha256 a-key-of-the-virtual-machine\n',
+        '/etc/ha.d/authkeys': 'auth 1\n1 hmac-sha256 a-key-of-the-virtual-machine-4f9c27d1e8b3065a\n',
         '/etc/systemd/system/address.service': NETWORK,
         '/etc/systemd/journald.conf.d/console.conf': '[Journal]\nForwardToConsole=yes\nMaxLevelConsole=info\n',
     }

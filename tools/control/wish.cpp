@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "common/base/text.hpp"
 #include "common/status/group_down.hpp"
 #include "common/status/remedies.hpp"
 
@@ -249,7 +250,7 @@ std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& 
         obstacles.push_back(obstacle(group, node_id(r), now));
         if (obstacles.back().empty())
             return fmt::format("Run 'hactl why {}' to see what the cluster decided instead",
-                               group.shown());
+                               shell_word(group.shown()));
     }
     return fmt::format("Reason: {}", fmt::join(obstacles, "; "));
 }

@@ -73,6 +73,8 @@ std::vector<Command> set_up_commands() {
            "haresources accepts"},
           {"--name", &Options::group,
            "the name of the group (default: the name of its first service)"},
+          {"--local-data", &Options::local_data,
+           "a path or volume:NAME whose data may stay behind in a move, such as a cache"},
           {"--heartbeat", &Options::heartbeats,
            "an interface for heartbeats (default: all networks that the two hosts share)"},
           {"--replicated", &Options::replicated,

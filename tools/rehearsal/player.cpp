@@ -9,6 +9,7 @@
 #include <iterator>
 #include <thread>
 
+#include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/services.hpp"
 #include "common/config/shown_names.hpp"
@@ -180,9 +181,10 @@ Player::Found Player::any_moved(const ClusterStatus& before) const {
     for (const GroupSummary& group : status_.groups) {
         const auto was = std::ranges::find(before.groups, group.name, &GroupSummary::name);
         if (was != before.groups.end() && was->owner != group.owner)
-            return Finding{fmt::format("{} moved to another node unexpectedly during this step",
-                                       group.shown()),
-                           fmt::format("run 'hactl why {}' to find the cause", group.shown())};
+            return Finding{
+                fmt::format("{} moved to another node unexpectedly during this step",
+                            group.shown()),
+                fmt::format("run 'hactl why {}' to find the cause", shell_word(group.shown()))};
     }
     return std::nullopt;
 }

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstdio>
 
+#include "common/base/text.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/rehearsal_note.hpp"
 #include "common/runtime/state_file.hpp"
@@ -82,7 +83,8 @@ class Undertaking {
                  .about = place.group,
                  .text = fmt::format("{} has not returned to {}, where it ran before the rehearsal",
                                      group->shown(), place.node),
-                 .remedy = fmt::format("run 'hactl why {}' to find the cause", group->shown())});
+                 .remedy = fmt::format("run 'hactl why {}' to find the cause",
+                                       shell_word(group->shown()))});
         }
         return problems;
     }
@@ -120,8 +122,8 @@ Report rehearse(const Session& session) {
     hactl::expect_upgraded_daemons(status);
     for (const GroupSummary& group : status.groups)
         if (group.is_stopped)
-            refuse(fmt::format("an admin has stopped {0}: run 'hactl start {0}' first",
-                               group.shown()));
+            refuse(fmt::format("an admin has stopped {0}: run 'hactl start {1}' first",
+                               group.shown(), shell_word(group.shown())));
     config::Loaded loaded = config::load_directory(session.config_dir);
     wipe(loaded);
     if (!loaded.ok())

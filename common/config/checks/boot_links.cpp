@@ -217,7 +217,7 @@ std::string why_timer_repeats(const std::string& timer, const Group& group) {
         "{} is in a group, but systemd remembers its last run on each host, so a move can repeat "
         "the job or put it off. Enable the timer on all nodes instead, and give its service the "
         "line 'ExecCondition=+hactl here {}'",
-        timer, group.shown());
+        timer, shell_word(group.shown()));
 }
 
 std::string why_trigger_harms(const std::string& trigger, const std::string& unit,
@@ -227,7 +227,7 @@ std::string why_trigger_harms(const std::string& trigger, const std::string& uni
         trigger.ends_with(".timer")
             ? fmt::format("If that is a scheduled job, take it out of the group, and give it the "
                           "line 'ExecCondition=+hactl here {}'",
-                          group.shown())
+                          shell_word(group.shown()))
             : fmt::format("Add {} to the group, before {}, or disable and stop it on every node",
                           trigger, unit));
 }

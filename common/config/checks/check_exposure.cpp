@@ -9,13 +9,13 @@
 #include <cstdio>
 #include <filesystem>
 
-#include "common/base/secret_values.hpp"
 #include "common/config/checks/roots_paths.hpp"
-#include "common/config/data_spec.hpp"
 #include "common/config/host/find_agent.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/public_keys.hpp"
 #include "common/config/resolved.hpp"
+#include "common/config/secret_lines.hpp"
+#include "common/runtime/state_file.hpp"
 #include "common/runtime/trusted_path.hpp"
 
 namespace hb::config {
@@ -51,17 +51,20 @@ void warn_of_refused_links(const Settings& settings, Diagnostics& diagnostics) {
         }
 }
 
-void warn_of_open_arguments(const Settings& settings, const std::string& path,
-                            Diagnostics& diagnostics) {
-    struct stat status{};
-    if (::stat(path.c_str(), &status) != 0 || (status.st_mode & S_IROTH) == 0) return;
-    for (const Group& group : settings.groups)
-        for (const Resource& resource : group.resources)
-            if (!log::secret_values(with_data_options(resource)).empty())
-                return diagnostics.warning(
-                    resource.position,
-                    fmt::format("any user can read the secret on this line. Run: chmod 600 {}",
-                                path));
+void warn_of_open_secrets(const FileSet& texts, const std::string& config_dir,
+                          Diagnostics& diagnostics) {
+    for (const SharedFile& file : texts.files) {
+        const std::string path = fmt::format("{}/{}", config_dir, file.name);
+        struct stat status{};
+        if (::stat(path.c_str(), &status) != 0 || (status.st_mode & S_IROTH) == 0) continue;
+        // The suite closes the file when it writes another text into it.
+        if (runtime::read_state_file(path) != file.text) continue;
+        if (const auto place = secret_in(file.name, file.text))
+            diagnostics.warning(
+                *place, fmt::format("any user can read what may be a secret on this line. Run: "
+                                    "chmod 600 {}",
+                                    path));
+    }
 }
 
 void warn_of_open_keys(const Loaded& loaded, Diagnostics& diagnostics) {
@@ -88,7 +91,7 @@ void check_exposure(const Loaded& loaded, const std::string& config_dir, Diagnos
     std::error_code ignored;
     const std::string absolute = std::filesystem::absolute(config_dir, ignored);
     check_roots_paths(loaded, absolute, agent_directories(absolute), diagnostics);
-    warn_of_open_arguments(loaded.settings, config_dir + "/haresources", diagnostics);
+    warn_of_open_secrets(loaded.texts, config_dir, diagnostics);
 }
 
 }  // namespace hb::config

@@ -3,13 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <sstream>
 
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/fence_types.hpp"
+#include "common/config/host/fstab.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/proofs.hpp"
 #include "common/config/regroup.hpp"
@@ -21,29 +20,15 @@
 namespace hb::config {
 namespace {
 
-void check_fstab(const Mount& mount, const Position& at, const std::string& fstab,
-                 Diagnostics& to) {
-    const auto normal = [](const std::string& path) {
-        return std::filesystem::path(path + "/").lexically_normal();
-    };
-    unsigned number = 0;
-    for (const std::string_view line : split(fstab, '\n')) {
-        ++number;
-        std::string device, directory, type, options;
-        std::istringstream(std::string(line)) >> device >> directory >> type >> options;
-        if (device.starts_with('#') || !directory.starts_with('/') ||
-            std::ranges::count(split(options, ','), "noauto") > 0)
-            continue;
-        const bool is_same_disk = mount.is_exclusive() &&
-                                  Mount{.device = device}.device_path() == mount.device_path() &&
-                                  !mount.device_path().empty();
-        if (is_same_disk ||
-            (!mount.directory.empty() && normal(directory) == normal(mount.directory)))
-            to.warning(at,
-                       fmt::format("/etc/fstab:{} mounts {} at boot, even while another node runs "
-                                   "this group. Remove that line, or give it the option noauto",
-                                   number, printable(directory)));
-    }
+void check_fstab(const Settings& settings, const std::string& fstab, Diagnostics& to) {
+    for (const BootMount& mount : boot_mounts(settings, fstab))
+        to.warning(mount.at,
+                   fmt::format("{}:{} takes effect even while another node runs this group: {}. {}",
+                               kFstab, mount.line, mount.why,
+                               mount.cure == BootMount::Cure::kNoauto
+                                   ? "Each node adds the option noauto when ha-suite loads this "
+                                     "configuration"
+                                   : "Remove that line, or keep it from being mounted at boot"));
 }
 
 // A list with ranges is the admin's own work, and may well cover the address.
@@ -87,7 +72,7 @@ HostTexts read_host_texts() {
     const auto text_at = [](const char* path) {
         return runtime::read_state_file(path).value_or(std::nullopt).value_or("");
     };
-    return {.fstab = text_at("/etc/fstab"),
+    return {.fstab = text_at(kFstab),
             .consoles = text_at("/proc/consoles"),
             .frr = text_at("/etc/frr/frr.conf")};
 }
@@ -95,12 +80,9 @@ HostTexts read_host_texts() {
 void check_other_software(const Settings& settings, const HostTexts& texts, Diagnostics& to) {
     for (const Medium& link : settings.media)
         if (link.kind == MediumKind::kSerial) check_console(link, texts.consoles, to);
-    for (const Group& group : settings.groups) {
+    for (const Group& group : settings.groups)
         if (!routed_addresses(group).empty()) check_prefix_list(group, texts.frr, to);
-        for (const Resource& resource : group.resources)
-            if (const auto mount = mount_of(resource))
-                check_fstab(*mount, resource.position, texts.fstab, to);
-    }
+    check_fstab(settings, texts.fstab, to);
 }
 
 void check_outsiders(const Settings& settings, const Settings& before, const Places& places,
@@ -167,11 +149,12 @@ void check_start_order(const Settings& settings, const Settings& before, Diagnos
             if (std::ranges::count(old->resources, resource.word, &Resource::word) == 0) {
                 added = &resource;
             } else if (added != nullptr) {
-                to.warning(added->position,
-                           fmt::format("{0} is new, and will start while {1} is already running. "
-                                       "If {1} needs it, run 'hactl restart {2}' afterwards",
-                                       printable(shown_name_of(*added)),
-                                       printable(shown_name_of(resource)), group.shown()));
+                to.warning(
+                    added->position,
+                    fmt::format("{0} is new, and will start while {1} is already running. "
+                                "If {1} needs it, run 'hactl restart {2}' afterwards",
+                                printable(shown_name_of(*added)),
+                                printable(shown_name_of(resource)), shell_word(group.shown())));
                 break;
             }
         }

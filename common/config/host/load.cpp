@@ -230,34 +230,16 @@ void read_secrets(Settings& settings, Diagnostics& diagnostics) {
     }
 }
 
-// Passwords of stonith_host lines, in a file that every user may read.
-void warn_of_passwords(const Settings& settings, const std::string& path,
-                       Diagnostics& diagnostics) {
-    struct stat status{};
-    if (::stat(path.c_str(), &status) != 0 || (status.st_mode & 0007) == 0) return;
-    for (const FenceDevice& device : settings.fencing.devices) {
-        const bool has_secret = std::ranges::any_of(device.parameters, [](const auto& p) {
-            return is_secret_parameter(p.first) && !p.first.ends_with("_script");
-        });
-        if (!has_secret) continue;
-        return diagnostics.warning(
-            device.position,
-            fmt::format("any user can read the password on this line. Run 'chmod 600 {}', or use "
-                        "password_script= to get the password from a script",
-                        path));
-    }
-}
-
 // The password of replication comes from the signing key, and opens the whole database.
 void check_key_of_data(const Loaded& loaded, Diagnostics& diagnostics) {
     const auto key = loaded.keys.keys.find(loaded.keys.sign_with);
     if (key == loaded.keys.keys.end() || !needs_data_password(loaded.settings)) return;
-    if (const std::string_view why = why_public(key->second); !why.empty())
+    if (key->second.method == AuthMethod::kCrc)
         diagnostics.error(
             {"authkeys", 0, 0},
             fmt::format("key {} {}. The replication password is derived from this key, so an "
                         "attacker could read the replicated data. To fix this, {}",
-                        key->first, why, kHowToGetAKey));
+                        key->first, why_public(key->second), kHowToGetAKey));
 }
 
 }  // namespace
@@ -284,7 +266,6 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const G
     if (const Result<std::string> text = source.read("ha.cf")) {
         result.texts.put({.name = "ha.cf", .text = *text});
         Parsed parsed = parse_ha_cf(*text);
-        warn_of_passwords(parsed.settings, dir + "/ha.cf", parsed.diagnostics);
         if (parsed.places.fence_file)
             read_fence_file(*parsed.places.fence_file, parsed.settings, parsed.diagnostics);
         read_secrets(parsed.settings, parsed.diagnostics);

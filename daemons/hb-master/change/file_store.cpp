@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/config/secret_lines.hpp"
 #include "common/config/secrets.hpp"
 #include "common/model/state_table.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
@@ -18,11 +19,6 @@ namespace {
 
 using config::SharedFile;
 
-constexpr const char* kBeforeApply = ".before-apply";
-constexpr const char* kNotApplied = ".not-applied";
-// All that the suite may have written beside a file.
-constexpr std::array kCopySuffixes = {kBeforeApply, kNotApplied, ".before-join"};
-
 std::string stored_files_path(const std::string& state_dir) {
     return state_path(state_dir, StateFile::kFiles);
 }
@@ -31,7 +27,12 @@ std::string stored_files_path(const std::string& state_dir) {
 Disk::Mode widest_mode(const Disk& disk, const std::string& path, const SharedFile& file) {
     using enum Disk::Mode;
     if (file.name == config::kAuthkeysFile || file.name == config::kWitnessKeyFile) return kClosed;
-    if (!file.is_closed) return disk.look_at(path).kind == Disk::Kind::kNone ? kOpen : kAny;
+    // The former text stays beside the file, with the same readers.
+    const bool has_secret =
+        config::secret_in(file.name, file.text) ||
+        config::secret_in(file.name, disk.read(path).value_or(std::nullopt).value_or(""));
+    if (!file.is_closed && !has_secret)
+        return disk.look_at(path).kind == Disk::Kind::kNone ? kOpen : kAny;
     return !file.group.empty() && file.group == disk.reading_group(path) ? kOwnerAndGroup : kClosed;
 }
 

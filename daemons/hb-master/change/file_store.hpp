@@ -3,6 +3,7 @@
 // order and for which readers; Disk makes the system calls.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -13,6 +14,11 @@
 #include "common/config/file_set.hpp"
 
 namespace hb::master {
+
+inline constexpr const char* kBeforeApply = ".before-apply";
+inline constexpr const char* kNotApplied = ".not-applied";
+// All that the suite may have written beside a file.
+inline constexpr std::array kCopySuffixes = {kBeforeApply, kNotApplied, ".before-join"};
 
 // Each write is on disk when it returns, and leaves the old text or the new one.
 class Disk {

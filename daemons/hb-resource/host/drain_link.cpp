@@ -14,7 +14,7 @@ namespace hb::resource {
 
 DrainLink::DrainLink(runtime::EventLoop& loop, Sink sink) : loop_(loop), sink_(std::move(sink)) {}
 
-void DrainLink::start(const StartDrain& order) {
+void DrainLink::start(const StartDrain& order, const std::string& why_not) {
     const GroupName& group = order.group;
     Process& process = processes_[group];
     if (!process.child)
@@ -36,6 +36,7 @@ void DrainLink::start(const StartDrain& order) {
         process.addresses.insert(place.address);
         spec.argv.push_back(place.address.to_string());
     }
+    if (!why_not.empty()) return sink_(DrainNews{group, DrainWord::kFailed, why_not});
     process.child->start(spec);
     if (!order.reload.units.empty()) start_reloader(group, order.reload);
 }

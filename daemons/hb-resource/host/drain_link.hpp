@@ -18,7 +18,8 @@ class DrainLink {
   public:
     DrainLink(runtime::EventLoop& loop, Sink sink);
 
-    void start(const StartDrain& order);
+    // With a reason against it, the drain fails at once.
+    void start(const StartDrain& order, const std::string& why_not);
     void reload(const ReloadServers& order);
     void end(const EndDrain& order);
 

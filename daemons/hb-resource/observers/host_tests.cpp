@@ -1,6 +1,7 @@
 #include "daemons/hb-resource/observers/host_tests.hpp"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <ranges>
@@ -39,6 +40,28 @@ bool is_certbot_running() {
 }
 
 }  // namespace
+
+std::string why_clients_would_suffer(const StartDrain& drain) {
+    if (drain.against.empty()) return {};
+    std::vector<IpAddress> addresses;
+    for (const PlacedAddress& place : drain.places)
+        addresses.push_back(place.address);
+    const auto listeners = tcp_listeners();
+    for (const config::Service& service : drain.against) {
+        const std::set<std::uint64_t> own = cgroups_of_units({.units = {service.unit}}).of_sockets;
+        // Docker or a socket unit may hold the port that the service's check names.
+        const auto is_open_to_clients = [&](const TcpListener& one) {
+            return listens_at(one, addresses) &&
+                   (own.contains(one.cgroup) || std::ranges::count(service.ports, one.port) > 0);
+        };
+        if (!listeners || std::ranges::any_of(*listeners, is_open_to_clients))
+            return fmt::format(
+                "runs {}, which is no known web server or proxy, and the 'drain' line does not "
+                "name the group",
+                service.name);
+    }
+    return {};
+}
 
 HostTests::HostTests(runtime::EventLoop& loop, const std::string& state_dir, Sink sink,
                      CgroupsOf cgroups_of, IsOwn is_own)

@@ -25,6 +25,10 @@ struct GroupCgroups {
     std::set<unsigned> published_ports = {};          // their sockets belong to the engine
 };
 
+// Names a service that speaks against the drain, and accepts connections at one of its addresses.
+// The text follows the name of the host, and is empty if there is no such service.
+[[nodiscard]] std::string why_clients_would_suffer(const StartDrain& drain);
+
 class HostTests {
   public:
     using CgroupsOf = std::function<GroupCgroups(const GroupName&)>;

@@ -102,6 +102,7 @@ void Drains::start_process(const Group& g, Drain& drain, const MacAddress& peer)
     const DrainSide side = drain.is_of_old_host() ? DrainSide::kOldHost : DrainSide::kNewHost;
     StartDrain order{g.settings.name, side, drain.places, peer};
     if (drain.is_of_old_host() && known_.s.config.drain_reload) order.reload = reload_plan(g);
+    if (drain.is_of_old_host()) order.against = g.settings.against_drain;
     if (!order.reload.units.empty()) drain.reload.step = Reload::Step::kExamining;
     outbox_.before_publish(std::move(order));
 }

@@ -121,7 +121,7 @@ GateVerdict ask_for_proof(const GatePeer& p, const GateInput& in,
     if (in.quorum_applies || watchdog_counts(in, drop))
         return closed(in.quorum_applies ? "G5" : "G13",
                       fmt::format("waiting for the watchdog to reset {} (this takes up to {})",
-                                  p.name, hb::to_string(time_to_reset(p, in))));
+                                  p.name, rounded(time_to_reset(p, in))));
     const bool awaits_vote = !in.witness_allows && !in.quorum_ignored;  // Q6 says so
     if (awaits_vote || config::suffice({.address = true, .majority = in.is_peer_outvoted}, in.kind))
         return {};

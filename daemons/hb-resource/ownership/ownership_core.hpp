@@ -53,6 +53,7 @@ struct GroupSettings {
     bool has_only_addresses = false;
     std::vector<config::Service> services = {};
     std::vector<std::string> units_to_reload = {};  // in a drain (K7)
+    std::vector<config::Service> against_drain = {};
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
@@ -255,6 +256,8 @@ struct StartDrain {  // K4; a group has one at a time
     std::vector<PlacedAddress> places;  // all on one interface
     MacAddress peer;
     ReloadPlan reload = {};  // the old host examines its servers during the trial
+    // The trial fails if clients can reach one of these services on the old host.
+    std::vector<config::Service> against = {};
 };
 struct ReloadServers {  // K7: those of StartDrain
     GroupName group;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "daemons/hb-resource/ownership/ownership_impl.hpp"
 
 namespace hb::resource {
@@ -39,10 +40,11 @@ std::string Impl::why_group_is_held(const ipc::AdminRequest& r) const {
     if (r.scope != ipc::Scope::kGroup) return is_order ? "this command needs a group" : "";
     const Group& g = known.groups.at(r.group);
     if (is_order && g.maintenance.on)
-        return fmt::format("{0} is in maintenance: run 'hactl maintenance off {0}' first",
-                           g.settings.shown());
+        return fmt::format("{0} is in maintenance: run 'hactl maintenance off {1}' first",
+                           g.settings.shown(), shell_word(g.settings.shown()));
     if (g.order.is_stopped && r.kind != kStop && r.kind != kStart)
-        return fmt::format("an admin has stopped {0}: run 'hactl start {0}'", g.settings.shown());
+        return fmt::format("an admin has stopped {0}: run 'hactl start {1}'", g.settings.shown(),
+                           shell_word(g.settings.shown()));
     return {};
 }
 
@@ -222,8 +224,9 @@ void Impl::restart(const ipc::AdminRequest& r, MonoTime now) {
     if (const std::optional<Row>& row = g.row(); row && row->owner != known.s.self && !r.node)
         return passed.pass(r, row->owner, now);
     if (g.state() != GroupState::kRunning)
-        return outbox.answer(r, false,
-                             fmt::format("{0} is not running; 'hactl why {0}' says why", shown));
+        return outbox.answer(
+            r, false,
+            fmt::format("{0} is not running; 'hactl why {1}' says why", shown, shell_word(shown)));
     std::string why = wishes.why_no_restart(r, g);
     if (why.empty()) why = starting.why_no_second_start(g, now);
     if (!why.empty())

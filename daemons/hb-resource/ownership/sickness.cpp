@@ -293,7 +293,7 @@ void Sickness::fall_silent(MonoTime now) {
     outbox_.say(Level::kWarn, "falling-silent",
                 fmt::format("this node cannot store its promise to stay a replica. It sends no "
                             "heartbeats for {}, so that the witness votes for its peer",
-                            hb::to_string(length)));
+                            rounded(length)));
 }
 
 void Sickness::add_to(TestPlan& plan) const {

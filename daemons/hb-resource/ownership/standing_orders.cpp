@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/fingerprint.hpp"
+#include "common/base/text.hpp"
 #include "proto/codec.hpp"
 
 namespace hb::resource {
@@ -117,8 +118,8 @@ void StandingOrders::request(const ipc::AdminRequest& r) {
     if (!r.dry_run) set(g, {.counter = counter, .is_stopped = stops});
     outbox_.answer(r, true,
                    stops ? fmt::format("stopping {0}; it stays stopped, also through reboots, "
-                                       "until you run 'hactl start {0}'",
-                                       shown)
+                                       "until you run 'hactl start {1}'",
+                                       shown, shell_word(shown))
                          : "starting " + shown);
 }
 

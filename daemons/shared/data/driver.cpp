@@ -117,6 +117,7 @@ void read_mirror_line(std::string_view key, std::string_view value, DriverStatus
     if (key == "own_writes") mirror.has_own_writes = value == "yes";
     if (key == "behind") status.behind = whole_number<std::uint64_t>(value).value_or(0);
     if (key == "state" && is_data_word(value)) status.state = value;
+    if (key == "opens") status.opens = shortened(value, limits::kDataProblemBytes);
     if (key == "weakness") status.weakness = shortened(value, limits::kDataProblemBytes);
 }
 

@@ -141,6 +141,7 @@ struct DriverStatus {
     bool can_prepare = false;
     bool has_crashed = false;  // and the server would have restarted by itself without the suite
     std::string weakness;
+    std::string opens;  // why replication would let strangers into this database
     std::string remedy;
     // Only a mirror has these.
     MirrorState mirror;

@@ -35,7 +35,7 @@ struct ClusterConfig {
     std::string auto_failback = "on";
     std::vector<std::string> more;  // further lines of ha.cf
     std::vector<Group> groups = {Group{}};
-    std::string authkeys = "auth 1\n1 sha1 a-key-of-the-lab\n";
+    std::string authkeys = "auth 1\n1 sha1 a-key-of-the-lab-4f9c27d1e8b3065a7d2c91e4b7f\n";
 
     // When given, these are the files, and of the above only `nodes`, `groups` and `authkeys`
     // count.

@@ -148,7 +148,7 @@ std::string deadtime_advice(const Wanted& wanted) {
         "A failover begins after {} ('deadtime' in ha.cf), and a host may pause for {} without "
         "one. {}\n",
         to_string(deadtime),
-        to_string(
+        rounded(
             tolerated_pause(deadtime, deadtime / kHeartbeatsInDeadtime, !wanted.witness.empty())),
         wanted.is_virtual ? "Raise the three times there if snapshots pause this virtual machine "
                             "for longer, and lower them if nothing pauses it."

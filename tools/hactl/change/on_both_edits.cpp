@@ -103,7 +103,7 @@ std::string lacking_lines(std::string_view lines, const config::Places& places) 
     return result;
 }
 
-// `drain` holds for all groups of addresses, and harms those of some other services.
+// `drain` also holds for the groups of addresses whose services are not known, and may harm them.
 void add_drain(CompletedFiles& files, const config::Settings& settings,
                const std::vector<config::Group>& groups, const Units& units) {
     if (std::ranges::none_of(groups, [&](const auto& g) { return keeps_only_addresses(g, units); }))
@@ -115,7 +115,7 @@ void add_drain(CompletedFiles& files, const config::Settings& settings,
         return;
     const std::string lines = lacking_lines(drain_lines(units, DrainWords::kAll), places);
     const auto other = std::ranges::find_if(settings.groups, [&](const config::Group& group) {
-        return keeps_only_addresses(group, {}) &&
+        return keeps_only_addresses(group, {}) && config::services_of(settings, group).empty() &&
                std::ranges::count(groups, group.name, &config::Group::name) == 0;
     });
     if (other == settings.groups.end() || settings.drain != Duration{})

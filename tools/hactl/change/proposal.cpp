@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/change/cluster_change.hpp"
 #include "common/compat/releases.hpp"
 #include "common/config/checks/assess.hpp"
@@ -23,6 +24,7 @@
 #include "tools/hactl/host/data_advice.hpp"
 #include "tools/hactl/host/drain_advice.hpp"
 #include "tools/hactl/host/this_host.hpp"
+#include "tools/hactl/host/wanted_data.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -93,7 +95,7 @@ std::string why_no_restarts(const std::vector<ReloadChange>& changes, const Clus
                 "this change has to restart {}, which ha-suite {} on {} would not do. Upgrade that "
                 "node first, or run 'hactl stop {}'",
                 fmt::join(change.restarts, ", "), owner.release.version, owner.name,
-                group->shown());
+                shell_word(group->shown()));
     }
     return {};
 }
@@ -170,18 +172,23 @@ void expect_not_rolled_back(const ClusterStatus& status) {
                      why));
 }
 
+std::int64_t end_of_this_second() {
+    return runtime::wall_time().seconds * 1000 + 999;
+}
+
 }  // namespace
 
 Proposal::Proposal(const Session& session, Proposed proposed)
     : session_(session), proposed_(std::move(proposed)) {
     proposed_.texts.is_forced = session.force;
     for (config::SharedFile& file : proposed_.texts.files)
-        file.edited_ms = runtime::wall_time().seconds * 1000 + 999;
+        file.edited_ms = end_of_this_second();
     offer_ = proposed_.texts;
 }
 
 Plan Proposal::try_out() {
     before_ = session_.status();
+    if (sends("haresources") && ::geteuid() == 0) guard_data();
     offer_ = proposed_.texts;
     const config::Settings fresh =
         config::load_directory(session_.config_dir, own_node(before_).name, {&offer_}).settings;
@@ -302,6 +309,24 @@ void Proposal::probe(const config::Settings& fresh) {
         warn(finding.severity, to_string(finding.at), finding.text);
 }
 
+// Neither --yes nor --force takes these risks. Only a line of the admin's does.
+void Proposal::guard_data() {
+    const config::Loaded fresh =
+        config::load_directory(session_.config_dir, own_node(before_).name, {&proposed_.texts});
+    if (!fresh.ok()) return;  // the nodes name the errors
+    const config::Settings running =
+        config::settings_before({.run_dir = session_.run_dir}, fresh.settings);
+    refuse_if(fmt::to_string(
+        fmt::join(databases_opened(fresh.settings, running, session_.config_dir), "\n")));
+    const std::string lines =
+        lines_for_local_data(session_, fresh.settings, running, /*is_init=*/false);
+    if (lines.empty()) return;
+    proposed_.texts.put({.name = "ha.cf",
+                         .text = fresh.texts.find("ha.cf")->text + lines,
+                         .edited_ms = end_of_this_second()});
+    if (!sends("ha.cf")) proposed_.names.emplace_back("ha.cf");
+}
+
 // A script is told too, and --force does not skip it, because the loss would show only later.
 std::string Proposal::advise_on_data(const config::Settings& fresh) {
     if (!sends("haresources") || ::geteuid() != 0) return {};
@@ -309,7 +334,6 @@ std::string Proposal::advise_on_data(const config::Settings& fresh) {
     config::Diagnostics found;
     std::string hidden = name_hidden_data(fresh, running, found);
     if (std::exchange(has_advised_, true)) return hidden;
-    name_data_left_behind(fresh, running, session_.config_dir, found);
     for (const config::Diagnostic& finding : found.sorted())
         fmt::print(stderr, "{}\n", to_string(finding));
     return hidden;

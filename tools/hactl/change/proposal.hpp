@@ -50,6 +50,7 @@ class Proposal {
     [[nodiscard]] bool has_files() const;
     [[nodiscard]] ReloadOutcome send(bool is_trial);
     void probe(const config::Settings& fresh);
+    void guard_data();
     [[nodiscard]] std::string advise_on_data(const config::Settings& fresh);
     [[nodiscard]] bool choose_restart();
     [[nodiscard]] std::string consequences(const config::Settings& fresh) const;

@@ -11,6 +11,7 @@
 #include <tuple>
 #include <utility>
 
+#include "common/config/secret_lines.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
@@ -25,6 +26,11 @@
 
 namespace hb::hactl {
 namespace {
+
+mode_t widest_mode(const std::string& ha_cf, const std::string& text) {
+    const bool is_open = runtime::mode_for_copy(ha_cf) == runtime::kOpenFile;
+    return is_open && config::secret_in("ha.cf", text) ? runtime::kClosedFile : ACCESSPERMS;
+}
 
 constexpr Duration kWitnessIsSetUpWithin = 15min;
 constexpr Duration kWitnessIsLeftWithin = 1min;
@@ -170,9 +176,10 @@ class WitnessEdit {
         const Uninterrupted both;
         const bool has_new_key = !key_.empty() && key_ != old_key_.value_or("");
         if (has_new_key) write_key(key_);
-        const auto written = edited_ == original_
-                                 ? Result<void>()
-                                 : runtime::rewrite_file(ha_cf_, edited_, ACCESSPERMS);
+        const auto written =
+            edited_ == original_
+                ? Result<void>()
+                : runtime::rewrite_file(ha_cf_, edited_, widest_mode(ha_cf_, edited_));
         if (!written && has_new_key) write_key(old_key_.value_or(""));
         must(written);
         if (key_.empty()) write_key("");
@@ -234,7 +241,7 @@ class WitnessEdit {
 
 void print_tolerated_pause(const config::Settings& settings) {
     const auto pause = [&](bool has_witness) {
-        return to_string(tolerated_pause(settings.deadtime, settings.keepalive, has_witness));
+        return rounded(tolerated_pause(settings.deadtime, settings.keepalive, has_witness));
     };
     fmt::print(
         "With a witness, the owner may pause for {} without a failover, and without one for {}. If "

@@ -111,7 +111,7 @@ void give_back(const config::DataSpec& spec) {
         fail(ExitCode::kNotYet,
              fmt::format("ha-suite no longer manages the database, but has not given it back. When "
                          "the cause is repaired, run 'hactl data remove {}'",
-                         spec.name));
+                         shell_word(spec.name)));
     fmt::print("{} runs on this host without ha-suite{}.\n", spec.name,
                has_unit ? ", as " + unit : ", and nothing starts it at boot");
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "common/base/text.hpp"
 #include "common/compat/releases.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/group_down.hpp"
@@ -48,7 +49,7 @@ void declare_wanted(const Session& session, const ClusterStatus& before, const G
     fail(ExitCode::kNotYet,
          fmt::format("the restored data is in place, but the cluster has not accepted it ({1}). "
                      "Run 'hactl data force {0}', and then 'hactl maintenance off {0}'",
-                     session.group, refused ? refused->what() : "it is not saved yet"));
+                     shell_word(session.group), refused ? refused->what() : "it is not saved yet"));
 }
 
 void serve_restored(const Session& session, const config::DataSpec& spec) {

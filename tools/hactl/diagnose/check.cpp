@@ -154,7 +154,7 @@ void probe_for_check(const Options& options, const config::Loaded& loaded,
         if (::geteuid() != 0) return;
         const config::Settings before =
             config::settings_before({.run_dir = options.run_dir}, loaded.settings);
-        name_data_left_behind(loaded.settings, before, options.config_dir, to);
+        name_data_left_behind(loaded.settings, options.config_dir, to);
         name_hidden_data(loaded.settings, before, to);
     } else if (options.agents && loaded.ok() && loaded.self) {
         check_agents(loaded.settings, *loaded.self, options.config_dir, WhichAgents::kAll, to);

@@ -74,6 +74,7 @@ struct Options {
     std::string address;
     std::vector<std::string> resources;
     std::vector<std::string> on_both;
+    std::vector<std::string> local_data;
     bool sets_up_certbot = false;
     std::vector<std::string> heartbeats;
     std::string replicated;

@@ -96,11 +96,11 @@ bool Session::decide(const std::function<Plan()>& make_plan) const {
     return true;
 }
 
-bool Session::wants(const std::string& offer) const {
+bool Session::wants(const std::string& offer, Consent consent) const {
     if (!is_attended()) return false;
     std::fflush(stdout);
     fmt::print(stderr, "{}\n", offer);
-    return admin_agrees(Consent::kNeeded);
+    return admin_agrees(consent);
 }
 
 bool Session::is_attended() const {

@@ -35,7 +35,7 @@ struct Session : Options {
     // admin was asked, because the answer may have taken long. Returns false in a dry run.
     [[nodiscard]] bool decide(const std::function<Plan()>& make_plan) const;
     // For a step that is only offered. A script is not asked, and so does not want it.
-    [[nodiscard]] bool wants(const std::string& offer) const;
+    [[nodiscard]] bool wants(const std::string& offer, Consent consent = Consent::kNeeded) const;
     [[nodiscard]] bool is_attended() const;
     // Refuses early if nobody could answer a later question.
     void expect_admin() const;

@@ -1,7 +1,9 @@
 #include "tools/hactl/host/drain_advice.hpp"
 
+#include <functional>
 #include <set>
 
+#include "common/config/lexer.hpp"
 #include "common/config/resolved.hpp"
 
 namespace hb::hactl {
@@ -17,6 +19,12 @@ void advise_on_draining(const config::Settings& settings, const config::Places& 
         to.warning(places.directives.at(directive),
                    fmt::format("'{}' has no effect, because {}", directive, why));
     };
+    for (const std::string& word : settings.drained)
+        if (std::ranges::none_of(settings.groups,
+                                 std::bind_front(config::is_named_for_drain, word)))
+            to.warning(
+                places.directives.at("drain"),
+                fmt::format("drain: haresources has no group '{}'", config::printable(word)));
     const bool drains = settings.drain != Duration{};
     if (settings.drain_move != Duration{} && !settings.drain_reload)
         warn("drain_move", "ha.cf lacks the line 'drain_reload on'");

@@ -27,7 +27,8 @@ enum class DrainWords : std::uint8_t { kNone, kDrain, kAll };
     if (std::ranges::none_of(units, config::suits_a_drain))
         return lines +
                "# That suits web servers and proxies, but a broker's subscribers would miss "
-               "messages.\n#drain 30s\n";
+               "messages.\n# If it suits your service, add the name of its group to this line.\n"
+               "#drain 30s\n";
     lines += known == DrainWords::kNone ? "#drain 30s\n" : "drain 30s\n";
     if (std::ranges::none_of(units, config::can_let_clients_go)) return lines;
     return lines + fmt::format(

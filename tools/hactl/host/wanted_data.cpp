@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "common/config/data_spec.hpp"
 #include "common/config/host/installed_data.hpp"
 #include "daemons/shared/data/driver.hpp"
@@ -59,6 +61,28 @@ std::vector<std::string> data_problems_here(const config::Settings& settings,
                 fmt::format("cannot set up the replication of {}: {}", spec.name, why));
     }
     return problems;
+}
+
+std::vector<std::string> databases_opened(const config::Settings& settings,
+                                          const config::Settings& before,
+                                          const std::string& config_dir) {
+    const std::vector<config::DataSpec> known = config::data_specs(before);
+    std::vector<std::string> all;
+    for (const config::DataSpec& spec : config::data_specs(settings)) {
+        if (spec.is_mirror() || !spec.row().is_built_in() ||
+            std::ranges::count(known, spec.name, &config::DataSpec::name) > 0)
+            continue;
+        if (const auto status = status_of_copy(spec, config_dir); status && !status->opens.empty())
+            all.push_back(
+                fmt::format("cannot set up the replication of {}: {}", spec.name, status->opens));
+    }
+    return all;
+}
+
+void turn_on_tls(const config::Settings& settings) {
+    for (const config::DataSpec& spec : config::data_specs(settings))
+        if (!spec.is_mirror() && spec.row().is_built_in() && !run_driver({"use-tls"}, spec))
+            fmt::print("Warning: ssl stays off, so {} is replicated in clear text.\n", spec.name);
 }
 
 }  // namespace hb::hactl

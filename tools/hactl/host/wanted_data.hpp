@@ -27,4 +27,12 @@ namespace hb::hactl {
                                                           const std::string& config_dir,
                                                           bool is_first_host);
 
+// Says which of the databases that are new since `before` their drivers would open to strangers.
+[[nodiscard]] std::vector<std::string> databases_opened(const config::Settings& settings,
+                                                        const config::Settings& before,
+                                                        const std::string& config_dir);
+
+// Lets the built-in driver of each database turn TLS on where it is off, and prints what it says.
+void turn_on_tls(const config::Settings& settings);
+
 }  // namespace hb::hactl

@@ -5,53 +5,64 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sched.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 
-#include "common/config/address_spec.hpp"
+#include "common/base/secret_values.hpp"
 #include "common/config/lexer.hpp"
-#include "common/config/parser.hpp"
-#include "common/config/resolved.hpp"
 #include "common/model/drain.hpp"
+#include "common/model/state_table.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/operate/commands.hpp"
 
 namespace hb::hactl {
 
-Result<bool> is_group_here(std::string_view haresources, const std::string& name,
+Result<bool> is_group_here(const std::vector<config::GroupSigns>& groups, const std::string& name,
                            const std::vector<LocalInterface>& interfaces,
                            const std::function<bool(const std::string&)>& is_mounted) {
-    config::Settings settings;
-    config::Diagnostics left_to_check;
-    config::parse_haresources(haresources, settings, left_to_check);
-    const auto group = std::ranges::find_if(settings.groups, [&](const config::Group& one) {
-        const auto first = one.resources.empty() ? std::nullopt : address_of(one.resources.front());
-        return one.shown() == name || one.name == name ||
-               (first && first->address == IpAddress::parse(name));
+    const auto as_address = IpAddress::parse(name);
+    const auto group = std::ranges::find_if(groups, [&](const config::GroupSigns& one) {
+        return (!name.empty() && one.label == name) ||
+               one.name == log::without_secret_values(name) ||
+               (as_address && one.first_address == as_address->to_string());
     });
-    if (group == settings.groups.end())
+    if (group == groups.end())
         return failure(fmt::format("haresources has no group '{}'", config::printable(name)));
-    // A former owner keeps the address while its connections finish, and a real server of LVS has
-    // it on lo all the time.
-    const auto has = [&](const config::AddressSpec& spec, bool is_routed) {
-        return std::ranges::any_of(interfaces, [&](const LocalInterface& one) {
-            return !one.name.starts_with(kDrainInterface) &&
-                   (one.name != "lo" || is_routed || spec.interface == "lo") &&
-                   std::ranges::count(one.addresses, spec.address, &LocalAddress::address) > 0;
-        });
-    };
-    std::vector<bool> signs;
-    for (const config::Resource& resource : group->resources)
-        if (const auto spec = config::address_of(resource))
-            signs.push_back(has(*spec, role_of(resource) == config::ResourceRole::kRoutedAddress));
-        else if (const auto mount = config::mount_of(resource); mount && !mount->directory.empty())
-            signs.push_back(is_mounted(mount->directory));
-    if (signs.empty())
+    if (group->addresses.empty() && group->on_loopback.empty() && group->mount_points.empty())
         return failure(fmt::format(
             "the group {} has no address and no file system that would show where it runs",
-            group->shown()));
-    return std::ranges::count(signs, false) == 0;
+            config::printable(name)));
+    // A former owner keeps the address while its connections finish.
+    const auto has = [&](bool counts_lo, const std::string& address) {
+        return std::ranges::any_of(interfaces, [&](const LocalInterface& one) {
+            return !one.name.starts_with(kDrainInterface) && (one.name != "lo" || counts_lo) &&
+                   std::ranges::any_of(one.addresses, [&](const LocalAddress& own) {
+                       return own.address.to_string() == address;
+                   });
+        });
+    };
+    return std::ranges::all_of(group->addresses, std::bind_front(has, false)) &&
+           std::ranges::all_of(group->on_loopback, std::bind_front(has, true)) &&
+           std::ranges::all_of(group->mount_points, is_mounted);
+}
+
+static Result<std::vector<config::GroupSigns>> groups_of_host(const Session& session) {
+    const std::string haresources = session.config_dir + "/haresources";
+    if (::access(haresources.c_str(), R_OK) == 0 || errno != EACCES) {
+        const Result<std::string> text = text_of_file(haresources);
+        if (!text) return std::unexpected(text.error());
+        return config::signs_of_groups(*text);
+    }
+    const std::string path = state_path(session.run_dir, StateFile::kHere);
+    const Result<std::string> text = text_of_file(path);
+    auto groups = text ? config::parse_signs(*text) : std::unexpected(text.error());
+    if (groups) return groups;
+    return failure(fmt::format(
+        "this user cannot read {}, and {}, which ha-suite writes when it starts, is of no use: {}",
+        haresources, path, groups.error().text));
 }
 
 // A unit with PrivateNetwork= has only a loopback interface, and would never run its job.
@@ -69,9 +80,8 @@ static Result<std::vector<LocalInterface>> interfaces_of_host() {
 }
 
 ExitCode run_here(const Session& session) {
-    const auto text = text_of_file(session.config_dir + "/haresources");
     const bool is_here =
-        must(is_group_here(must(text, ExitCode::kCannotTell), session.group,
+        must(is_group_here(must(groups_of_host(session), ExitCode::kCannotTell), session.group,
                            must(interfaces_of_host(), ExitCode::kCannotTell), is_mount_point),
              ExitCode::kCannotTell);
     return is_here ? ExitCode::kDone : ExitCode::kRefused;

@@ -3,16 +3,17 @@
 
 #include <functional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "common/base/result.hpp"
+#include "common/config/group_signs.hpp"
 #include "common/net/local_interfaces.hpp"
 
 namespace hb::hactl {
 
 // Fails if there is no such group, or if it has neither an address nor a file system.
-[[nodiscard]] Result<bool> is_group_here(std::string_view haresources, const std::string& name,
+[[nodiscard]] Result<bool> is_group_here(const std::vector<config::GroupSigns>& groups,
+                                         const std::string& name,
                                          const std::vector<LocalInterface>& interfaces,
                                          const std::function<bool(const std::string&)>& is_mounted);
 

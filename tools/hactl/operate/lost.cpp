@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "common/base/text.hpp"
 #include "common/config/host/load.hpp"
 #include "common/status/remedies.hpp"
 #include "tools/control/names.hpp"
@@ -290,7 +291,8 @@ class LostCommand {
             if (goes_on(status_, each.name) && each.owner)
                 fmt::print("{} runs on {}.\n", each.shown(), name_of(status_, *each.owner));
             else if (each.is_stopped)
-                fmt::print("{0} stays stopped until you run 'hactl start {0}'.\n", each.shown());
+                fmt::print("{0} stays stopped until you run 'hactl start {1}'.\n", each.shown(),
+                           shell_word(each.shown()));
             else if (std::ranges::count(plan_.without_data, each.name) == 0)
                 left.push_back(each.shown() + " is not in service yet: " + each.reason);
         if (!plan_.without_data.empty()) left.push_back(lack_of_data());

@@ -13,6 +13,7 @@
 #include "common/config/files_lines.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/local_data_line.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/services.hpp"
 #include "common/config/values.hpp"
@@ -53,7 +54,17 @@ class FirstHost {
         : session_(session),
           wanted_(std::move(wanted)),
           here_(std::move(here)),
-          files_(std::move(there_already)) {}
+          files_(std::move(there_already)) {
+        if (!session.local_data.empty()) local_data_ = kLocalDataComment;
+        for (const std::string& place : session.local_data) {
+            if (!config::can_be_local_data(place) || !is_new())
+                fail(ExitCode::kUsage,
+                     fmt::format("--local-data '{}' must be a path or volume:NAME, and is only for "
+                                 "a new configuration. Otherwise, add a 'local_data' line to ha.cf",
+                                 config::printable(place)));
+            local_data_ += fmt::format("local_data {}\n", config::local_data_word(place));
+        }
+    }
 
     // What stands in the way before the other host is invited.
     [[nodiscard]] Plan plan() {
@@ -93,12 +104,7 @@ class FirstHost {
     // The question comes before the invitation, because the other host would not wait for the
     // answer.
     void ask_about_certbot() {
-        config::Settings settings = settings_;
-        if (is_new()) {
-            plan_files_lines("");
-            settings.files = config::parse_ha_cf(files_lines_.ha_cf).settings.files;
-        }
-        certbot_ = wanted_certbot_files(session_, settings, /*is_first_host=*/true);
+        certbot_ = wanted_certbot_files(session_, with_files_lines(), /*is_first_host=*/true);
     }
 
     void wait_for_the_other_host() {
@@ -119,6 +125,8 @@ class FirstHost {
             [this](const Joiner& other) -> Result<std::pair<Files, Files>> {
                 if (const auto fits = check_release(other, settings_); !fits && !is_new())
                     return std::unexpected(fits.error());
+                if (!local_data_.empty() && !other.knows_local_data)
+                    return failure(lacks_local_data(other));
                 wanted_.has_older_host = !other.knows_web_pairs;
                 wanted_.lacks_probes = !other.knows_probes;
                 if (is_new()) plan_files_lines(other.keeps_group_files ? "" : other.facts.name);
@@ -190,10 +198,22 @@ class FirstHost {
         config::Diagnostics found;
         std::string consequences = name_hidden_data(settings_, {}, found);
         if (std::exchange(has_advised_, true)) return consequences;
-        name_data_left_behind(settings_, {}, session_.config_dir, found);
         print_warnings(found, "init");
         warn_of_triggers(settings_, session_.config_dir, "init");
+        local_data_ += lines_for_local_data(session_, with_files_lines(), {}, /*is_init=*/true);
         return consequences;
+    }
+
+    [[nodiscard]] config::Settings with_files_lines() const {
+        config::Settings settings = settings_;
+        if (is_new())
+            settings.files =
+                config::parse_ha_cf(
+                    first_files_lines(settings_, {config::agent_directories(session_.config_dir)},
+                                      "")
+                        .ha_cf)
+                    .settings.files;
+        return settings;
     }
 
     void plan_files_lines(const std::string& older_host) {
@@ -263,6 +283,8 @@ class FirstHost {
         if (checked.problems.empty())
             add_problems(
                 all, data_problems_here(settings_, session_.config_dir, /*is_first_host=*/true));
+        if (checked.problems.empty())
+            add_problems(all, databases_opened(settings_, {}, session_.config_dir));
         add_problems(all, addresses_in_use(config::group_addresses(settings_), here_));
         for (const std::string& unit : wanted.on_both)
             if (std::ranges::count(config::moving_services(settings_), unit,
@@ -289,7 +311,7 @@ class FirstHost {
         const auto made = first_files(wanted, here_, other, links);
         if (!made) return std::unexpected(made.error());
         const auto with = [&](const std::string& ha_cf) {
-            Files files{{"ha.cf", {ha_cf + files_lines_.ha_cf, true}},
+            Files files{{"ha.cf", {ha_cf + files_lines_.ha_cf + local_data_, true}},
                         {"haresources", {made->haresources, true}},
                         {"authkeys", {keys_, false}}};
             if (!wanted.witness.empty())
@@ -356,6 +378,7 @@ class FirstHost {
                 why_renewal_would_fail(config::parse_ha_cf(files.at("ha.cf").text).settings);
             !why.empty())
             fmt::print("Warning: {}.\n", why);
+        if (is_made && is_for_this_host()) turn_on_tls(settings_);
         if (is_made) say_how_services_are_checked(other);
         if (is_made && wanted_.has_older_host) warn_of_older_host(other);
         if (is_made) fmt::print("{}", deadtime_advice(wanted_));
@@ -411,6 +434,7 @@ class FirstHost {
     Files files_;                // empty: they are made when the other host is known
     config::Settings settings_;  // of those files, as far as they are known before that
     FirstFilesLines files_lines_;
+    std::string local_data_;  // lines of ha.cf
     std::vector<CertbotFile> certbot_;
     bool has_advised_ = false;
     std::string keys_ = new_authkeys("xchacha20-poly1305", 1);

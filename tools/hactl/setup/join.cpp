@@ -18,6 +18,7 @@
 #include <memory>
 
 #include "common/base/fingerprint.hpp"
+#include "common/base/text.hpp"
 #include "common/change/cluster_change.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/checks/check_addresses.hpp"
@@ -223,8 +224,8 @@ Result<void> mark_groups_as_untried(const config::Settings& settings, const std:
         names += group.name + "\n";
         fmt::print(
             "{0} prefers this host, but does not move here by itself. When the service is ready "
-            "here, run: hactl move {0} --back\n",
-            group.shown());
+            "here, run: hactl move {1} --back\n",
+            group.shown(), shell_word(group.shown()));
     }
     if (names.empty()) return {};
     if (auto made = make_closed_directory(state_dir); !made) return made;

@@ -70,6 +70,7 @@ std::string joiner_message(const HostFacts& facts) {
                        {"keeps_group_files", true},
                        {"knows_web_pairs", true},
                        {"knows_probes", true},
+                       {"knows_local_data", true},
                        {"follows_changes", true}});
 }
 
@@ -82,7 +83,8 @@ Result<Joiner> parse_joiner(std::string_view message) try {
                   talk.value("tries_unicast", false),
                   talk.value("keeps_group_files", false),
                   talk.value("knows_web_pairs", false),
-                  talk.value("knows_probes", false)};
+                  talk.value("knows_probes", false),
+                  talk.value("knows_local_data", false)};
     if (!is_one_word(joiner.facts.name))
         return failure(
             "the name of the joining host must be a single word. Check it with 'uname -n'");
@@ -96,7 +98,15 @@ Result<Joiner> parse_joiner(std::string_view message) try {
     return failure(kAnotherVersion);
 }
 
+std::string lacks_local_data(const Joiner& joiner) {
+    return joiner.facts.name +
+           " runs an older version of ha-suite, which knows neither 'local_data' nor a 'drain' "
+           "line with groups. Upgrade ha-suite on that host";
+}
+
 Result<void> check_release(const Joiner& joiner, const config::Settings& settings) {
+    if (!joiner.knows_local_data && !(settings.local_data.empty() && settings.drained.empty()))
+        return failure(lacks_local_data(joiner));
     if (!joiner.knows_web_pairs && std::ranges::count(settings.health, config::CheckKind::kService,
                                                       &config::HealthCheck::kind) > 0)
         return failure(

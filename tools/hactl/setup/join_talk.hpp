@@ -51,7 +51,9 @@ struct Joiner {
     bool keeps_group_files = true;
     bool knows_web_pairs = true;
     bool knows_probes = true;
+    bool knows_local_data = true;  // and the groups of a `drain` line
 };
+[[nodiscard]] std::string lacks_local_data(const Joiner& joiner);
 [[nodiscard]] std::string joiner_message(const HostFacts& facts);
 [[nodiscard]] Result<Joiner> parse_joiner(std::string_view message);
 // Fails if that host would not understand the configuration.

@@ -13,9 +13,10 @@
 #include <set>
 #include <utility>
 
-#include "common/base/secret_values.hpp"
+#include "common/base/text.hpp"
 #include "common/config/checks/assess.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/secret_lines.hpp"
 #include "common/config/services.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/firewall.hpp"
@@ -232,7 +233,7 @@ Result<void> write_files(const Files& files, const std::string& config_dir) {
     for (const auto& [name, file] : in_order) {
         const std::string path = fmt::format("{}/{}", config_dir, name);
         const auto before = runtime::read_state_file(path);
-        const bool has_secret = name == "haresources" && !log::secret_values(file.text).empty();
+        const bool has_secret = config::secret_in(name, file.text).has_value();
         const mode_t mode = file.is_open && !has_secret ? runtime::kOpenFile : runtime::kClosedFile;
         if (auto done = runtime::replace_keeping(path, file.text, ".before-join", mode); !done)
             return done;
@@ -322,7 +323,7 @@ ExitCode start_suite(const Session& session, const config::Settings& settings,
         if (group.state == GroupState::kRunning && group.owner)
             fmt::print(
                 "{} is running on {}. To try moving it to another node, run: hactl move {} NODE\n",
-                group.shown(), name_of(*last, *group.owner), group.shown());
+                group.shown(), name_of(*last, *group.owner), shell_word(group.shown()));
     if (last->witness && !last->witness->heard)
         fmt::print(
             "If 'hactl init' printed an 'hb-witness add' command, run that command on the witness "

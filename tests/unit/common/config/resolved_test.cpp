@@ -78,8 +78,8 @@ class Resolved : public testing::Test {
 
 TEST_F(Resolved, EveryCheckFindsTheSameInEverySpellingOfAMount) {
     const std::vector<std::string> usual = findings("Filesystem::LABEL=data::/srv::ext4");
-    // health, files, two groups, an unprotected disk in each, and three times fstab
-    ASSERT_EQ(usual.size(), 8U + 1) << testing::PrintToString(usual);
+    // health, files, two groups, an unprotected disk in each, and each line of fstab
+    ASSERT_EQ(usual.size(), 7U + 1) << testing::PrintToString(usual);
     EXPECT_EQ(usual.back(), "/dev/disk/by-label/data true true true true false true");
     const std::string named = "::device=LABEL=data::directory=/srv::fstype=ext4";
     for (const std::string& spelling : std::vector<std::string>{

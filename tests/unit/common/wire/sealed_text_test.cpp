@@ -10,6 +10,7 @@ namespace hb::wire {
 namespace {
 
 const std::string kFiles = "node node1 node2\n";
+const std::string kKey = "9f2c71e04ab8d356c1e97a0b42f8d6135ce07b9a84d2f61e03b5c8a7d941e62f";
 const std::vector<std::string> kOldReader = {""};
 
 config::AuthKeys only(std::uint8_t index, const std::string& text,
@@ -21,23 +22,23 @@ TEST(SealedText, OpensForEachOfItsReadersWithTheSigningKey) {
     const SealReader one;
     const SealReader other;
     const std::string sealed =
-        seal_text(kFiles, only(1, "the old key"), {one.public_key(), other.public_key()}).value();
+        seal_text(kFiles, only(1, kKey), {one.public_key(), other.public_key()}).value();
     EXPECT_FALSE(sealed.contains(kFiles));
-    EXPECT_EQ(one.open(sealed, only(1, "the old key")).value_or(""), kFiles);
-    EXPECT_EQ(other.open(sealed, only(7, "the old key")).value_or(""), kFiles);
-    EXPECT_FALSE(one.open(sealed, only(1, "another key")));
-    EXPECT_FALSE(one.open(sealed, only(1, "the old key", AuthMethod::kSha1)));
+    EXPECT_EQ(one.open(sealed, only(1, kKey)).value_or(""), kFiles);
+    EXPECT_EQ(other.open(sealed, only(7, kKey)).value_or(""), kFiles);
+    EXPECT_FALSE(one.open(sealed, only(1, kKey + "2")));
+    EXPECT_FALSE(one.open(sealed, only(1, kKey, AuthMethod::kSha1)));
 }
 
 TEST(SealedText, DoesNotOpenForAListenerWhoKnowsTheKey) {
-    const config::AuthKeys keys = only(1, "the old key");
+    const config::AuthKeys keys = only(1, kKey);
     const SealReader node;
     const SealReader listener;
     EXPECT_FALSE(listener.open(seal_text(kFiles, keys, {node.public_key()}).value(), keys));
 }
 
 TEST(SealedText, ARecordingDoesNotOpenAfterTheReaderHasRenewedItsKey) {
-    const config::AuthKeys keys = only(1, "the old key");
+    const config::AuthKeys keys = only(1, kKey);
     SealReader node;
     const std::string sealed = seal_text(kFiles, keys, {node.public_key()}).value();
     node.renew();
@@ -46,7 +47,7 @@ TEST(SealedText, ARecordingDoesNotOpenAfterTheReaderHasRenewedItsKey) {
 
 TEST(SealedText, NothingIsSealedOrOpenedWhileAPublicKeyIsListed) {
     const SealReader node;
-    const config::AuthKeys good = only(1, "a key of some length");
+    const config::AuthKeys good = only(1, kKey);
     const std::string sealed = seal_text(kFiles, good, kOldReader).value();
     for (const config::AuthKey& known : std::initializer_list<config::AuthKey>{
              {AuthMethod::kCrc, ""},
@@ -68,7 +69,7 @@ TEST(SealedText, NothingIsSealedOrOpenedWhileAPublicKeyIsListed) {
 
 TEST(SealedText, DamagedItDoesNotOpen) {
     const SealReader node;
-    const config::AuthKeys keys = only(1, "a key of some length");
+    const config::AuthKeys keys = only(1, kKey);
     for (const auto& readers : {kOldReader, {node.public_key()}}) {
         const std::string sealed = seal_text(kFiles, keys, readers).value();
         ASSERT_TRUE(node.open(sealed, keys));
@@ -82,14 +83,14 @@ TEST(SealedText, DamagedItDoesNotOpen) {
 }
 
 TEST(SealedText, APublicKeyThatWouldAddNoSecretIsRefused) {
-    const config::AuthKeys keys = only(1, "a key of some length");
+    const config::AuthKeys keys = only(1, kKey);
     EXPECT_FALSE(seal_text(kFiles, keys, {std::string(SealReader::kKeyBytes, '\0')}));
     EXPECT_FALSE(seal_text(kFiles, keys, {"short"}));
 }
 
 // The state must not hold the text, nor the text combined with a pad of RFC 2104.
 TEST(FrameKeys, HoldNothingThatOpensFiles) {
-    const std::string text = "a key of some length";
+    const std::string text = kKey;
     const SealReader node;
     for (const AuthMethod method : {AuthMethod::kMd5, AuthMethod::kSha1, AuthMethod::kHmacSha256,
                                     AuthMethod::kBlake2b, AuthMethod::kXchacha20Poly1305}) {
@@ -101,8 +102,8 @@ TEST(FrameKeys, HoldNothingThatOpensFiles) {
                 c = static_cast<char>(c ^ pad);
             EXPECT_FALSE(state.contains(padded)) << to_string(method);
         }
-        EXPECT_FALSE(
-            node.open(seal_text(kFiles, only(1, state, method), kOldReader).value(), keys));
+        const auto forged = seal_text(kFiles, only(1, state, method), kOldReader);
+        EXPECT_FALSE(forged && node.open(*forged, keys));
     }
 }
 

@@ -313,7 +313,7 @@ TEST_F(Directory, WhatLetsOthersInIsNamed) {
     const std::string said = listing(found.sorted());
     for (const std::string& wanted :
          {"chmod o-w " + dir_ + "/check", "chmod o-w " + dir_ + "/ha.cf",
-          std::string("key 1 is short enough"), std::string("'hactl key rotate' was interrupted")})
+          std::string("key 1 might be guessed"), std::string("'hactl key rotate' was interrupted")})
         EXPECT_TRUE(said.contains(wanted)) << said;
     EXPECT_FALSE(said.contains("haresources")) << said;
 }

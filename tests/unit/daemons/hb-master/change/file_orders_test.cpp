@@ -18,7 +18,7 @@ using ipc::FilesTask;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-constexpr const char* kKey = "auth 1\n1 blake2b the-first-key\n";
+constexpr const char* kKey = "auth 1\n1 blake2b the-first-key-4f9c27d1e8b3065a7d2c91e4b7f0c3\n";
 constexpr FilesNumber kFive{5, node_id(1)};
 
 class SteppedClock final : public runtime::Clock {
@@ -325,7 +325,8 @@ TEST_F(FileOrdersTest, AnOfferThatFailsItsTrialDoesNotLeaveTheNode) {
 TEST_F(FileOrdersTest, AProposalOfRootReplacesATextOnce) {
     proposal_ = FileSet{.is_forced = true};
     proposal_->put({.name = "authkeys",
-                    .text = "auth 2\n1 blake2b the-first-key\n2 blake2b the-second-key\n"});
+                    .text = "auth 2\n1 blake2b the-first-key-4f9c27d1e8b3065a7d2c91e4b7f0c3\n2 "
+                            "blake2b the-second-key-4f9c27d1e8b3065a7d2c91e4b7f0c3\n"});
     running_.keys.keys = config::parse_authkeys(proposal_->files.front().text).keys.keys;
     const ipc::FilesOrder order{.task = FilesTask::kOffer, .number = kFive, .proposal = 1};
     const ipc::FilesDone done = answer_to(order);

@@ -14,9 +14,13 @@ namespace {
 using config::FileSet;
 using testing::HasSubstr;
 
-constexpr const char* kOneKey = "auth 1\n1 blake2b the-first-key\n";
-constexpr const char* kTwoKeys = "auth 1\n1 blake2b the-first-key\n2 blake2b the-second-key\n";
-constexpr const char* kSecondSigns = "auth 2\n1 blake2b the-first-key\n2 blake2b the-second-key\n";
+constexpr const char* kOneKey = "auth 1\n1 blake2b the-first-key-4f9c27d1e8b3065a7d2c91e4b7f0c3\n";
+constexpr const char* kTwoKeys =
+    "auth 1\n1 blake2b the-first-key-4f9c27d1e8b3065a7d2c91e4b7f0c3\n2 blake2b "
+    "the-second-key-4f9c27d1e8b3065a7d2c91e4b7f0c3\n";
+constexpr const char* kSecondSigns =
+    "auth 2\n1 blake2b the-first-key-4f9c27d1e8b3065a7d2c91e4b7f0c3\n2 blake2b "
+    "the-second-key-4f9c27d1e8b3065a7d2c91e4b7f0c3\n";
 
 class FileRules : public testing::Test {
   protected:
@@ -166,7 +170,8 @@ TEST_F(FileRules, NoNodeIsMadeToSignWithAKeyThatAnotherDoesNotKnow) {
 TEST_F(FileRules, APublicKeyIsNotTakenEither) {
     name_ = config::kAuthkeysFile;
     here({kOneKey});
-    const char* const with_crc = "auth 1\n1 blake2b the-first-key\n2 crc\n";
+    const char* const with_crc =
+        "auth 1\n1 blake2b the-first-key-4f9c27d1e8b3065a7d2c91e4b7f0c3\n2 crc\n";
     EXPECT_THAT(fate(offer(with_crc, {kOneKey, with_crc})), HasSubstr("uses the crc method"));
 }
 

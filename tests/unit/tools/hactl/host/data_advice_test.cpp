@@ -8,6 +8,7 @@
 
 #include "common/config/parser.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "daemons/shared/local_data.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::hactl {
@@ -33,6 +34,14 @@ class DataAdvice : public ::testing::Test {
         return asks;
     }
 
+    static std::vector<std::string> left_of(const std::vector<DataPlace>& places,
+                                            const config::Settings& settings) {
+        std::vector<std::string> words;
+        for (const DataPlace& place : places_left_behind(places, settings, settings.groups.front()))
+            words.push_back(place.words);
+        return words;
+    }
+
     const TestDirectory root_;
 };
 
@@ -43,17 +52,37 @@ TEST_F(DataAdvice, OnlyLastingDataOutsideTheGroupsFileSystemsStaysBehind) {
     for (const char* path : {"/var/lib/db/shop", "/srv/disk/rows", "/srv/disk2", "/var/lib/db",
                              "/var/log/app", "/run/app", "/opt/conf/a", "/srv/disk", "/srv/disk2"})
         places.push_back({path, path});
-    EXPECT_EQ(
-        places_left_behind(places, settings, settings.groups.front()),
-        (std::vector<std::string>{"new volume", "other volume", "/srv/disk2", "/var/lib/db"}));
+    EXPECT_EQ(left_of(places, settings), (std::vector<std::string>{"new volume", "other volume",
+                                                                   "/srv/disk2", "/var/lib/db"}));
+}
+
+TEST_F(DataAdvice, ALineAcceptsTheLossOfAPathOrAVolume) {
+    const std::vector<DataPlace> places = {
+        {"/var/lib/my shop/cache", "cache"},
+        {"/var/lib/shop", "shop"},
+        {"", "named", "shop_cache"},
+        {"", "other", "shop_db"},
+        {"/var/lib/docker/volumes/1f/_data", "unnamed", "/data"}};
+    EXPECT_EQ(left_of(places, with("",
+                                   "local_data \"/var/lib/my shop/\" volume:shop_cache\n"
+                                   "local_data volume:/data\n")),
+              (std::vector<std::string>{"other", "shop"}));
+}
+
+TEST_F(DataAdvice, AStateDirectoryCountsOnlyWithFilesAndWebServersNeedNoLine) {
+    EXPECT_EQ(left_of({{"/var/lib/never-made", "empty", "", true},
+                       {"/usr/bin", "full", "", true},
+                       {"/var/lib/haproxy", "chroot"},
+                       {"/var/lib/nginx/body", "upload"}},
+                      with("")),
+              std::vector<std::string>{"full"});
 }
 
 TEST_F(DataAdvice, ALinkLeadsToTheGroupsFileSystem) {
     std::filesystem::create_directory_symlink("/usr/lib", root_ / "link");
     std::filesystem::create_directory_symlink("/usr/bin", root_ / "other");
     const config::Settings settings = with("Filesystem::/dev/sdb1::/usr/lib::ext4");
-    EXPECT_EQ(places_left_behind({{root_ / "link/rows", "link"}, {root_ / "other", "other"}},
-                                 settings, settings.groups.front()),
+    EXPECT_EQ(left_of({{root_ / "link/rows", "link"}, {root_ / "other", "other"}}, settings),
               std::vector<std::string>{"other"});
 }
 

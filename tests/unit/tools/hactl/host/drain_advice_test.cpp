@@ -69,5 +69,49 @@ TEST(DrainAdvice, StopTimeoutsAreReadInTheUnitsOfTheirServer) {
     EXPECT_EQ(stop_timeout_in("#hard-stop-after 1s\n", config::kHaproxyReload), Duration::max());
 }
 
+TEST(DrainRule, AServiceThatIsNoWebServerSpeaksAgainstItUnlessTheLineNamesItsGroup) {
+    const auto against = [](const std::string& line) {
+        config::Parsed parsed = config::parse_ha_cf(
+            "node a b\nbcast eth0\nhealth all service nginx.service\n"
+            "health mq service mosquitto.service\n" +
+            line);
+        config::parse_haresources("a web = 10.0.0.5\na mq = 10.0.0.6\n", parsed.settings,
+                                  parsed.diagnostics);
+        EXPECT_EQ(parsed.settings.drain, 30s) << line;
+        std::string units;
+        for (const config::Group& group : parsed.settings.groups)
+            for (const auto& service : config::services_against_drain(parsed.settings, group))
+                units += service.unit;
+        return units;
+    };
+    for (const char* line : {"drain 30s", "drain 30 s", "drain 30s web"})
+        EXPECT_EQ(against(line), "mosquitto.service") << line;
+    for (const char* line : {"drain 30s mq", "drain 30 s web mq", "drain 30 10.0.0.6"})
+        EXPECT_EQ(against(line), "") << line;
+}
+
+TEST(HaproxyReload, NeedsFilesAndServersThatLoseNothing) {
+    EXPECT_EQ(config::word_against_reload("server a :80 check # shutdown-sessions\n"), "");
+    for (const char* text : {"default-server\ton-marked-down shutdown-sessions\r\n",
+                             "server a :80 on-marked-up shutdown-backup-sessions",
+                             "global\n server-state-file /run/state"})
+        EXPECT_NE(config::word_against_reload(text), "") << text;
+    const auto loses = [](int admin, int weight, int check) {
+        return !config::state_against_reload(
+                    fmt::format("1\n# be_id be_name\n3 app 1 a 10.0.0.1 2 {} {} 1 9 6 3 4 {} 0\n\n",
+                                admin, weight, check))
+                    .empty();
+    };
+    EXPECT_FALSE(loses(0, 1, 6));
+    EXPECT_FALSE(loses(5, 1, 14)) << "disabled in the file";
+    EXPECT_TRUE(loses(1, 1, 14)) << "disabled by hand";
+    EXPECT_TRUE(loses(4, 1, 6)) << "enabled by hand";
+    EXPECT_TRUE(loses(8, 1, 6)) << "drained";
+    EXPECT_TRUE(loses(0, 7, 6)) << "another weight";
+    EXPECT_TRUE(loses(0, 1, 2)) << "its check is off";
+    for (const char* answer : {"", "Permission denied\n", "1\n3 app 1 a\n"})
+        EXPECT_NE(config::state_against_reload(answer), "") << answer;
+}
+
 }  // namespace
 }  // namespace hb::hactl

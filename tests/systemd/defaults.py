@@ -1,0 +1,159 @@
+"""The traps that a default must not lead into: open secrets, lines of fstab, local data and harmful drains."""
+import json
+
+import cluster as c
+import recipes
+from cases import check
+from everyday import WAIT_UNTIL_WELL
+from web_pair import owner_and_standby, problems
+
+AS_NOBODY = ('setpriv', '--reuid=nobody', '--regid=nogroup', '--clear-groups')
+LINE = c.HARESOURCES.strip()
+SHOP = '[Service]\nStateDirectory=shop\nExecStart=/bin/sleep infinity\n'
+BROKER = '[Service]\nExecStart=python3 -m http.server -b {address} 1883\n'
+
+
+def restore(cluster):
+    first = cluster.nodes['node1']
+    first.write('/etc/ha.d/ha.cf', c.HA_CF)
+    first.write('/etc/ha.d/haresources', c.HARESOURCES)
+    first.run('hactl', 'apply', '--restart')
+    first.run(*WAIT_UNTIL_WELL)
+
+
+def wait_for_problem(cluster, node, name, is_wanted=True):
+    cluster.poll(lambda: (name in problems(node)) == is_wanted or None, c.PATIENCE, f'{name} is {is_wanted}')
+
+
+def edit(node, name, line):
+    """Appends the line with `hactl edit`, as a script would."""
+    node.write('/run/editor', f'#!/bin/sh\necho "{line}" >>"$1"\n', 0o755)
+    return node.call('env', 'VISUAL=sh /run/editor', 'hactl', 'edit', name)
+
+
+def a_secret_is_closed_on_both_hosts_and_any_user_still_knows_where_the_group_is(cluster):
+    cluster.settle()
+    owner, standby = owner_and_standby(cluster)
+    for name, line in ('ha.cf', 'notify /bin/true https://127.0.0.1/T0/hunter2'), ('haresources', '# password=hunter2'):
+        code, said = edit(owner, name, line)
+        check(code == 0, f'{code}: {said}')
+    for node, code in (owner, 0), (standby, 3):
+        node.run('grep', '-q', 'hunter2', '/etc/ha.d/ha.cf')
+        readable = node.call(*AS_NOBODY, 'grep', '-rls', 'hunter2', '/etc/ha.d', '/run/ha-suite')[1]
+        check(not readable, f'{node.name}: {readable}')
+        check(node.call(*AS_NOBODY, 'hactl', 'here', c.ADDRESS)[0] == code, f'{node.name} does not know')
+    # The next boot, without the suite.
+    standby.run('sh', '-ec', f'systemctl stop {c.UNIT}; rm /run/ha-suite/here; systemd-tmpfiles --create ha-suite.conf')
+    check(standby.call(*AS_NOBODY, 'hactl', 'here', c.ADDRESS)[0] == 3, 'a boot has lost the answer')
+    # The first start of this version.
+    standby.run('sh', '-ec', f'chmod 644 /etc/ha.d/ha*; rm /var/lib/ha-suite/here; systemctl start {c.UNIT}')
+    check(standby.run('stat', '-c', '%a', '/etc/ha.d/ha.cf', '/etc/ha.d/haresources').split() == ['600'] * 2, 'open')
+    owner.run(*WAIT_UNTIL_WELL)
+    restore(cluster)
+
+
+def a_key_that_might_be_guessed_carries_no_file_and_is_replaced_while_the_group_runs(cluster):
+    owner, standby = owner_and_standby(cluster)
+    run = owner.show(c.DAEMON, 'InvocationID')
+
+    def change_key(old, new):
+        both = f'{old}\n{new}\n'
+        for text in f'auth {old[0]}\n{both}', f'auth {new[0]}\n{both}', f'auth {new[0]}\n{new}\n':
+            for node in standby, owner:
+                node.write('/etc/ha.d/authkeys', text, 0o600)
+                node.run('hactl', 'reload')
+
+    strong, weak = c.AUTHKEYS.splitlines()[1], '5 sha1 SecretKey'
+    change_key(strong, weak)
+    wait_for_problem(cluster, owner, 'weak-key')
+    check(edit(standby, 'ha.cf', 'debug 1')[0] == 3, 'a file has travelled')
+    change_key(weak, strong)
+    owner.run(*WAIT_UNTIL_WELL)
+    check(owner.show(c.DAEMON, 'InvocationID') == run, 'the service was restarted')
+
+
+def a_line_of_fstab_gets_noauto_or_is_a_problem(cluster):
+    owner, standby = owner_and_standby(cluster)
+    # The group is stopped, because these hosts have no such disk.
+    for node in owner, standby:
+        node.write('/etc/fstab', '/dev/lun /srv/data ext4 nofail 0 0\n')
+        node.write('/etc/ha.d/haresources', f'{LINE}\nnode1 disk = Delay::0 Filesystem::/dev/lun::/srv/data::ext4\n')
+    owner.call('hactl', 'apply', '--force')
+    owner.run('hactl', 'stop', 'disk')
+    for node in owner, standby:
+        cluster.poll(lambda: 'nofail,noauto 0 0' in node.run('cat', '/etc/fstab') or None, c.PATIENCE, 'the edit')
+        check('noauto' not in node.run('cat', '/etc/fstab.before-ha-suite'), 'the old file is not kept')
+    check('mounted-at-boot' not in problems(owner), problems(owner))
+    standby.run('sed', '-i', 's/noauto 0/noauto,x-systemd.automount 0/', '/etc/fstab')
+    wait_for_problem(cluster, owner, 'mounted-at-boot')
+    for node in owner, standby:
+        node.write('/etc/fstab', '')
+    wait_for_problem(cluster, owner, 'mounted-at-boot', is_wanted=False)
+    restore(cluster)
+
+
+def a_service_with_local_data_needs_a_line(cluster):
+    owner, standby = owner_and_standby(cluster)
+    for node in owner, standby:
+        node.write('/etc/systemd/system/shop.service', SHOP)
+    owner.write('/var/lib/shop/order', '1\n')
+    init = ['hactl', 'init', '--address', '10.77.0.101/24', '--peer', 'other', '--dry-run', 'shop.service']
+    owner.run('sh', '-ec', 'systemctl daemon-reload; mkdir /run/aside; mount --bind /run/aside /etc/ha.d')
+    refusal = owner.call(*init, '--run-dir', '/run/aside')
+    consent = owner.call(*init, '--run-dir', '/run/aside', '--local-data', '/var/lib/shop')
+    owner.run('umount', '/etc/ha.d')
+    check(refusal[0] == 3 and '/var/lib/shop' in refusal[1] and consent[0] == 0, f'{refusal} {consent}')
+
+    owner.write('/etc/ha.d/haresources', f'{LINE} shop.service\n')
+    check(owner.call('hactl', 'apply', '--yes', '--force')[0] == 3, 'the service was added')
+    owner.run('sh', '-c', 'echo yes | script -qec "hactl apply haresources" /dev/null')
+    standby.run('grep', '-qx', 'local_data /var/lib/shop', '/etc/ha.d/ha.cf')
+    owner.run(*WAIT_UNTIL_WELL)
+
+    run = owner.show('shop.service', 'InvocationID')
+    owner.run('sh', '-ec', 'sed -i /^local_data/d /etc/ha.d/ha.cf; hactl apply')
+    wait_for_problem(cluster, standby, 'local-data')
+    remedy = json.loads(standby.run('hactl', 'status', '--json'))['problems'][0]['remedy']
+    check(edit(standby, 'ha.cf', remedy.split("add the line '")[1].split("'")[0])[0] == 0, remedy)
+    owner.run(*WAIT_UNTIL_WELL)
+    check(owner.show('shop.service', 'InvocationID') == run != '', 'the service was restarted')
+    restore(cluster)
+
+
+def is_drained(cluster, port):
+    """Moves the group away from a client that is connected, and back."""
+    owner, standby = owner_and_standby(cluster)
+    standby.run('systemd-run', '--quiet', '--collect', '--unit=client', 'bash', '-c',
+                f'exec 3</dev/tcp/{c.ADDRESS}/{port}; sleep 60')
+    cluster.poll(lambda: f'{c.ADDRESS}:{port}' in owner.run('ss', '-tn') or None, c.PATIENCE, 'the client connects')
+    skipped = owner.run('journalctl', '-q', 'HB_EVENT=drain-skipped')
+    owner.run('hactl', 'move', c.ADDRESS, standby.name)
+    has_skipped = owner.run('journalctl', '-q', 'HB_EVENT=drain-skipped') != skipped
+    standby.call('systemctl', 'stop', 'client')
+    return not has_skipped
+
+
+def only_a_service_that_clients_can_reach_forbids_a_drain(cluster):
+    first = cluster.nodes['node1']
+    first.write('/etc/ha.d/haresources', f'node1 {c.ADDRESS}/24/eth0\n')
+    for node in cluster.nodes.values():
+        node.run('systemctl', 'start', 'nginx')
+    for address, named, wanted in ('0.0.0.0', '', False), ('0.0.0.0', c.ADDRESS, True), ('127.0.0.1', '', True):
+        for node in cluster.nodes.values():
+            node.write('/etc/systemd/system/broker.service', BROKER.format(address=address))
+            node.run('sh', '-ec', 'systemctl daemon-reload; systemctl restart broker')
+            cluster.poll(lambda: f'{address}:1883' in node.run('ss', '-ltn') or None, c.PATIENCE, 'it listens')
+        first.write('/etc/ha.d/ha.cf', c.HA_CF)
+        recipes.append(first, '/etc/ha.d/ha.cf', f'health all service broker.service\ndrain 2s {named}')
+        first.run('hactl', 'apply')
+        first.run(*WAIT_UNTIL_WELL)
+        check(is_drained(cluster, 80) == wanted, f'a broker on {address}, and "drain 2s {named}"')
+    restore(cluster)
+    for node in cluster.nodes.values():
+        node.run('systemctl', 'stop', 'nginx', 'broker')
+
+
+CASES = [a_secret_is_closed_on_both_hosts_and_any_user_still_knows_where_the_group_is,
+         a_key_that_might_be_guessed_carries_no_file_and_is_replaced_while_the_group_runs,
+         a_line_of_fstab_gets_noauto_or_is_a_problem, a_service_with_local_data_needs_a_line,
+         only_a_service_that_clients_can_reach_forbids_a_drain]

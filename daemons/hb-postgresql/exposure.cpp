@@ -38,7 +38,8 @@ std::string open_trust(const Instance& instance, const Settings& admin) {
     if (line.empty()) return "";
     return fmt::format(
         "{}, which needs no password, and replication needs the server to listen beyond loopback. "
-        "Give that line the method scram-sha-256. If those hosts may log in without a password, "
+        "Give that line the method scram-sha-256, and reload PostgreSQL. If those hosts may log in "
+        "without a password, "
         "set listen_addresses = '*' in postgresql.conf",
         line);
 }

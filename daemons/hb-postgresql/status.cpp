@@ -44,6 +44,7 @@ struct ServerView {
     bool is_committing = false;
     bool is_full = false;  // a primary
     bool lacks_database = false;
+    std::string loaded_at;  // its configuration
     Rows replicas;
     std::optional<Lsn> confirmed;  // on a primary: no commit before this waits any longer
     std::optional<Replay> replay;
@@ -116,14 +117,15 @@ Result<ServerView> ask_server(const Server& server, StatusSession& lasting,
                 "pg_is_in_recovery() AND slot_name !~ '^{}' AND {}), current_setting('ssl'), "
                 "pg_last_wal_replay_lsn(), greatest(pg_last_wal_receive_lsn() - "
                 "pg_last_wal_replay_lsn(), 0), CASE WHEN pg_is_in_recovery() THEN "
-                "pg_is_wal_replay_paused() END, {}, {}",
+                "pg_is_wal_replay_paused() END, {}, {}, pg_conf_load_time()",
                 token.empty() ? kIsReceiving : "false", may_be_empty ? objects : "true", kPeerRole,
                 session.major_version() >= 17 ? "NOT failover" : "true",
                 token.empty() ? "false" : kIsCommitting, token.empty() ? "false" : kIsFull),
-            11);
+            12);
         ServerView view{row[0], row[1] == "t", row[2] == "t", row[3], row[4], row[5] == "on"};
         view.is_committing = row[9] == "t";
         view.is_full = row[10] == "t";
+        view.loaded_at = row[11];
         view.lacks_database = session.database() != "postgres";
         if (!row[8].empty())
             view.replay = {row[6], whole_number<std::uint64_t>(row[7]).value_or(0), row[8] == "t"};
@@ -325,6 +327,10 @@ Status status_of(const Instance& instance, const std::string& problem, StatusSes
                                     : "the server is kept on loopback, because ") +
                            trust);
         text += fmt::format("opens={}\n", plain_text(trust, 1000));
+        if (is_open && view) session.trust_loaded_at = view->loaded_at;
+    } else if (view && view->loaded_at == session.trust_loaded_at) {
+        problems.emplace_back(
+            "other hosts can still log in without a password, until you reload PostgreSQL");
     }
     if (progress.empty() && instance.lacks_backup_wal())
         problems.emplace_back(

@@ -18,6 +18,10 @@ class StatusSession {
     [[nodiscard]] std::string pulse();
     void close() { connection_.reset(); }
 
+    // When the server had loaded its files, at the last status that found a `trust` line in them.
+    // The server does not show the rules that are in force.
+    std::string trust_loaded_at;
+
   private:
     std::optional<Connection> connection_;
     int postmaster_ = 0;

@@ -76,6 +76,21 @@ def offset_of(host, function):
 
 
 @case
+def a_removed_trust_line_counts_until_the_server_is_reloaded():
+    pair()
+    rules = a.file('pg_hba.conf').read_text()
+    append(a.file('pg_hba.conf'), 'host all all 10.0.0.0/8 trust\n')
+    a.sql('select pg_reload_conf()')
+    monitor = Monitor(a)
+    monitor.shows('problem', '10.0.0.0/8')
+    monitor.status()
+    a.file('pg_hba.conf').write_text(rules)
+    monitor.shows('problem', 'until you reload')
+    a.sql('select pg_reload_conf()')
+    until(lambda: 'problem' not in monitor.status())
+
+
+@case
 def a_full_volume_keeps_nobody_from_deleting_data():
     give_database(a)
     a.sh('mv /srv/db /srv/main')

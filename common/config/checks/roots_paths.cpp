@@ -29,6 +29,7 @@ Settings without_harmless_paths(const Settings& given) {
     Settings rest = given;
     rest.raw.clear();
     rest.media.clear();
+    rest.local_data.clear();
     rest.logfile = rest.debugfile = rest.bgp_socket = "";
     rest.fencing = {};  // hb-fence does not run as root
     std::erase_if(rest.respawn, [](const RespawnLine& line) {

@@ -304,6 +304,14 @@ TEST_F(Directory, AMountPointBehindAnotherUsersLinkIsNamed) {
     EXPECT_TRUE(is_named());
 }
 
+TEST_F(Directory, LocalDataMayBelongToAnyUser) {
+    write("rows", "", 0666);
+    write("ha.cf", "node node1 node2\nbcast eth1\nlocal_data " + dir_ + "/rows\n", 0644);
+    Diagnostics found;
+    check_exposure(load_directory(dir_, "node1"), dir_, found);
+    EXPECT_FALSE(listing(found.sorted()).contains("/rows")) << listing(found.sorted());
+}
+
 TEST_F(Directory, WhatLetsOthersInIsNamed) {
     write("check", "#!/bin/sh\n", 0777);
     write("ha.cf", "node node1 node2\nbcast eth1\nhealth all script " + dir_ + "/check\n", 0666);

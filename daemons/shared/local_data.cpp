@@ -66,13 +66,29 @@ bool is_open_for_writing(const std::filesystem::path& fdinfo) {
     return words >> word && (whole_number<int>(word, 8).value_or(0) & O_ACCMODE) != O_RDONLY;
 }
 
+// Mosquitto opens its database only to save it, and a stopped service has nothing open at all.
+// Subdirectories do not count, because a disk of the group may be mounted there.
+bool is_home_with_data(const std::string& directory) {
+    struct stat found{};
+    if (::stat(directory.c_str(), &found) != 0 || found.st_uid == 0) return false;
+    std::error_code unreadable;
+    return std::ranges::any_of(std::filesystem::directory_iterator(directory, unreadable),
+                               [&](const std::filesystem::directory_entry& entry) {
+                                   return entry.is_regular_file(unreadable) &&
+                                          !entry.path().filename().native().starts_with('.');
+                               });
+}
+
 std::vector<DataPlace> places_of_unit(const std::string& unit) {
-    UnitProperties said = properties_of_unit(unit, "ControlGroup,StateDirectory");
+    UnitProperties said = properties_of_unit(unit, "ControlGroup,StateDirectory,User");
     std::vector<DataPlace> all;
     for (std::string_view name : split(said["StateDirectory"], ' ')) {
         const std::string path = fmt::format("/var/lib/{}", take_until(name, ':'));
         if (!path.ends_with('/')) all.push_back({path, path, {}, true});
     }
+    for (const std::string& name : {unit.substr(0, unit.find_first_of("@.")), said["User"]})
+        if (const std::string home = "/var/lib/" + name; is_home_with_data(home))
+            all.push_back({home, home});
     for (const std::filesystem::path& process : processes_in_cgroup(said["ControlGroup"]))
         std::ranges::move(places_open_in(process), std::back_inserter(all));
     return all;

@@ -101,7 +101,12 @@ def a_service_with_local_data_needs_a_line(cluster):
     owner.run('sh', '-ec', 'systemctl daemon-reload; mkdir /run/aside; mount --bind /run/aside /etc/ha.d')
     refusal = owner.call(*init, '--run-dir', '/run/aside')
     consent = owner.call(*init, '--run-dir', '/run/aside', '--local-data', '/var/lib/shop')
+    owner.write('/etc/systemd/system/mq.service', '[Service]\nExecStart=/bin/sleep infinity\n')
+    owner.write('/var/lib/mq/messages.db', '1\n')
+    owner.run('sh', '-ec', 'chown nobody /var/lib/mq; systemctl daemon-reload')
+    by_name = owner.call(*init[:-1], 'mq.service', '--run-dir', '/run/aside')
     owner.run('umount', '/etc/ha.d')
+    check(by_name[0] == 3 and '/var/lib/mq' in by_name[1], by_name)
     check(refusal[0] == 3 and '/var/lib/shop' in refusal[1] and consent[0] == 0, f'{refusal} {consent}')
 
     owner.write('/etc/ha.d/haresources', f'{LINE} shop.service\n')

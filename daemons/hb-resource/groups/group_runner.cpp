@@ -394,6 +394,11 @@ void GroupRunner::begin_restart(std::size_t resource, MonoTime now,
     std::map<std::size_t, Missing> missing;
     for (const auto& [index, unit] : missing_)
         missing[index] = {.trouble = unit.trouble, .try_at = unit.trouble.empty() ? kForever : now};
+    // The units after a missing one wait for it, as in any other start.
+    if (!missing.empty() && !settings_.resources[resource].alone)
+        for (std::size_t later = std::max(missing.begin()->first, resource) + 1;
+             later < settings_.resources.size(); later++)
+            if (settings_.resources[later].is_unit) missing.try_emplace(later);
     end_monitoring(out);
     missing_ = std::move(missing);
     problem_.clear();

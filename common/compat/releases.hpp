@@ -70,6 +70,11 @@ namespace hb {
     return release.version.empty() || !is_older(release, "0.5.0");
 }
 
+// Whether a shared disk waits for a proof, and both spellings of a DRBD resource are the same.
+[[nodiscard]] inline bool waits_for_proof(const Release& release) {
+    return release.version.empty() || !is_older(release, "0.6.0");
+}
+
 // The earlier releases refuse a `files` line in ha.cf.
 [[nodiscard]] inline bool keeps_group_files(const Release& release) {
     return release.version != kUntoldVersion && release.version != "0.2.0";

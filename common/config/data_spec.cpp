@@ -89,6 +89,11 @@ std::string with_data_options(const Resource& resource) {
     return word;
 }
 
+std::string plain_word(const Resource& resource) {
+    if (!resource.is_drbd) return resource.word;
+    return fmt::format("{}::{}", kReplicatedType, fmt::join(data_arguments(resource), "::"));
+}
+
 Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& settings) {
     const std::vector<std::string> args = data_arguments(resource);
     if (args.size() < 2 || !is_identifier(args[0]) || args[1].empty())
@@ -109,8 +114,8 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
             wrong.push_back(good.error().text);
     if (spec.is_mirror() && settings.nodes.size() > 2)
         return failure(fmt::format("{} is supported only in a cluster of two nodes", row.product));
-    // A pair of DRBD has always failed over without proof, so it goes on doing that.
-    spec.is_risky = spec.is_mirror();
+    // Heartbeat's drbddisk takes no option, so the directive stands in for `failover=risky`.
+    spec.is_risky = spec.is_mirror() && settings.accept_disk_risk;
     std::set<std::string> given;
     for (std::size_t i = 2; i < args.size(); ++i) {
         std::string_view rest = args[i];
@@ -132,6 +137,7 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
     if (!wrong.empty()) return failure(fmt::to_string(fmt::join(wrong, "; ")));
     for (std::size_t r = 0; !given.contains("nodes") && r < settings.nodes.size(); ++r)
         spec.nodes.insert(node_id(r));
+    spec.accepts_risk = spec.is_risky;
     const auto has_proof = [&](NodeId node) {
         return failover_of(spec, settings, node) != DataFailover::kRisky;
     };
@@ -167,24 +173,31 @@ DataFailover failover_of(const DataSpec& spec, const Settings& settings, NodeId 
     return spec.is_risky ? DataFailover::kRisky : DataFailover::kByAdmin;
 }
 
+static const char* better_proof(const Settings& settings) {
+    return settings.nodes.size() == 2 ? "a witness ('hactl witness add HOST') or a fence device"
+                                      : "a third node in nodes=";
+}
+
+std::string why_replica_waits(const DataSpec& spec, const Settings& settings) {
+    for (const NodeId node : spec.nodes)
+        if (spec.nodes.size() > 1 && failover_of(spec, settings, node) == DataFailover::kByAdmin)
+            return fmt::format(
+                "if the primary of {} dies, the replica does not take over until you promote it "
+                "with 'hactl lost'. For automatic failover, add {}{}",
+                spec.name, better_proof(settings),
+                spec.is_mirror() && !settings.accept_disk_risk
+                    ? ". To risk a split brain instead, write 'accept_disk_risk on'"
+                    : "");
+    return {};
+}
+
 namespace {
 
 void check_data_failover(const DataSpec& spec, const Resource& resource, const Settings& settings,
                          Diagnostics& diagnostics) {
-    const auto is_decided_by = [&](DataFailover how) {
-        for (const NodeId node : spec.nodes)
-            if (failover_of(spec, settings, node) == how) return true;
-        return false;
-    };
-    const char* const better = settings.nodes.size() == 2
-                                   ? "a witness ('hactl witness add HOST') or a fence device"
-                                   : "a third node in nodes=";
-    if (spec.nodes.size() > 1 && is_decided_by(DataFailover::kByAdmin))
-        diagnostics.warning(
-            resource.position,
-            fmt::format("if the primary of {} dies, the replica does not take over until you "
-                        "promote it with 'hactl lost'. For automatic failover, add {}",
-                        spec.name, better));
+    const char* const better = better_proof(settings);
+    if (std::string why = why_replica_waits(spec, settings); !why.empty())
+        diagnostics.warning(resource.position, std::move(why));
     else if (spec.is_risky && spec.is_mirror())
         diagnostics.warning(
             resource.position,

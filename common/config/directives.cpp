@@ -311,9 +311,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .syntax = "on|off",
      .form = value<&Settings::accept_disk_risk>(),
      .on_reload = takes_effect(),
-     .help = "With `on`, a shared disk that neither fencing nor watchdogs protect is no longer "
-             "reported as a problem. This protects nothing, and changes no failover. This "
-             "directive is new in ha-suite."},
+     .help = "With `on`, a shared disk and DRBD fail over although nothing proves that the old "
+             "owner has stopped writing, and unsafe settings of DRBD are no problem in the status. "
+             "Two nodes can then write at once, and destroy the data. This directive is new in "
+             "ha-suite."},
     {.name = "gate_ignore",
      .syntax = "MAC...",
      .form = lines(&HaCfParser::take_gate_ignore, print_gate_ignore),

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "common/config/provider_addresses.hpp"
 #include "common/config/resolved.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/model/probe_window.hpp"
@@ -33,6 +34,14 @@ GroupKind kind_of(const Group& group, bool no_arp) {
     return !no_arp && std::ranges::count(group.resources, ResourceRole::kAddress, role_of) > 0
                ? GroupKind::kWithAddress
                : GroupKind::kWithoutAddress;
+}
+
+bool asks_for_hosts(const Settings& settings, const Group& group) {
+    return shared_disks(group).empty() &&
+           std::ranges::none_of(group.resources, [&](const Resource& resource) {
+               return is_address(resource) || is_provider_address(settings, resource) ||
+                      role_of(resource) == ResourceRole::kReplicated;
+           });
 }
 
 Proofs proofs_against(const Settings& settings, NodeId node) {

@@ -31,6 +31,9 @@ enum class GroupKind : std::uint8_t {
 // `no_arp`: the group's addresses are on interfaces without neighbours, so they are no evidence.
 [[nodiscard]] GroupKind kind_of(const Group& group, bool no_arp = false);
 
+// G18: the group has no address of any kind, and no data whose own rules would protect it.
+[[nodiscard]] bool asks_for_hosts(const Settings& settings, const Group& group);
+
 // The proofs that the configuration gives every other node against `node`.
 [[nodiscard]] Proofs proofs_against(const Settings& settings, NodeId node);
 // The proofs that it gives against every node.

@@ -25,7 +25,7 @@ const Group* find(const Settings& settings, const GroupName& name) {
 std::multiset<std::string> words_of(const Group& group) {
     std::multiset<std::string> words;
     for (const Resource& resource : group.resources)
-        words.insert(resource.word);
+        words.insert(plain_word(resource));
     return words;
 }
 
@@ -98,8 +98,12 @@ std::set<GroupName> follow_labels(Settings& last, const Settings& now) {
 }  // namespace
 
 const Group* under_other_name(const Group& group, const Settings& own, const Settings& other) {
-    if (group.label.empty() || find(other, group.name) != nullptr) return nullptr;
-    const auto same = std::ranges::find(other.groups, group.label, &Group::label);
+    if (find(other, group.name) != nullptr) return nullptr;
+    const auto same = std::ranges::find_if(other.groups, [&](const Group& one) {
+        return (!group.label.empty() && one.label == group.label) ||
+               (!group.resources.empty() && !one.resources.empty() &&
+                plain_word(one.resources.front()) == plain_word(group.resources.front()));
+    });
     return same == other.groups.end() || find(own, same->name) != nullptr ? nullptr : &*same;
 }
 
@@ -138,8 +142,8 @@ Regrouping regroup(const Settings& before, const Settings& after) {
             continue;
         }
         const std::set<std::string> restarted = restarted_words(group, *now, after);
-        if (restarted.empty() && std::ranges::equal(group.resources, now->resources, {},
-                                                    &Resource::word, &Resource::word))
+        if (restarted.empty() &&
+            std::ranges::equal(group.resources, now->resources, {}, plain_word, plain_word))
             continue;
         GroupChange change;
         std::multiset<std::string> more = words_of(*now);
@@ -147,7 +151,7 @@ Regrouping regroup(const Settings& before, const Settings& after) {
         part.position = group.position;
         const Group named = with_kept_instances(group);
         for (const Resource& resource : named.resources) {
-            const auto same = more.find(resource.word);
+            const auto same = more.find(plain_word(resource));
             if (same != more.end() && !restarted.contains(resource.word))
                 more.erase(same);
             else if (same != more.end() || !belongs_on_all_nodes(resource, after))

@@ -209,7 +209,7 @@ class Planner {
     // ---- haresources
 
     static bool has_word(const Group& group, const Resource& resource) {
-        return std::ranges::count(group.resources, resource.word, &Resource::word) > 0;
+        return std::ranges::count(group.resources, plain_word(resource), plain_word) > 0;
     }
 
     // The first resource names a group between the nodes. A group that is only an address can be
@@ -312,8 +312,7 @@ class Planner {
             return;
         ReloadChange& change = add_group(&old, &fresh);
         note_stops(old, fresh, change);
-        if (!std::ranges::equal(old.resources, fresh.resources, {}, &Resource::word,
-                                &Resource::word) ||
+        if (!std::ranges::equal(old.resources, fresh.resources, {}, plain_word, plain_word) ||
             !change.restarts.empty())
             change.note =
                 "removed resources will be stopped, and new resources will be started; "

@@ -288,6 +288,7 @@ std::string service_name_of(const Resource& resource) {
 
 std::string identity_of(const Resource& resource) {
     if (const auto address = address_of(resource)) return address->address.to_string();
+    if (resource.is_drbd || resource.type == kReplicatedType) return plain_word(resource);
     if (const auto mount = mount_of(resource); mount && !mount->device.empty()) {
         const std::string path = mount->device_path();
         return "Filesystem " + (path.empty() ? mount->device : path);

@@ -1,5 +1,7 @@
 #include "common/config/shared_disks.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "common/config/resolved.hpp"
@@ -21,6 +23,13 @@ std::vector<SharedDisk> shared_disks(const Group& group) {
         needs_group = needs_group || !(is_disk || is_address(resource));
     }
     return disks;
+}
+
+std::string why_disk_waits(const std::string& group, const std::string& disk) {
+    return fmt::format(
+        "if its owner fails, {} will wait until an admin runs 'hactl lost', because nothing proves "
+        "that the owner no longer writes to {}",
+        group, disk);
 }
 
 bool mounts_file_system(const Group& group) {

@@ -22,9 +22,12 @@ struct SharedDisk {
 // A group with replicated data has none, because each node has a disk of its own.
 [[nodiscard]] std::vector<SharedDisk> shared_disks(const Group& group);
 
+// For a disk without a proof. The status, `hactl check`, `init`, `apply` and the package say the
+// same.
+[[nodiscard]] std::string why_disk_waits(const std::string& group, const std::string& disk);
 inline constexpr const char* kHowToProtectDisks =
-    "Add fence devices ('stonith_host') to ha.cf, or a witness and watchdogs with "
-    "'watchdog_evidence on'. To accept the risk, or if the disk is not shared, write "
+    "add fence devices ('stonith_host') to ha.cf, or else a witness and watchdogs with "
+    "'watchdog_evidence on'. If the disk is not shared, or to risk its destruction, write "
     "'accept_disk_risk on'";
 
 // Whether the group mounts any file system, also one over the network.

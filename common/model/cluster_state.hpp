@@ -234,9 +234,10 @@ struct GroupReport {
     // which it accepts connections from other hosts all the same.
     std::set<std::uint32_t> missed_ports;
     std::set<std::uint32_t> visited_ports;
-    bool times_out = false;    // T4: kIll says only that a server takes no connection
-    bool is_latched = false;   // T4: such a timeout is only reported, and nothing fails back
-    bool is_answered = false;  // it waits here, and an unreachable node answers for its address
+    bool times_out = false;      // T4: kIll says only that a server takes no connection
+    bool is_latched = false;     // T4: such a timeout is only reported, and nothing fails back
+    bool is_answered = false;    // it waits here, and an unreachable node answers for its address
+    bool is_last_owner = false;  // G17: of its shared disk, which no other node has had since
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(conditions, Translated{}), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -249,7 +250,7 @@ struct GroupReport {
               HB_F(images, Most{kMostNeeds}), HB_F(accounts, Most{kMostNeeds}), HB_F(drain),
               HB_F(missed_ports, Most{LearnedPorts::kMost}),
               HB_F(visited_ports, Most{LearnedPorts::kMost}), HB_F(times_out), HB_F(is_latched),
-              HB_F(is_answered))
+              HB_F(is_answered), HB_F(is_last_owner))
 };
 
 // G13: what a node of a pair says about the watchdogs.
@@ -297,6 +298,9 @@ struct Report {
     PairWatchdogReport watchdog;
     bool drains = false;            // K4: it has a `drain` line
     bool is_host_stopping = false;  // it leaves because its host is being shut down
+    // G18: the host's own addresses, if a group has none. `macs` then has their MAC addresses too.
+    static constexpr std::size_t kMostOwnAddresses = 16;
+    std::vector<IpAddress> own_addresses;
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
               HB_F(macs, Most{limits::kMacs}), HB_F(is_removing), HB_F(leftover, Shared{}),
@@ -305,6 +309,7 @@ struct Report {
               HB_F(standby_persists), HB_F(lost), HB_F(asks), HB_F(answers, Most{limits::kNodes}),
               HB_F(working_routes), HB_F(has_false_device), HB_F(has_slow_device),
               HB_F(ordered_off), HB_F(watchdog, OrNone{}), HB_F(drains), HB_F(is_host_stopping),
+              HB_F(own_addresses, Most{kMostOwnAddresses}),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

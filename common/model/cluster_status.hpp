@@ -179,6 +179,7 @@ struct GroupSummary {
     bool is_outage = false;        // it is down, and not just for a planned move or its first start
     std::string shared_disk = {};  // its first one
     bool is_risk_accepted = false;  // `may_run_twice` is no problem, by the admin's word
+    bool waits_for_proof = false;   // G17: after a failure of its owner
     std::string no_proof = {};      // why a takeover would have to wait for an admin (G13)
     std::vector<ServiceSummary> services = {};   // daemons before 0.5.0 leave it empty
     bool has_only_addresses = false;             // on its line of haresources
@@ -201,7 +202,7 @@ struct GroupSummary {
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(addresses), HB_F(down_for),
               HB_F(slow_stop), HB_F(maintenance_by_admin), HB_F(conditions, Translated{}),
               HB_F(is_stopped), HB_F(order_known), HB_F(is_outage), HB_F(shared_disk),
-              HB_F(is_risk_accepted), HB_F(no_proof),
+              HB_F(is_risk_accepted), HB_F(waits_for_proof), HB_F(no_proof),
               HB_F(services, Most{limits::kResourcesPerGroup + limits::kHealthChecks}),
               HB_F(visited_ports, Most{LearnedPorts::kMost}), HB_F(has_only_addresses),
               HB_F(is_answered), HB_F(recovery, OrNone{}))
@@ -262,6 +263,7 @@ struct DataSummary {
     std::vector<CopySummary> copies;  // by rank
     DataFailover failover{};
     bool needs_two = false;  // copies=2
+    bool is_risk_accepted = false;
 
     // Returns null unless a node that is heard runs the primary.
     [[nodiscard]] const CopySummary* primary() const;
@@ -273,7 +275,8 @@ struct DataSummary {
     [[nodiscard]] std::optional<std::uint64_t> lag_of(const CopySummary& copy) const;
     HB_FIELDS(DataSummary, HB_F(name, Name{limits::kGroupNameBytes}),
               HB_F(group, Name{limits::kGroupNameBytes}), HB_F(record),
-              HB_F(copies, Most{limits::kNodes}), HB_F(failover, OrUnknown{}), HB_F(needs_two))
+              HB_F(copies, Most{limits::kNodes}), HB_F(failover, OrUnknown{}), HB_F(needs_two),
+              HB_F(is_risk_accepted))
 };
 
 struct ClusterStatus {

@@ -43,8 +43,9 @@ enum class StateFile : std::uint8_t {
     kChosenCopies,
     kContainers,
     kHere,
+    kLastOwner,
 };
-HB_VALUES(StateFile, kGenerations, kHere)
+HB_VALUES(StateFile, kGenerations, kLastOwner)
 
 // Each value includes those before it. Only the last one is kept in the state directory.
 enum class Survives : std::uint8_t {
@@ -114,6 +115,7 @@ inline constexpr auto kStateTable = [] {
         {kContainers, "containers", "hb-resource", kPowerLoss, 256 * kKiB},  // for Docker's guard
         // Every user may read its copy in the run directory, which systemd-tmpfiles makes at boot.
         {kHere, "here", "hb-master", kPowerLoss},
+        {kLastOwner, "last-owner", "hb-resource", kRestart},
     });
 }();
 

@@ -27,6 +27,7 @@ class DataSearch {
             if (copy.report) look_at(copy, *copy.report);
         add_server_problems(status_, data_, out_.all);
         if (data_.copies.size() > 1) look_at_failover(primary);
+        look_at_settings();
         if (has_weak_key())
             out_.add("data-weak-key",
                      fmt::format("the replication password of {} is derived from a key in authkeys "
@@ -38,6 +39,18 @@ class DataSearch {
   private:
     [[nodiscard]] const std::string& name(NodeId node) const {
         return status_.nodes.at(rank(node)).name;
+    }
+
+    void look_at_settings() {
+        const auto unsafe = std::ranges::find_if(data_.copies, [](const CopySummary& copy) {
+            return copy.report && copy.report->mirror && !copy.report->weakness.empty();
+        });
+        if (unsafe == data_.copies.end() || data_.is_risk_accepted) return;
+        out_.add("data-unsafe",
+                 fmt::format("{} can lose an acknowledged write on {}: {}", shown_,
+                             name(unsafe->node), unsafe->report->weakness),
+                 "change that setting on both nodes, and run 'drbdadm adjust all'. To accept the "
+                 "risk, write 'accept_disk_risk on' in ha.cf, or the option failover=risky");
     }
 
     // Nodes pass these commands to each other only if their key is strong.

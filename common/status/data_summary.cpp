@@ -15,7 +15,8 @@ std::vector<DataSummary> summarize_data(const StatusView& view, const config::Se
                          .record = {},
                          .copies = {},
                          .failover = config::failover_of(spec, settings, view.self),
-                         .needs_two = spec.needs_two};
+                         .needs_two = spec.needs_two,
+                         .is_risk_accepted = spec.accepts_risk};
         for (const NodeId id : spec.nodes) {
             const NodeView& node = view.nodes.at(rank(id));
             CopySummary& copy = data.copies.emplace_back(id, std::nullopt);

@@ -36,7 +36,9 @@ class DownGroup {
         if (seems_served_elsewhere(status_, group_))
             return fmt::format("{} is probably still served: {} is unreachable, but {}", shown_,
                                listed_nodes(status_, unheard_),
-                               group_.is_answered ? "its address answers" : "the witness hears it");
+                               is_blocked_by("G18") ? "its host answers"
+                               : group_.is_answered ? "its address answers"
+                                                    : "the witness hears it");
         if (has_failed()) return failed_starts_text(status_, group_);
         const bool is_sure = sees_cluster(status_) && group_.state != GroupState::kUnknown;
         const std::string head =
@@ -52,7 +54,11 @@ class DownGroup {
 
     [[nodiscard]] std::string remedy() const {
         if (seems_served_elsewhere(status_, group_))
-            return "run 'hactl net' to see why the nodes are not connected";
+            return "run 'hactl net' to see why the nodes are not connected" +
+                   (is_blocked_by("G18")
+                        ? fmt::format(". If the group surely does not run there, run '{} --force'",
+                                      lost_command(status_))
+                        : std::string());
         if (group_.maintenance)
             return fmt::format("{}run 'hactl maintenance off {}'",
                                unheard_.empty() ? "" : start_or_give_up(status_) + ". Then ",
@@ -80,6 +86,9 @@ class DownGroup {
         if ((is_blocked_by("G5") || is_blocked_by("G13")) && unheard_.size() == 1)
             return fmt::format("if this lasts, switch {0} off, then run 'hactl lost {0}'",
                                name(unheard_.front()));
+        if (is_blocked_by("G17") && !unheard_.empty())
+            return fmt::format("make sure that {} is off, and then run '{}'",
+                               listed_nodes(status_, unheard_), lost_command(status_));
         if (waits_for_unheard()) return start_or_give_up(status_);
         if (std::string advice = for_data(); !advice.empty()) return advice;
         if (is_blocked_by("G8") && std::ranges::all_of(status_.nodes, &NodeSummary::in_view))

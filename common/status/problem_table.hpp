@@ -68,7 +68,8 @@ inline constexpr auto kProblemTable = [] {
         {"may-run-twice", kWeakened, "Nothing protects the group against a split brain."},
         {"containers-unguarded", kWeakened,
          "A node does not know the group's containers, so its Docker may revive a copy."},
-        {"disk-unprotected", kWeakened, "Neither fencing nor watchdogs protect a shared disk."},
+        {"disk-unprotected", kWeakened,
+         "Neither fencing nor watchdogs protect a shared disk, so a failover waits for an admin."},
         {"stop-too-slow", kWeakened, "A stop has taken longer than the other nodes would wait."},
         {"shared-resource", kWeakened, "Several groups have the same resource."},
         // Taking a group over
@@ -106,6 +107,7 @@ inline constexpr auto kProblemTable = [] {
         {"data-split-brain", kNoReserve, "Each copy may have writes that the other lacks."},
         {"data-outdated", kNoReserve, "A copy has gone back to an earlier state."},
         {"data-trouble", kWeakened, "The replication or the archive has a fault."},
+        {"data-unsafe", kWeakened, "A setting of DRBD can lose an acknowledged write."},
         {"data-weak-key", kWeakened, "The replication password comes from a weak key."},
         {"data-restart-due", kWeakened, "A database waits for `hactl data restart`."},
         {"data-settings-differ", kWeakened, "The settings of two databases differ."},

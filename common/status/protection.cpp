@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/compat/releases.hpp"
 #include "common/config/container_groups.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/proofs.hpp"
@@ -91,6 +92,10 @@ void note_protection(ClusterStatus& status, const StatusView& view,
         if (kind == config::GroupKind::kSharedDisk) {
             group.shared_disk = config::printable(config::shared_disks(line).front().name);
             group.is_risk_accepted = settings.accept_disk_risk;
+            group.waits_for_proof =
+                group.may_run_twice && !group.is_risk_accepted &&
+                std::ranges::all_of(status.nodes, waits_for_proof, &NodeSummary::release);
+            if (group.waits_for_proof) group.may_run_twice = false;
         }
         if (group.owner) group.no_proof = why_no_proof(status, view, settings, *group.owner, kind);
         const config::Group containers = config::docker_part(line);
@@ -115,15 +120,17 @@ void add_protection_problems(const ClusterStatus& status, const GroupSummary& gr
                              owner))
             .allow(kStepTime);
     }
+    if (group.waits_for_proof)
+        problems.add("disk-unprotected", config::why_disk_waits(group.shown(), group.shared_disk),
+                     config::kHowToProtectDisks);
     if (!group.may_run_twice || group.is_risk_accepted) return;
     if (!group.shared_disk.empty()) {
-        problems
-            .add("disk-unprotected",
-                 fmt::format("a node that hangs or is cut off may still write to {} after {} has "
-                             "failed over, and destroy the file system",
-                             group.shared_disk, group.shown()),
-                 "add fence devices, or a witness and watchdogs, with 'hactl edit ha.cf'")
-            .explain(config::kHowToProtectDisks);
+        problems.add(
+            "disk-unprotected",
+            fmt::format("a node that hangs or is cut off may still write to {} after {} has "
+                        "failed over, and destroy the file system",
+                        group.shared_disk, group.shown()),
+            "upgrade ha-suite on all nodes, so that a failover waits for a proof");
         return;
     }
     problems.add("may-run-twice",

@@ -36,7 +36,8 @@ Spare spare_on(const ClusterStatus& status, const GroupSummary& group, NodeId no
 }
 
 Failover failover_to(Takeover best, const ClusterStatus& status, const GroupSummary& group) {
-    if (group.maintenance || group.is_stopped || !group.no_proof.empty()) return Failover::kByAdmin;
+    if (group.maintenance || group.is_stopped || !group.no_proof.empty() || group.waits_for_proof)
+        return Failover::kByAdmin;
     const auto cannot_fence = [](const NodeSummary& node) { return !node.fence_trouble.empty(); };
     bool has_doubt = best == Takeover::kMaybe || std::ranges::any_of(status.nodes, cannot_fence) ||
                      (status.witness && (!status.witness->heard || !status.witness->counts()));

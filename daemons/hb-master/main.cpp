@@ -15,6 +15,7 @@
 
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
+#include "common/config/checks/check_traps.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/privileges.hpp"
@@ -42,7 +43,7 @@ struct Kept {
     bool files = false;
     bool trial_of_files = false;
     bool verdict_on_files = false;
-    bool public_files = false;
+    bool after_upgrade = false;
     bool traps = false;
     std::string cgroup_tree;
 };
@@ -81,7 +82,7 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"find-traps", "", &keep.traps},
             {"cgroup-tree", "", &keep.cgroup_tree},
             // For the package's upgrade.
-            {"publish-groups", "", &keep.public_files},
+            {"after-upgrade", "", &keep.after_upgrade},
             // After an upgrade, the running hb-master of an earlier release calls this program.
             {"keep-generations", "", &keep.by_old_option[StateFile::kGenerations]},
             {"keep-data", "", &keep.by_old_option[StateFile::kData]},
@@ -178,7 +179,10 @@ int keep_state(const Options& options, const std::string& name) {
     return ended(done);
 }
 
-int publish_and_tell(const Options& options) {
+int finish_upgrade(const Options& options) {
+    for (const std::string& text : config::groups_that_would_wait(
+             config::load_directory(options.config_dir, options.node).settings))
+        fmt::print("{}\n", text);
     const auto closed = publish_groups(options);
     if (!closed) return ended(std::unexpected(closed.error()));
     for (const std::string& text : *closed)
@@ -211,7 +215,7 @@ int hb::master_main(int argc, char** argv) {
             return master::keep_files(options, keep.trial_of_files);
         if (keep.verdict_on_files) return master::judge_files(options);
         if (keep.traps) return master::find_traps(options, keep.cgroup_tree);
-        if (keep.public_files) return master::publish_and_tell(options);
+        if (keep.after_upgrade) return master::finish_upgrade(options);
         return master::run_and_restart(options, argv);
     } catch (const std::exception& problem) {
         fmt::print(stderr, "hb-master: {}\n", problem.what());

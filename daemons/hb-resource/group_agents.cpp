@@ -9,6 +9,7 @@
 #include "common/base/assert.hpp"
 #include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
+#include "common/config/data_spec.hpp"
 
 namespace hb::resource {
 
@@ -25,7 +26,7 @@ const config::Group* find_group(const std::vector<config::Group>& groups, const 
 std::vector<std::string> words_of(const config::Group& group) {
     std::vector<std::string> words;
     for (const config::Resource& resource : group.resources)
-        words.push_back(resource.word);
+        words.push_back(config::plain_word(resource));
     return words;
 }
 
@@ -376,7 +377,8 @@ void GroupAgents::change(const config::Settings& settings, const config::Group& 
     // What is stopped with the part, and is still in the group, has to start again.
     if (part != nullptr)
         for (const config::Resource& stopped : part->resources)
-            if (const auto same = std::ranges::find(left, stopped.word); same != left.end())
+            if (const auto same = std::ranges::find(left, config::plain_word(stopped));
+                same != left.end())
                 left.erase(same);
     std::vector<bool> fresh;
     for (const std::string& word : group.words) {

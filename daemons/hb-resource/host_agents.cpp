@@ -12,6 +12,7 @@
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-resource/host/processes.hpp"
+#include "daemons/hb-resource/observers/own_networks.hpp"
 #include "daemons/hb-resource/observers/route_lookup.hpp"
 
 namespace hb::resource {
@@ -121,7 +122,7 @@ void HostAgents::has_resources(const config::Group& group, const GroupName& whol
     made.resources.clear();
     for (const config::Resource& written : group.resources) {
         const auto same = std::ranges::find_if(known, [&](const auto& resource) {
-            return resource->written().word == written.word &&
+            return config::plain_word(resource->written()) == config::plain_word(written) &&
                    config::instance_of(made.line, resource->written()) ==
                        config::instance_of(made.line, written);
         });
@@ -360,6 +361,9 @@ void HostAgents::look_at_places() noexcept {
 void HostAgents::tell_places() {
     faults_timer_.disarm();
     if (!host_.knows_kernel()) return;
+    if (auto now = own_networks(host_.settings(), host_.addresses().kernel());
+        std::exchange(networks_, now) != now)
+        sink_(OwnNetworks{std::move(now)});
     for (auto& [name, group] : groups_) {
         if (is_released(name)) continue;
         const GroupPlaces places = places_of(name, group.resources, is_stopped(name));

@@ -101,6 +101,7 @@ class HostAgents final : public GroupAgents {
     std::map<GroupName, Group> groups_;
     std::set<std::string> no_carrier_;  // as told
     std::uint64_t links_seen_ = 0;      // for that
+    std::vector<OwnNetwork> networks_;  // as told
     PingWays ping_ways_;
     runtime::Timer places_timer_;
     runtime::Timer faults_timer_;  // runs only while the agent of a resource has a fault

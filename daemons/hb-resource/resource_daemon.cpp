@@ -10,6 +10,7 @@
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/container_groups.hpp"
+#include "common/config/proofs.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/config/web_servers.hpp"
@@ -46,7 +47,8 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings 
              config::routed_addresses(group), config::holds_storage(group),
              config::shared_disks(group), has_only_addresses(group),
              config::services_of(settings, group), config::units_to_reload(settings, group),
-             config::services_against_drain(settings, group)});
+             config::services_against_drain(settings, group),
+             config::asks_for_hosts(settings, group)});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);
@@ -315,10 +317,13 @@ void ResourceDaemon::look_at_the_clock() {
 
 // A disk may hang, so hb-master has the files written that must reach one.
 void ResourceDaemon::store(const ipc::Store& file) {
-    if (state_row(file.file).survives == Survives::kPowerLoss)
+    if (state_row(file.file).survives == Survives::kPowerLoss) {
         host_.tell_master(file);
-    else if (const Result<void> written = memory_->write(file.file, file.text); !written)
+    } else if (const Result<void> written = memory_->write(file.file, file.text); !written) {
         host_.log({"memory-not-written", Level::kError, written.error().text, {}});
+        // G17: the old text may name a group that this node is about to hand over.
+        if (file.file == StateFile::kLastOwner) std::ignore = memory_->write(file.file, "");
+    }
 }
 
 void ResourceDaemon::note_tried(const GroupName& group) {

@@ -66,7 +66,7 @@ std::string DatabaseTest::ocf_service() const {
 void DatabaseTest::run_database(const std::string& service, const std::string& creation) {
     ClusterConfig config;
     config.keepalive = "100ms";
-    config.more = {"monitor 1s"};
+    config.more = {"monitor 1s", "accept_disk_risk on"};  // the pair has no proof
     group_ = fmt::format("IPaddr2::{}/24/eth0", kVip);
     config.groups = {{.preferred = 1,
                       .resources = fmt::format("{} Filesystem::/var/lib/lab/shared::{}::ext4 {}",

@@ -57,7 +57,7 @@ class LimitWatch final : public Limits {
         const bool has_witness = config_.witness && host.timings().witness_line;
         if (!config_.has_mirrors || has_witness || config_.fencing) return;
         const auto& options = config_.groups[started_].data;
-        if (options && options->empty() && view && view->members.size() == 1)
+        if (options && !options->empty() && view && view->members.size() == 1)
             risked_.insert(started_);
     }
     void granted(NodeId node, const ipc::AdminRequest& request) override {

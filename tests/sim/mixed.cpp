@@ -35,8 +35,8 @@ void choose_data(ClusterConfig& c, Prng& prng) {
     if (!prng.chance(500) || c.nodes > 3 || (c.nodes == 3 && !c.quorum)) return;
     c.has_mirrors = c.nodes == 2 && prng.chance(300);
     std::vector<std::string>& options = c.groups.front().data.emplace();
-    // DRBD's default gives the promises up in a pair without an arbiter.
-    if (c.has_mirrors && prng.chance(600)) options.emplace_back("failover=safe");
+    // This option gives the promises up in a pair without an arbiter.
+    if (c.has_mirrors && !prng.chance(600)) options.emplace_back("failover=risky");
     if (!c.has_mirrors && prng.chance(150)) options.emplace_back("copies=2");
     if (prng.chance(200)) c.groups.back().data = c.groups.front().data;
     c.data_has_own_link = prng.chance(500);
@@ -59,7 +59,7 @@ void choose_disks(ClusterConfig& c, Prng& prng) {
     const bool is_protected = c.fencing || (c.watchdog && c.watchdog_evidence);
     for (GroupSpec& group : c.groups) {
         const std::size_t first = group.is_routed ? 1 : group.first_service();
-        if (!group.data && group.resources > first && prng.chance(is_protected ? 700 : 30))
+        if (!group.data && group.resources > first && prng.chance(is_protected ? 700 : 200))
             group.disk = prng.chance(800) ? first : group.resources - 1;
     }
 }

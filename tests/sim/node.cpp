@@ -198,7 +198,8 @@ void Node::frame_arrived(LinkId link, const FramePtr& frame) {
 
 void Node::arp_arrived(const ArpPacket& packet) {
     if (!kernel_answers()) return;
-    if (packet.request && kernel_.answers_for(packet.target) && packet.sender != packet.target) {
+    if (packet.request && packet.sender != packet.target &&
+        (kernel_.answers_for(packet.target) || packet.target == host_address(id_))) {
         cluster_.service().send(id_, {.request = false,
                                       .sender_mac = mac_of(id_),
                                       .sender = packet.target,

@@ -22,8 +22,8 @@ Profile with_mirrors(Profile p, bool takes_risks = false) {
         c.has_mirrors = true;
         for (GroupSpec& g : c.groups)
             if (g.data)
-                g.data = takes_risks ? std::vector<std::string>()
-                                     : std::vector<std::string>{"failover=safe"};
+                g.data = takes_risks ? std::vector<std::string>{"failover=risky"}
+                                     : std::vector<std::string>();
     };
     return p;
 }

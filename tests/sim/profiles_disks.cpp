@@ -42,6 +42,14 @@ void reboot(Node& node) {
     node.boot();
 }
 
+void restart_suite(Cluster& cluster, NodeId id) {
+    Node& node = cluster.node(id);
+    node.stop_suite();
+    wait_until(cluster, [&] { return !node.anything_runs(); });
+    pass(cluster, 1);  // hb-master ends last
+    node.start_suite();
+}
+
 // The devices need longer than `fence_delay`. They report two hosts that switch each other off.
 Profile slow_controllers(DataScript script) {
     return shared_disk(Arbiter::kFencing, script, [](ClusterConfig& c) {
@@ -308,6 +316,69 @@ Profile unread_disk_hangs() {
         c.groups.front().resources = 3;
         c.groups.front().disk = 2;
     });
+}
+
+// The standby waits for a living owner, and for a dead one until an admin has spoken.
+Profile disk_without_proof() {
+    return shared_disk(Arbiter::kNone, [](Cluster& cluster) {
+        cut_off(cluster, kOwner);
+        expect_no_move(cluster, kOwner, 20 * cluster.config().deadtime);
+        cluster.node(kOwner).power_off();
+        pass(cluster, 5);
+        run_lost_command(cluster.node(kStandby), /*accepts_data_loss=*/false);
+        expect_owner(cluster, kStandby);
+    });
+}
+
+Profile former_owner_is_cut_off() {
+    return shared_disk(Arbiter::kNone, [](Cluster& cluster) {
+        cluster.wish(kStandby, ipc::RequestKind::kTakeover);
+        expect_owner(cluster, kStandby);
+        cut_off(cluster, kOwner);
+        expect_no_move(cluster, kStandby, 20 * cluster.config().deadtime);
+    });
+}
+
+Profile survivor_is_restarted() {
+    return shared_disk(Arbiter::kNone, [](Cluster& cluster) {
+        cluster.node(kStandby).power_off();
+        pass(cluster, 5);
+        restart_suite(cluster, kOwner);
+        expect_owner(cluster, kOwner);
+    });
+}
+
+// An admin tries the service on the standby, which does not hear the owner.
+Profile part_is_found_behind_a_cut() {
+    return shared_disk(Arbiter::kNone, [](Cluster& cluster) {
+        cluster.network().cut_both(kOwner, kStandby);
+        pass(cluster, 5);
+        cluster.wish(kStandby, ipc::RequestKind::kMaintenanceOn);
+        pass(cluster, 2);
+        cluster.node(kStandby).kernel().start_copy(0, 1);
+        restart_suite(cluster, kStandby);
+        pass(cluster, 20);
+        cluster.wish(kStandby, ipc::RequestKind::kMaintenanceOff);
+        expect_no_move(cluster, kOwner, 20 * cluster.config().deadtime);
+        if (cluster.node(kStandby).kernel().all_up(0))
+            cluster.violated("I10 one owner", "the standby has completed the group");
+    });
+}
+
+Profile worker_without_heartbeats() {
+    Profile p = plain_service(Arbiter::kNone, [](Cluster& cluster) {
+        cluster.network().cut_both(kOwner, kStandby);
+        expect_no_move(cluster, kOwner, 20 * cluster.config().deadtime);
+        cluster.node(kOwner).power_off();
+        expect_owner(cluster, kStandby);
+    });
+    p.adjust = [before = p.adjust](ClusterConfig& c) {
+        before(c);
+        c.groups.front().has_address = false;
+        c.service.loss_per_mille = 0;
+        c.always_one_owner = true;
+    };
+    return p;
 }
 
 }  // namespace hb::sim::profiles

@@ -23,5 +23,10 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile path_to_disk_hangs();
 [[nodiscard]] Profile path_hangs_after_reset();
 [[nodiscard]] Profile unread_disk_hangs();
+[[nodiscard]] Profile disk_without_proof();
+[[nodiscard]] Profile former_owner_is_cut_off();
+[[nodiscard]] Profile survivor_is_restarted();
+[[nodiscard]] Profile worker_without_heartbeats();
+[[nodiscard]] Profile part_is_found_behind_a_cut();
 
 }  // namespace hb::sim::profiles

@@ -98,6 +98,7 @@ class CoordinatorLosesANodeFirst : public Scene, public testing::WithParamInterf
 TEST_P(CoordinatorLosesANodeFirst, TheTakeoverWaitsForNoHeartbeat) {
     // Without an address: c would answer for it while it lives, and G8 would wait for that.
     settled(3, [](ClusterConfig& c) {
+        c.drop_resource.g18_hosts = true;  // the same holds for the address of c's host
         c.groups = {{.name = "g", .preferred = id('c'), .has_address = false, .address = {}}};
     });
     cluster_->network().cut_both(id('c'), id('a'));

@@ -21,6 +21,8 @@ import drbd_pair
 from drbd_pair import CARDS, DEADTIME, DOPD, NODES, REPLICATION, SERVICE, Pair, configuration, eventually
 
 FAILBACK = 'auto_failback on\n'
+# Without a witness or fencing, a standby takes over only under this line.
+RISK = 'accept_disk_risk on\n'
 FENCE = 'stonith_host * /etc/ha.d/fence nodes=node1:node1,node2:node2\n'
 GIVE_UP_NODE1 = 'hactl lost node1 --yes --accept-data-loss'
 RESYNC_RATE = 'drbdsetup disk-options 0 --resync-rate='
@@ -257,6 +259,7 @@ def start_from_heartbeat(pair):
     for name, writer in (('node2', 'node1'), ('node1', 'node2')):
         yield f'Heartbeat is removed from {name}', pair.does(name, 'old-heartbeat remove')
         yield f'{writer} writes, and has every record', serves(pair, writer)
+        yield f'{name} accepts the risk', pair.does(name, f'echo {RISK.strip()} >>/etc/ha.d/ha.cf')
         yield f'the suite starts on {name}', pair.start_suite(name)
         yield f'{name} stays the standby', stays_secondary(pair, name, START_ALONE)
     yield 'node2 is the primary of two copies', pair.gets_two_copies('node2')
@@ -279,7 +282,7 @@ def start_from_recipe(pair):
 
 def spelled(word, resources=1):
     """The files of an old pair that has another word for its DRBD resource."""
-    return configuration(DOPD, drbd_pair.OLD_HARESOURCES.replace('drbddisk::r0', word), resources=resources)
+    return configuration(RISK + DOPD, drbd_pair.OLD_HARESOURCES.replace('drbddisk::r0', word), resources=resources)
 
 
 def with_heartbeats_beside_replication(files):
@@ -290,20 +293,20 @@ ROWS = [power, cut, stale_boot, blackout, lost, disk]
 # Each pair has the arguments of Pair, the way in which it starts, and its faults.
 PAIRS = {
     'witness': ({'files': configuration(FAILBACK), 'witness': True}, start, [*ROWS, isolation, move, broken_file]),
-    'plain': ({'files': configuration(FAILBACK + DOPD)}, start, [*ROWS, split_brain]),
+    'plain': ({'files': configuration(FAILBACK + RISK + DOPD)}, start, [*ROWS, split_brain]),
     'witness-one-cable': ({'files': with_heartbeats_beside_replication(configuration(FAILBACK)), 'witness': True},
                           start, [crossover]),
-    'plain-one-cable': ({'files': with_heartbeats_beside_replication(configuration(FAILBACK + DOPD))},
+    'plain-one-cable': ({'files': with_heartbeats_beside_replication(configuration(FAILBACK + RISK + DOPD))},
                         start, [crossover]),
     'device': ({'files': {**configuration(FAILBACK + FENCE),
                           '/etc/ha.d/fence': (drbd_pair.HERE / 'drbd_fence.sh').read_text(encoding='utf-8')}},
                start, [fenced]),
-    'no-policy': ({'files': configuration(FAILBACK, policy=None)}, start, [cut]),
+    'no-policy': ({'files': configuration(FAILBACK + RISK, policy=None)}, start, [cut]),
     'drbddisk': ({'files': spelled('drbddisk', resources=2)}, start, [takeover]),
     'datadisk': ({'files': spelled('datadisk::drbd0')}, start, [takeover]),
     'heartbeat': ({'files': configuration('auto_failback off\n' + DOPD, drbd_pair.OLD_HARESOURCES, 'resource-only')},
                   start_from_heartbeat, [takeover]),
-    'recipe': ({'files': configuration(FAILBACK), 'empty': True}, start_from_recipe, [takeover]),
+    'recipe': ({'files': configuration(FAILBACK + RISK), 'empty': True}, start_from_recipe, [takeover]),
 }
 
 

@@ -45,6 +45,7 @@ echo 'node1 10.1.1.100/24/dummy0 thing' > /etc/ha.d/haresources
 if [ "$case" = disk ]; then
     for module in virtio_pci virtio_blk crc32c_generic ext4; do modprobe $module; done
     sed -i /^watchdog/d /etc/ha.d/ha.cf
+    echo 'accept_disk_risk on' >> /etc/ha.d/ha.cf
     echo 'node1 Filesystem::/dev/vda::/data::ext4 thing' > /etc/ha.d/haresources
 fi
 # Two machines with a bond of two cards, a VLAN on it, and a dummy interface.

@@ -7,6 +7,7 @@
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/checks/check_addresses.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/host/fstab.hpp"
 #include "common/config/lexer.hpp"
@@ -114,12 +115,24 @@ void check_unfenced_disks(const Settings& settings, Diagnostics& to) {
     if (settings.accept_disk_risk || suffice(configured_proofs(settings), GroupKind::kSharedDisk))
         return;
     for (const Group& group : settings.groups)
-        for (const SharedDisk& disk : shared_disks(group))
-            to.warning(disk.position,
-                       fmt::format("if the nodes share the disk {}, a node that hangs or is cut "
-                                   "off may still write to it after a failover, and destroy the "
-                                   "file system. {}",
-                                   printable(disk.name), kHowToProtectDisks));
+        if (const std::vector<SharedDisk> disks = shared_disks(group); !disks.empty())
+            to.warning(disks.front().position,
+                       fmt::format("{}. For an automatic failover, {}",
+                                   why_disk_waits(group.shown(), printable(disks.front().name)),
+                                   kHowToProtectDisks));
+}
+
+std::vector<std::string> groups_that_would_wait(const Settings& settings) {
+    Diagnostics found;
+    check_unfenced_disks(settings, found);
+    std::vector<std::string> all;
+    for (Diagnostic& finding : found.sorted())
+        all.push_back(std::move(finding.text));
+    for (const DataSpec& spec : data_specs(settings))
+        if (spec.is_mirror())
+            if (std::string why = why_replica_waits(spec, settings); !why.empty())
+                all.push_back(std::move(why));
+    return all;
 }
 
 void check_fence_traps(const Settings& settings, const Settings& before, Diagnostics& to) {

@@ -28,8 +28,10 @@ void check_other_software(const Settings& settings, const HostTexts& texts, Diag
 void check_outsiders(const Settings& settings, const Settings& before, const Places& places,
                      const HostFacts& host, Diagnostics& to);
 
-// Warns of a disk that two nodes could mount at once.
+// Warns of a shared disk whose failover would wait for an admin.
 void check_unfenced_disks(const Settings& settings, Diagnostics& to);
+// The same for DRBD too, as sentences without a full stop.
+[[nodiscard]] std::vector<std::string> groups_that_would_wait(const Settings& settings);
 
 // A fence agent that cannot work is an error, and only a warning if `before` has it already.
 void check_fence_traps(const Settings& settings, const Settings& before, Diagnostics& to);

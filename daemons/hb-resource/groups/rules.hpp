@@ -51,6 +51,11 @@ struct TestOnlyRulesDropped {
     bool g16_silent = false;         // it waits out the attempt of a silent peer too
     bool g16_late = false;           // a peer that falls silent later gets no `fence_delay` anew
     bool g16_stuck = false;          // two members whose stops have failed do not take turns
+    bool g17_proof = false;          // a shared disk is taken over without proof
+    bool g17_handed = false;         // a node stays the last owner after it has handed a group over
+    bool g17_last = false;           // the last owner needs a proof too
+    bool g18_hosts = false;          // a missing node's own addresses are not asked for
+    bool m7_owner = false;           // a part of a group is completed while a node is missing
     bool h9_read = false;            // an owner is fenced although no peer has read its disk
     bool l4 = false;                 // takers wait T for who has to let go
     bool g6_left_passes_g8 = false;

@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <string>
 #include <utility>
 
 #include "common/model/probe_window.hpp"
+#include "daemons/hb-resource/ownership/peer_hosts.hpp"
 
 namespace hb::resource {
 
@@ -249,7 +251,8 @@ bool AddressClaims::is_worth_asking(const Group& g, Prospect& p, MonoTime now) c
 // is late falls silent; at any moment, once only the address is missing.
 MonoTime AddressClaims::decided_from(const Group& g, MonoTime now) const {
     if (g.gate.rule == kDataRule && g.copies.keeps_asking) return kNever;
-    if (!g.gate.rule.empty()) return g.gate.rule == "G8" ? kNever : kForever;
+    if (!g.gate.rule.empty())
+        return g.gate.rule == "G8" || g.gate.rule == "G18" ? kNever : kForever;
     if (known_.view->members.size() < known_.s.config.nodes.size() || known_.has_no_owner_yet(g))
         return kNever;
     MonoTime soonest = kForever;
@@ -278,6 +281,13 @@ void AddressClaims::ask_through_silent_ports(ipc::Watch& w, MonoTime now) const 
     }
 }
 
+// G18. The questions begin while a peer is late, so that its failure costs no further time.
+void AddressClaims::ask_for_missing_hosts(ipc::Watch& w, MonoTime now) const {
+    for (const auto& [id, p] : known_.peers)
+        if (is_late(p, now))
+            std::ranges::copy(own_places_of(known_, id), std::back_inserter(w.probes));
+}
+
 bool AddressClaims::asks_for_all() const {
     const auto is_unmet = [this](const auto& peer) {
         return !peer.second.is_heard() && fencing_.is_unmet(peer.first);
@@ -295,6 +305,7 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
     };
     Prospect likely = prospect(now);
     const bool all = asks_for_all();
+    bool asks_for_hosts = false;
     for (const auto& [name, g] : known_.groups) {
         if (is_claimed(g)) {
             add(w.claims, g);
@@ -302,6 +313,8 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
                 w.unsure.insert(w.unsure.end(), g.gate.unsure.begin(), g.gate.unsure.end());
         } else if (is_worth_asking(g, likely, now)) {
             add(w.probes, g);
+            if (g.settings.asks_for_hosts && !std::exchange(asks_for_hosts, true))
+                ask_for_missing_hosts(w, now);
             w.decided_from = std::min(w.decided_from, decided_from(g, now));
         } else if (all && g.state() == GroupState::kStopped) {
             add(w.probes, g);

@@ -85,6 +85,7 @@ class AddressClaims {
     [[nodiscard]] bool is_worth_asking(const Group& g, Prospect& p, MonoTime now) const;
     [[nodiscard]] MonoTime decided_from(const Group& g, MonoTime now) const;
     void ask_through_silent_ports(ipc::Watch& w, MonoTime now) const;
+    void ask_for_missing_hosts(ipc::Watch& w, MonoTime now) const;
     [[nodiscard]] const PlacedAddress* unwatched_address(const Group& g) const;
     [[nodiscard]] MonoTime silent_from(const Group& g) const;
     [[nodiscard]] ipc::Watch make_watch(MonoTime now) const;

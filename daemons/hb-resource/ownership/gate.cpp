@@ -109,15 +109,22 @@ GateVerdict heard_by_another(const GatePeer& lost, const GatePeer& by, const Gat
     return moment;
 }
 
-// G5, G13. A proof that can come is waited for. In a pair, the watchdog's may be out of reach, and
-// the table then says whether the group can do with less.
+// G5, G13, G17. A proof that can come is waited for. In a pair, the watchdog's may be out of reach,
+// and the table then says whether the group can do with less.
 GateVerdict ask_for_proof(const GatePeer& p, const GateInput& in,
                           const TestOnlyRulesDropped& drop) {
     if (p.fence_covered)
         return closed("G5", fmt::format("fencing {}{}", p.name,
                                         p.fence_text.empty() ? std::string()
                                                              : fmt::format(" ({})", p.fence_text)));
-    if (!in.watchdog) return {};
+    if (!in.watchdog) {
+        if (in.kind != config::GroupKind::kSharedDisk || in.accepts_disk_risk ||
+            in.are_missing_shut_out || drop.g17_proof)
+            return {};
+        return closed(
+            "G17",
+            fmt::format("nothing proves that {} no longer writes to the shared disk", p.name));
+    }
     if (in.quorum_applies || watchdog_counts(in, drop))
         return closed(in.quorum_applies ? "G5" : "G13",
                       fmt::format("waiting for the watchdog to reset {} (this takes up to {})",
@@ -163,7 +170,9 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
                                          "maintenance mode, and has not come back",
                                          p.name));
     const bool off = is_off(p, in, drop);
-    if (!left && !drop.g5 && !off)
+    // A last owner may start its group again without a word to this node.
+    const bool has_let_go = left && !p.report->is_last_owner;
+    if (!has_let_go && !drop.g5 && !off)
         if (GateVerdict v = ask_for_proof(p, in, drop); !v.open()) return v;
     if (!left && !off && is_still_stopping(p, in, drop))
         return closed("L4", fmt::format("waiting for {} to stop its groups (handover timeout: {})",
@@ -195,6 +204,7 @@ GateVerdict ask_majority(const GateInput& in, const TestOnlyRulesDropped& drop) 
 
 // The same text whichever of a thousand addresses is still asked for.
 std::string asking_for(const GateInput& in) {
+    if (in.probes.empty()) return {};  // G18 has its own words
     const std::string first = in.probes.front().where.address.to_string();
     const std::size_t more = in.probes.size() - 1;
     return more == 0 ? fmt::format("checking whether another host uses {}", first)
@@ -282,6 +292,30 @@ GateVerdict ask_other_groups(const GateInput& in) {
     return {};
 }
 
+// G18. Without an arbiter, only the silence of a node's host shows that it has stopped a group that
+// has no address. A direct cable loses its carrier with the host, so that is no reason to wait.
+GateVerdict ask_hosts(const GateInput& in, const TestOnlyRulesDropped& drop) {
+    if (in.witness_vote || in.quorum_applies || in.quorum_ignored || drop.g18_hosts) return {};
+    for (const GatePeer& p : in.peers) {
+        if (p.status.hearing == ipc::Hearing::kHeard || left_in_order(p) || is_off(p, in, drop))
+            continue;
+        for (const ipc::ProbeStatus& probe : p.own_probes) {
+            if (!probe.carrier || ask_address(probe, in, drop).open()) continue;
+            const bool is_answered =
+                probe.answered && in.now - *probe.answered < longest_deadtime(in);
+            return {.rule = "G18",
+                    .reason = is_answered
+                                  ? fmt::format("{} still answers on the network at its address {}",
+                                                p.name, probe.where.address.to_string())
+                                  : fmt::format("checking whether {} still answers on the network",
+                                                p.name),
+                    .a_moment = !is_answered,
+                    .is_answered = is_answered};
+        }
+    }
+    return {};
+}
+
 // G15: why a node without a vote or a quorum does not fence these peers. It could not serve in
 // their place, or it has only just come, and they serve.
 GateVerdict ask_before_fencing(const std::vector<NodeId>& victims, const GateInput& in,
@@ -363,6 +397,7 @@ GateVerdict ask_gate(const GateInput& in, const TestOnlyRulesDropped& drop) {
         verdict.weak = verdict.weak || (v.weak && !are_all_off(in, drop));
     }
     if (GateVerdict v = ask_other_groups(in); !v.open() && !drop.g12_alive) return v;
+    if (GateVerdict v = ask_hosts(in, drop); !v.open()) return v;
     return verdict;
 }
 

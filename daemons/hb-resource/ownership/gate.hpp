@@ -1,5 +1,5 @@
 // The takeover gate: may a group be started although some nodes are outside the view? Rules G1 to
-// G15 of docs/internals/protocol.md, as a pure function of what is known. The first rule that fails
+// G18 of docs/internals/protocol.md, as a pure function of what is known. The first rule that fails
 // is the reason.
 #pragma once
 
@@ -25,6 +25,7 @@ struct GateReport {
     bool leaving = false;
     std::uint64_t generation = 0;
     std::optional<GroupState> state;  // none: it does not know the group
+    bool is_last_owner = false;
 };
 
 // What is known of one node, in or outside the view.
@@ -41,6 +42,7 @@ struct GatePeer {
     bool old_heartbeat = false;  // it runs Heartbeat itself, as far as hb-comm knows
     bool keeps = false;          // it held the group in maintenance, and may still (M4)
     bool is_unmet = false;       // G15
+    std::vector<ipc::ProbeStatus> own_probes = {};  // G18: for its host's own addresses
 };
 
 // G12: what the questions for the addresses of all groups that wait here have shown.
@@ -72,7 +74,9 @@ struct GateInput {
     bool is_peer_outvoted = false;
     bool has_arbiter = false;  // as in Fencing
     config::GroupKind kind{};
-    Duration handover{};  // T of L4
+    bool accepts_disk_risk = false;
+    bool are_missing_shut_out = false;  // G17: the last owner is, or was, in this view
+    Duration handover{};                // T of L4
     // Since when hb-comm listens for nodes that run Heartbeat itself; none: long enough.
     std::optional<MonoTime> listens_since;
     std::optional<MonoTime> ping_answered;
@@ -96,6 +100,7 @@ struct GateVerdict {
     bool weak = false;          // open, but no control was heard while the address was asked for
     bool a_moment = false;      // closed only until others have answered: nothing to tell
     std::vector<NodeId> fence;  // closed by G5, and this node may have them switched off
+    bool is_answered = false;   // closed by G18, because the host of a missing node answers
     [[nodiscard]] bool open() const { return rule.empty(); }
 };
 

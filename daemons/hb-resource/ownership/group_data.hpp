@@ -157,6 +157,11 @@ struct GroupPorts {
 };
 
 // The group's maintenance, as the nodes know it (M1 to M5).
+struct GroupLastOwner {
+    bool is_here = false;
+    std::optional<ViewId> was_member_in;  // the last view in which another member was that
+};
+
 struct GroupKeeping {
     Maintenance maintenance;
     std::map<NodeId, Keeper> keepers;
@@ -188,6 +193,7 @@ struct GroupData {
     const GroupSickness& sickness;
     const GroupPorts& ports;
     const RunOrder& order;
+    const GroupLastOwner& last_owner;
 };
 
 }  // namespace hb::resource

@@ -55,6 +55,8 @@ Impl::Impl(OwnershipSettings to, MonoTime now)
     known.standby =
         known.s.stored.find(StateFile::kStandby) != nullptr || orders.standby_persists();
     regrouping.take_first_groups();
+    for (const auto& [name, g] : known.groups)
+        last_owners.recall(g);
 }
 
 GroupData Impl::make_data(GroupSlot slot) {
@@ -77,7 +79,8 @@ GroupData Impl::make_data(GroupSlot slot) {
             .copies = replicas.add_group(slot),
             .sickness = sickness.add_group(slot),
             .ports = ports.add_group(slot),
-            .order = orders.add_group(slot)};
+            .order = orders.add_group(slot),
+            .last_owner = last_owners.add_group(slot)};
 }
 
 // Acknowledgements come with every frame of every peer. When nothing waits for them they are only
@@ -117,14 +120,18 @@ void Impl::tell_agents() {
     for (const auto& [name, g] : known.groups) {
         const bool needs_repair = maintenance.tell_agents(g);
         if (!needs_repair || g.state() != GroupState::kRunning) continue;
-        // M7. A group that may not be here at all is not completed on the word of a table that
-        // some node has no part in: only the gate can tell what that node runs.
+        // M7. Only the gate can tell what a missing node runs, so only the last owner goes on
+        // without it, and only with a group that is surely here.
         const bool is_unconfirmed = g.status().is_unconfirmed;
-        const bool may_go_on = stopping.may_go_on(g) && (g.row() || !is_unconfirmed);
-        if (may_go_on && is_unconfirmed &&
+        const bool is_sure = !is_unconfirmed && (g.last_owner.is_here || known.s.dropped.m7_owner);
+        const bool may_go_on = stopping.may_go_on(g) && (g.row() || is_sure);
+        if (may_go_on && !is_sure &&
             (!known.view || known.view->members.size() < known.s.config.nodes.size())) {
-            stopping.stop(g, StateCause::kMustStop,
-                          "it is not known whether the group runs here or on an absent node");
+            stopping.stop(
+                g, StateCause::kMustStop,
+                is_unconfirmed
+                    ? "it is not known whether the group runs here or on an absent node"
+                    : "only a part of the group runs here, and an absent node may run it");
         } else if (!may_go_on || maintenance.another_may_run(g)) {
             maintenance.found_in_part(g);
         } else {
@@ -186,6 +193,7 @@ Report Impl::conclude(MonoTime now) {
         replicas.act(now);
         leaving.go_on(now);
         maintenance.note_keeping(fencing.lost());
+        last_owners.judge();
         ports.judge(now);
         routes.judge(now);
         Report after = publication.make(now);

@@ -54,6 +54,7 @@ struct GroupSettings {
     std::vector<config::Service> services = {};
     std::vector<std::string> units_to_reload = {};  // in a drain (K7)
     std::vector<config::Service> against_drain = {};
+    bool asks_for_hosts = false;  // G18
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
@@ -116,6 +117,16 @@ struct GroupPlaces {
 };
 // The interfaces that have no carrier now, of those that addresses live on. The whole truth, at
 // every change.
+// The host's own addresses on links with neighbours. They are told only if a group needs them.
+struct OwnNetwork {
+    PlacedAddress place;
+    unsigned prefix = 0;
+    MacAddress mac;
+    bool operator==(const OwnNetwork&) const = default;
+};
+struct OwnNetworks {
+    std::vector<OwnNetwork> networks;
+};
 struct NoCarrier {
     std::set<std::string> interfaces;
 };
@@ -174,8 +185,8 @@ using OwnershipInput =
                  ipc::WitnessLease, MembershipHere, MembershipGone, StoodStill, ipc::CommReady,
                  ipc::Acknowledged, ipc::ProbeStatuses, ipc::AddressConflict, ipc::PingAnswered,
                  ipc::CommStoodStill, ipc::OldHeartbeatHeard, CommGone, GroupDone, GroupsDone,
-                 GroupTrouble, FailbackAllowed, GroupPlaces, NoCarrier, PingPlaces, NewSettings,
-                 StopRequested, MasterGone, ipc::GroupsHealth, FenceHere, FenceGone,
+                 GroupTrouble, FailbackAllowed, GroupPlaces, OwnNetworks, NoCarrier, PingPlaces,
+                 NewSettings, StopRequested, MasterGone, ipc::GroupsHealth, FenceHere, FenceGone,
                  ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
                  DataOperation, DataOperationCancelled, DriverDone, DriverAdvanced, BgpState,
                  HostTested, GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding,

@@ -20,6 +20,7 @@
 #include "daemons/hb-resource/ownership/failed_starts.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/holders.hpp"
+#include "daemons/hb-resource/ownership/last_owners.hpp"
 #include "daemons/hb-resource/ownership/leaving.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
@@ -84,6 +85,7 @@ struct OwnershipCore::Impl {
     void on(const DriverDone& m, MonoTime now) { replicas.take(m, now); }
     void on(const DriverAdvanced& m, MonoTime now) { replicas.take(m, now); }
     void on(const GroupPlaces& m, MonoTime) { claims.places_are(m); }
+    void on(const OwnNetworks& m, MonoTime) { known.networks = m.networks; }
     void on(const NoCarrier& m, MonoTime now) {
         conditions.carriers_are(m);
         connectivity.carriers_are(m, now);
@@ -171,8 +173,9 @@ struct OwnershipCore::Impl {
     ServicePorts ports{known, conditions};
     RouteSerials serials{known, outbox};
     Holders holders{known, outbox, contact, fencing, drains};
+    LastOwners last_owners{known, outbox, conditions};
     Starting starting{known,  groups,   outbox,        contact, fencing,
-                      claims, watchdog, pair_watchdog, serials};
+                      claims, watchdog, pair_watchdog, serials, last_owners};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims,      orders};
     Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas, drains};

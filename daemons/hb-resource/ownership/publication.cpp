@@ -9,6 +9,7 @@
 #include "common/base/limits.hpp"
 #include "common/model/group_change.hpp"
 #include "daemons/hb-resource/ownership/failed_starts.hpp"
+#include "daemons/hb-resource/ownership/peer_hosts.hpp"
 
 namespace hb::resource {
 
@@ -91,6 +92,7 @@ Report Publication::make(MonoTime now) const {
         if (with_resources) of_group.resources = g.settings.resources;
         r.groups.append(name, std::move(of_group));
     }
+    describe_own_addresses(known_, r);
     if (known_.s.dropped.l9_report)
         for (const auto& [name, g] : known_.retired)
             if (!is_removed_part(name)) r.groups[name].state = GroupState::kStopped;
@@ -106,6 +108,7 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.gate_reason = cut_for_report(g.gate.reason);
     if (!r.gate_reason.empty()) r.gate_rule = g.gate.rule;
     r.is_answered = g.gate.is_answered;
+    r.is_last_owner = g.last_owner.is_here && !g.settings.disks.empty();
     r.given_up = FailedStarts::is_given_up(g);
     r.failures = g.starts.failures;
     r.has_recovered = g.starts.has_recovered;

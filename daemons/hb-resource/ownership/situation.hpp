@@ -49,6 +49,7 @@ struct Situation {
     bool view_told = false;         // and then its view (T9.1)
     std::optional<View> view;
     std::optional<ViewId> remembered_view;  // our predecessor's, until hb-membership names the view
+    std::vector<OwnNetwork> networks;
     bool view_installed = false;
     MonoTime view_since{};
     bool view_merges = true;   // nodes that were apart, maybe

@@ -9,6 +9,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/model/probe_window.hpp"
+#include "daemons/hb-resource/ownership/peer_hosts.hpp"
 
 namespace hb::resource {
 
@@ -108,6 +109,7 @@ void Starting::start_what_may(MonoTime now) {
             continue;
         }
         GateVerdict v = ask_gate(g, signs, now);
+        gates_[g].is_answered = g.gate.is_answered || v.is_answered;
         // The gate closes for a moment whenever it asks the network again, which is no news.
         if (!g.copies.waits.empty() && (v.open() || (has_waited_for_data && v.fence.empty()))) {
             gates_[g].waits_for_data = v.open();
@@ -192,14 +194,21 @@ GatePeer Starting::gate_peer(NodeId id, const PeerFacts& p, const Group& g, Mono
                   .keeps = MaintenanceRules::keeps(g, id),
                   .is_unmet = fencing_.is_unmet(id)};
     peer.status.generation = std::max(p.status.generation, p.known_generation);
+    if (g.settings.asks_for_hosts && !known_.in_view(id))
+        for (const PlacedAddress& place : own_places_of(known_, id))
+            if (const ipc::ProbeStatus probe = claims_.questions().known_of(place);
+                !probe.by || may_be_mac_of(known_, id, *probe.by))
+                peer.own_probes.push_back(probe);
     if (!p.report) return peer;
     peer.report = {
         .leaving = p.report->leaving, .generation = p.report->incarnation.generation, .state = {}};
     const auto it = p.report->groups.find(g.settings.name);
-    if (it != p.report->groups.end())
+    if (it != p.report->groups.end()) {
         peer.report->state = it->second.state;
-    else if (p.report->leaving && p.report->haresources != 0)  // and nothing is left of it
+        peer.report->is_last_owner = it->second.is_last_owner;
+    } else if (p.report->leaving && p.report->haresources != 0) {  // and nothing is left of it
         peer.report->state = GroupState::kStopped;
+    }
     return peer;
 }
 
@@ -258,6 +267,8 @@ GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTim
     in.is_peer_outvoted = pair_watchdog_.is_peer_outvoted();
     in.has_arbiter = fencing_.has_arbiter();
     in.kind = kind_of(g);
+    in.accepts_disk_risk = s.config.accept_disk_risk;
+    in.are_missing_shut_out = last_owners_.shuts_out_the_missing(g);
     in.handover = s.config.handover;
     in.listens_since = contact_.listens_since(now);
     in.ping_nodes = s.has_ping_nodes();
@@ -277,14 +288,15 @@ GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTim
     return resource::ask_gate(in, s.dropped);
 }
 
-// The network cannot be asked for addresses that this node has, so G8 and G12 do not count.
+// The network cannot be asked for addresses that this node has, so G8, G12 and G18 do not count.
 std::string Starting::why_no_second_start(const Group& g, MonoTime now) const {
     if (!known_.view || !g.row()) return "the nodes are still agreeing on the owners";
     if (std::string why = start_forbidden(g, now); !why.empty()) return why;
     if (known_.view->members.size() == known_.s.config.nodes.size()) return {};
     const GateVerdict v = ask_gate(g, {}, now);
     if (!v.fence.empty()) return known_.name_of(v.fence.front()) + " would have to be fenced first";
-    return v.open() || v.rule == "G8" || v.rule == "G12" ? g.copies.waits : v.reason;
+    return v.open() || v.rule == "G8" || v.rule == "G12" || v.rule == "G18" ? g.copies.waits
+                                                                            : v.reason;
 }
 
 void Starting::stay_closed(const Group& g, const GateVerdict& v) {
@@ -307,6 +319,7 @@ void Starting::start(const Group& g, const GateVerdict& v) {
     HB_ASSERT(g.promise.allows_start(known_.s.self));
     const GroupName& name = g.settings.name;
     gates_[g].reason.clear();
+    last_owners_.starts(g);
     groups_.edit(g).enter(GroupState::kStarting, StateCause::kRow, g.row()->reason);
     groups_.edit(g).note_weak_evidence(v.weak);
     if (v.weak) begin_doubts(g);

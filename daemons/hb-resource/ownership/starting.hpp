@@ -10,6 +10,7 @@
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/gate.hpp"
+#include "daemons/hb-resource/ownership/last_owners.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/pair_watchdog.hpp"
@@ -24,7 +25,7 @@ class Starting {
   public:
     Starting(const Situation& known, GroupList& groups, Outbox& outbox, const Contact& contact,
              Fencing& fencing, const AddressClaims& claims, const WatchdogRules& watchdog,
-             const PairWatchdog& pair_watchdog, RouteSerials& serials)
+             const PairWatchdog& pair_watchdog, RouteSerials& serials, LastOwners& last_owners)
         : known_(known),
           groups_(groups),
           outbox_(outbox),
@@ -33,7 +34,8 @@ class Starting {
           claims_(claims),
           watchdog_(watchdog),
           pair_watchdog_(pair_watchdog),
-          serials_(serials) {}
+          serials_(serials),
+          last_owners_(last_owners) {}
 
     void start_what_may(MonoTime now);
     // T9.2 holds for every member: where one does not know the group, no node starts it.
@@ -72,6 +74,7 @@ class Starting {
     const WatchdogRules& watchdog_;
     const PairWatchdog& pair_watchdog_;
     RouteSerials& serials_;
+    LastOwners& last_owners_;
     PerGroup<GroupGate> gates_;
 };
 

@@ -90,7 +90,9 @@ PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder, std:
     const auto since = [&](WorldTime when, Duration length) { return now - when >= length; };
 
     PromiseFacts f;
-    f.always = config.always_one_owner;
+    // G17: without a watchdog, a shared disk waits for a proof, whatever has happened.
+    f.always = config.always_one_owner ||
+               (config.groups.at(group).disk && !(config.watchdog && config.watchdog_evidence));
     f.in_maintenance = j.in_maintenance(config.groups.at(group).name);
     // G13: in a pair, only a shared disk waits for the watchdog whatever has become of the witness.
     const bool needs_watchdog =

@@ -22,7 +22,8 @@
 // Instead:
 //   nobody starts in whose view somebody remembers that the holder kept it (M4);
 //   nobody starts beside a Heartbeat that it heard within d (G11).
-// Fencing promises everything. A lie that nothing could reveal is counted as a limit (limits.cpp).
+// Fencing promises everything, and so does a shared disk, which waits for a proof (G17).
+// A lie that nothing could reveal is counted as a limit (limits.cpp).
 #pragma once
 
 #include "common/model/ids.hpp"

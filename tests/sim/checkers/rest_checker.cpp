@@ -104,7 +104,9 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
     if (blocked) return "a stop failed and was never cleaned up";
     if (holders.size() > 1) return fmt::format("several owners of {}: {}", spec.name, holders);
     const bool minority = config.quorum && 2 * standing.up.size() <= config.nodes;
-    const bool gate_may_last = minority || config.service.proxy;
+    const bool lacks_proof = spec.disk && standing.somebody_down && !config.fencing &&
+                             !(config.watchdog && config.watchdog_evidence);
+    const bool gate_may_last = minority || config.service.proxy || lacks_proof;
     if (eligible.empty() || (holders.empty() && gate_may_last)) {
         if (holders.empty()) cluster.note_excuse(Excuse::kNoFitNode);
         return std::nullopt;

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -14,6 +15,7 @@
 #include "common/compat/releases.hpp"
 #include "common/config/checks/assess.hpp"
 #include "common/config/data_guards.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/resolved.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/program.hpp"
@@ -172,6 +174,22 @@ void expect_not_rolled_back(const ClusterStatus& status) {
                      why));
 }
 
+std::string why_no_other_spelling(const config::Settings& running, const config::Settings& fresh,
+                                  const ClusterStatus& status) {
+    const auto old = std::ranges::find_if_not(status.nodes, waits_for_proof, &NodeSummary::release);
+    if (old == status.nodes.end()) return {};
+    std::map<std::string, std::string> spellings;
+    for (const config::Settings* settings : {&running, &fresh})
+        for (const config::Group& group : settings->groups)
+            for (const config::Resource& one : group.resources)
+                if (spellings.emplace(config::plain_word(one), one.word).first->second != one.word)
+                    return fmt::format(
+                        "ha-suite {} on {} would take {} for another resource, and stop the old "
+                        "one. Upgrade that node first",
+                        old->release.version, old->name, one.word);
+    return {};
+}
+
 std::int64_t end_of_this_second() {
     return runtime::wall_time().seconds * 1000 + 999;
 }
@@ -316,6 +334,7 @@ void Proposal::guard_data() {
     if (!fresh.ok()) return;  // the nodes name the errors
     const config::Settings running =
         config::settings_before({.run_dir = session_.run_dir}, fresh.settings);
+    refuse_if(why_no_other_spelling(running, fresh.settings, before_));
     refuse_if(fmt::to_string(
         fmt::join(databases_opened(fresh.settings, running, session_.config_dir), "\n")));
     const std::string lines =

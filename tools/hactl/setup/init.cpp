@@ -9,6 +9,7 @@
 
 #include "common/base/version.hpp"
 #include "common/config/checks/check_addresses.hpp"
+#include "common/config/checks/check_traps.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/config/host/load.hpp"
@@ -115,7 +116,8 @@ class FirstHost {
             fmt::print(
                 "To replicate {}, the two hosts must be able to connect to each other's {}.\n",
                 data.name, data.is_mirror() ? "DRBD port" : "database");
-            if (config::failover_of(data, settings_, node_id(0)) == DataFailover::kByAdmin)
+            if (!data.is_mirror() &&
+                config::failover_of(data, settings_, node_id(0)) == DataFailover::kByAdmin)
                 fmt::print(
                     "Without --witness, {} will not fail over automatically: if the primary dies, "
                     "an admin must promote the replica.\n",
@@ -194,6 +196,9 @@ class FirstHost {
 
     // Returns the consequences that the admin is asked about.
     std::string advise_on_data() {
+        if (!std::exchange(has_named_waits_, true))
+            for (const std::string& text : config::groups_that_would_wait(settings_))
+                fmt::print(stderr, "hactl init: warning: {}\n", text);
         if (!is_new() || !is_for_this_host()) return {};
         config::Diagnostics found;
         std::string consequences = name_hidden_data(settings_, {}, found);
@@ -437,6 +442,7 @@ class FirstHost {
     std::string local_data_;  // lines of ha.cf
     std::vector<CertbotFile> certbot_;
     bool has_advised_ = false;
+    bool has_named_waits_ = false;
     std::string keys_ = new_authkeys("xchacha20-poly1305", 1);
     std::string witness_key_ = wire::new_witness_key();
 };

@@ -27,6 +27,19 @@ std::string findings_on(const Settings& settings) {
     return text;
 }
 
+TEST(DataSpec, DrbdTakesARiskOnlyByALineOfTheAdmin) {
+    const auto is_risky = [](std::vector<std::string> args, bool accept_disk_risk) {
+        Settings settings = with_data(std::move(args));
+        settings.accept_disk_risk = accept_disk_risk;
+        return data_specs(settings).at(0).is_risky;
+    };
+    EXPECT_FALSE(is_risky({"drbd", "r0"}, false));
+    EXPECT_TRUE(is_risky({"drbd", "r0"}, true));
+    EXPECT_TRUE(is_risky({"drbd", "r0", "failover=risky"}, false));
+    EXPECT_FALSE(is_risky({"drbd", "r0", "failover=safe"}, true));
+    EXPECT_FALSE(is_risky({"postgresql", "15/main"}, true));
+}
+
 TEST(DataSpec, OptionsAreNoPartOfTheName) {
     const auto specs = data_specs(
         with_data({"postgresql", "15/main", "copies=2", "patience=2s", "port=5433", "link=eth1"}));

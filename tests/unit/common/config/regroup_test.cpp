@@ -58,6 +58,22 @@ TEST(Regroup, AnOptionOfReplicatedDataStopsNothingButIsCompared) {
     EXPECT_NE(groups_fingerprint(before), groups_fingerprint(after));
 }
 
+TEST(Regroup, AnotherSpellingOfDrbdStopsNothing) {
+    for (const std::string head : {"a 10.0.0.5 ", "a files = ", "a "}) {
+        Settings old_way = groups(head + "drbddisk::r0 web\n");
+        for (Resource& resource : old_way.groups.front().resources)
+            resource.is_drbd = resource.type == "drbddisk";
+        const Settings new_way = groups(head + "Replicated::drbd::r0::failover=risky web\n");
+        // A group with another first word changes its name, in a restart of the daemons.
+        if (under_other_name(old_way.groups.front(), old_way, new_way) == nullptr) {
+            EXPECT_THAT(retired(regroup(old_way, new_way)), IsEmpty()) << head;
+            EXPECT_THAT(retired(regroup(new_way, old_way)), IsEmpty()) << head;
+        }
+        EXPECT_THAT(left_behind(new_way, old_way), IsEmpty()) << head;
+        EXPECT_THAT(left_behind(old_way, new_way), IsEmpty()) << head;
+    }
+}
+
 TEST(Regroup, GroupsComeAndGo) {
     const Regrouping change =
         regroup(groups("a 10.0.0.5 web\nb 10.0.0.6\n"), groups("b 10.0.0.6\na 10.0.0.7\n"));

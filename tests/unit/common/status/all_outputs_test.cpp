@@ -146,6 +146,8 @@ std::map<std::string, Scene> scenes_of_data_and_routes() {
     s["data-split-brain"].copy(kB).state = CopyState::kSplit;
     s["data-outdated"].copy(kB).state = CopyState::kOutdated;
     s["data-trouble"].copy(kA).problem = "the archive fails";
+    s["data-unsafe"].copy(kA).mirror = MirrorState{};
+    s["data-unsafe"].copy(kA).weakness = "the setting 'protocol A' is unsafe";
     s["data-weak-key"].copy(kA).has_weak_key = true;
     s["data-restart-due"].copy(kA).server.restart_due = "new programs";
     s["data-settings-differ"].copy(kA).server.traits = {{"work_mem", 1}};

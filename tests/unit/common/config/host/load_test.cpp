@@ -171,7 +171,7 @@ class DrbdWords : public Directory {
 TEST_F(DrbdWords, AreBuiltInAlsoBesideTheScriptOfDrbdUtils) {
     EXPECT_EQ(built_in("node1 drbddisk::r0 datadisk::drbd1\n"), "drbd::r0 drbd::drbd1 ");
     EXPECT_FALSE(said_.contains("dopd")) << said_;
-    EXPECT_TRUE(said_.contains("drbd::r0 fails over even if the peer's copy")) << said_;
+    EXPECT_TRUE(said_.contains("if the primary of drbd::r0 dies")) << said_;
     write("resource.d/drbddisk",
           "#!/bin/bash\n# This script is inteded to be used as resource script by heartbeat\n"
           "# Copright 2003-2008 LINBIT Information Technologies\n",

@@ -376,6 +376,47 @@ TEST(Gate, WithoutTheWatchdogsProofTheTableDecides) {
     EXPECT_EQ(rule(kSharedDisk, true, true), "");
 }
 
+TEST(Gate, ASharedDiskWaitsUnlessSomethingSpeaksForIt) {
+    const auto rule = [](const std::function<void(GateInput&)>& change) {
+        GateInput in = open_gate();
+        in.peers.pop_back();
+        in.kind = config::GroupKind::kSharedDisk;
+        change(in);
+        return ask_gate(in, {}).rule;
+    };
+    const auto leave = [](GateInput& in) {
+        b(in).report->leaving = true;
+        b(in).report->state = GroupState::kStopped;
+    };
+    EXPECT_EQ(rule([](GateInput&) {}), "G17");
+    EXPECT_EQ(rule([](GateInput& in) { in.witness_vote = in.now - 60s; }), "G17");
+    EXPECT_EQ(rule([](GateInput& in) { b(in).report.reset(); }), "G17");
+    EXPECT_EQ(rule([](GateInput& in) { in.accepts_disk_risk = true; }), "");
+    EXPECT_EQ(rule([](GateInput& in) { in.are_missing_shut_out = true; }), "");
+    EXPECT_EQ(rule(leave), "");
+    EXPECT_EQ(rule([&](GateInput& in) {
+                  leave(in);
+                  b(in).report->is_last_owner = true;
+              }),
+              "G17");
+}
+
+TEST(Gate, AGroupWithoutAnAddressWaitsWhileTheMissingHostAnswers) {
+    GateInput in = open_gate();
+    in.peers.pop_back();
+    in.kind = config::GroupKind::kWithoutAddress;
+    in.probes.clear();
+    b(in).own_probes = {quiet(in.now)};
+    EXPECT_TRUE(ask_gate(in, {}).open());
+    b(in).own_probes.front().window_complete.reset();
+    EXPECT_TRUE(ask_gate(in, {}).a_moment);
+    b(in).own_probes.front().answered = in.now - 5ms;
+    EXPECT_EQ(ask_gate(in, {}).rule, "G18");
+    EXPECT_TRUE(ask_gate(in, {}).is_answered);
+    in.witness_vote = in.now - 60s;
+    EXPECT_TRUE(ask_gate(in, {}).open());
+}
+
 TEST(Gate, AWatchdogCoversAFenceDeviceThatHasDiedWithItsHost) {
     GateInput in = pair_with_watchdogs(config::GroupKind::kSharedDisk);
     b(in).fence_covered = in.is_peer_armed = true;

@@ -266,6 +266,7 @@ TEST(Maintenance, OfAChangeIsForgottenForAGroupThatItHasRemoved) {
 
 TEST(Maintenance, APartIsLeftAloneAndRepairedAtTheEnd) {
     OwnershipSettings s = settings(kA);
+    s.stored.files = {{StateFile::kLastOwner, "g\n"}};
     s.memory = remembered();
     Scene a(kA, s);
     a.kernel_says(GroupAnswer::kPartial);
@@ -280,6 +281,7 @@ TEST(Maintenance, APartIsLeftAloneAndRepairedAtTheEnd) {
 
 TEST(Maintenance, APartIsAlsoRepairedIfItIsFoundJustAfterTheEnd) {
     OwnershipSettings s = settings(kA);
+    s.stored.files = {{StateFile::kLastOwner, "g\n"}};
     s.memory = remembered();
     Scene a(kA, s);
     a.ready();
@@ -333,7 +335,7 @@ TEST(Maintenance, NothingIsCompletedBesideAnAbsentKeeper) {
         b.tell(off());
         b.run(2s);
         EXPECT_FALSE(b.did<StartGroup>());
-        EXPECT_EQ(b.did<StopGroup>(), is_unconfirmed);
+        EXPECT_TRUE(b.did<StopGroup>());
     }
 }
 

@@ -1,0 +1,52 @@
+#include "daemons/hb-resource/ownership/peer_hosts.hpp"
+
+#include <algorithm>
+
+#include "common/net/kernel_table.hpp"
+
+namespace hb::resource {
+
+static bool has_told_addresses(const PeerFacts& peer) {
+    return peer.report && !peer.report->own_addresses.empty();
+}
+
+std::vector<PlacedAddress> own_places_of(const Situation& known, NodeId peer) {
+    std::vector<IpAddress> theirs;
+    if (const PeerFacts& facts = known.peers.at(peer); has_told_addresses(facts))
+        theirs = facts.report->own_addresses;
+    else
+        for (const config::Medium& link : known.s.config.media)
+            if (const auto address = IpAddress::parse(link.peer)) theirs.push_back(*address);
+    // Each host with Docker has the same address on a bridge of its own.
+    std::erase_if(theirs, [&](const IpAddress& address) {
+        return std::ranges::any_of(
+            known.networks, [&](const OwnNetwork& own) { return own.place.address == address; });
+    });
+    std::vector<PlacedAddress> places;
+    for (const OwnNetwork& own : known.networks) {
+        const auto neighbour = std::ranges::find_if(theirs, [&](const IpAddress& address) {
+            return same_subnet(address, own.place.address, own.prefix);
+        });
+        if (neighbour != theirs.end() &&
+            std::ranges::count(places, own.place.interface, &PlacedAddress::interface) == 0)
+            places.push_back({*neighbour, own.place.interface});
+    }
+    return places;
+}
+
+bool may_be_mac_of(const Situation& known, NodeId peer, const MacAddress& mac) {
+    const std::optional<NodeId> node = known.node_with(mac);
+    return node ? *node == peer : !has_told_addresses(known.peers.at(peer));
+}
+
+void describe_own_addresses(const Situation& known, Report& report) {
+    for (const OwnNetwork& own : known.networks) {
+        if (report.own_addresses.size() == Report::kMostOwnAddresses ||
+            (report.macs.size() >= limits::kMacs && !report.macs.contains(own.mac)))
+            return;
+        report.own_addresses.push_back(own.place.address);
+        report.macs.insert(own.mac);
+    }
+}
+
+}  // namespace hb::resource

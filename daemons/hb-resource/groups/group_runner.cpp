@@ -398,7 +398,7 @@ void GroupRunner::begin_restart(std::size_t resource, MonoTime now,
     if (!missing.empty() && !settings_.resources[resource].alone)
         for (std::size_t later = std::max(missing.begin()->first, resource) + 1;
              later < settings_.resources.size(); later++)
-            if (settings_.resources[later].is_unit) missing.try_emplace(later);
+            if (settings_.resources[later].is_unit) missing[later] = {};
     end_monitoring(out);
     missing_ = std::move(missing);
     problem_.clear();

@@ -138,6 +138,7 @@ core_sources += files(
   'hb-resource/ownership/publication.cpp',
   'hb-resource/ownership/regrouping.cpp',
   'hb-resource/ownership/replicas.cpp',
+  'hb-resource/ownership/reservations.cpp',
   'hb-resource/ownership/route_serials.cpp',
   'hb-resource/ownership/service_ports.cpp',
   'hb-resource/ownership/sickness.cpp',
@@ -295,6 +296,7 @@ daemon_sources += files(
   'hb-resource/host/kernel_routes.cpp',
   'hb-resource/host/own_address.cpp',
   'hb-resource/host/processes.cpp',
+  'hb-resource/host/reserve_link.cpp',
   'hb-resource/host/run_files.cpp',
   'hb-resource/host/script_agent.cpp',
   'hb-resource/host/shutdown_hold.cpp',
@@ -325,6 +327,9 @@ daemon_sources += files(
   'hb-role/main.cpp',
   'hb-role/role_memory.cpp',
   'hb-role/role_scripts.cpp',
+  'hb-reserve/disk_layout.cpp',
+  'hb-reserve/main.cpp',
+  'hb-reserve/scsi_disk.cpp',
   'hb-selftest/main.cpp',
   'hb-web/content_policy.cpp',
   'hb-web/healthz.cpp',
@@ -412,6 +417,7 @@ process_dep = declare_dependency(link_with: process_lib, dependencies: process_d
 daemon_deps = [
   process_dep, group_files_dep, connections_dep, dependency('libevent_extra'), dependency('libnl-3.0').as_system(),
   dependency('libnl-route-3.0').as_system(), dependency('mount'), dependency('blkid'),
+  cpp.find_library('sgutils2', static: is_portable),
 ]
 daemon_lib = static_library('hb_daemon', daemon_sources, cpp_pch: pch, include_directories: root_inc,
   dependencies: daemon_deps)

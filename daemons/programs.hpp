@@ -19,6 +19,7 @@ int role_main(int argc, char** argv);
 int finish_main(int argc, char** argv);
 int bgp_main(int argc, char** argv);
 int selftest_main(int argc, char** argv);
+int reserve_main(int argc, char** argv);
 int connections_main(int argc, char** argv);
 int drain_main(int argc, char** argv);
 int reload_main(int argc, char** argv);

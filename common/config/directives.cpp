@@ -315,6 +315,14 @@ constexpr auto kInEffect = std::to_array<Directive>({
              "owner has stopped writing, and unsafe settings of DRBD are no problem in the status. "
              "Two nodes can then write at once, and destroy the data. This directive is new in "
              "ha-suite."},
+    {.name = "reserve_disks",
+     .syntax = "on|off",
+     .form = value<&Settings::reserve_disks>(),
+     .on_reload = takes_effect(),
+     .help = "In a pair without fence devices or `watchdog_evidence`, the owner of a shared SCSI "
+             "disk reserves it, so that the storage refuses the writes of the other host. With "
+             "`off`, the reservation is released as soon as both nodes are there, and a failover "
+             "waits for `hactl lost`. This directive is new in ha-suite."},
     {.name = "gate_ignore",
      .syntax = "MAC...",
      .form = lines(&HaCfParser::take_gate_ignore, print_gate_ignore),

@@ -17,7 +17,7 @@ namespace {
 constexpr auto kSufficientProofs = std::to_array<Proofs>({
     {.address = true, .majority = true, .watchdog = true, .fencing = true},
     {.address = false, .majority = true, .watchdog = true, .fencing = true},
-    {.address = false, .majority = false, .watchdog = true, .fencing = true},
+    {.address = false, .majority = false, .watchdog = true, .fencing = true, .reservation = true},
     {.address = false, .majority = true, .watchdog = false, .fencing = true},
 });
 
@@ -26,7 +26,8 @@ constexpr auto kSufficientProofs = std::to_array<Proofs>({
 bool suffice(const Proofs& proofs, GroupKind kind) {
     const Proofs& row = kSufficientProofs.at(static_cast<std::size_t>(kind));
     return (proofs.address && row.address) || (proofs.majority && row.majority) ||
-           (proofs.watchdog && row.watchdog) || (proofs.fencing && row.fencing);
+           (proofs.watchdog && row.watchdog) || (proofs.fencing && row.fencing) ||
+           (proofs.reservation && row.reservation);
 }
 
 GroupKind kind_of(const Group& group, bool no_arp) {

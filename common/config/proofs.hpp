@@ -9,10 +9,11 @@
 namespace hb::config {
 
 struct Proofs {
-    bool address = false;   // no host answers for the group's addresses (G8)
-    bool majority = false;  // a vote or a quorum obliges the node to stop its groups (L2, Q7)
-    bool watchdog = false;  // ... and its watchdog has reset it if it could not (G5, G13)
-    bool fencing = false;   // a fence device or an admin has confirmed that it is off (G5)
+    bool address = false;      // no host answers for the group's addresses (G8)
+    bool majority = false;     // a vote or a quorum obliges the node to stop its groups (L2, Q7)
+    bool watchdog = false;     // ... and its watchdog has reset it if it could not (G5, G13)
+    bool fencing = false;      // a fence device or an admin has confirmed that it is off (G5)
+    bool reservation = false;  // the storage refuses its writes (G19)
 
     // Such a proof holds also for a node that is frozen, or cannot stop a resource.
     [[nodiscard]] bool show_host_off() const { return watchdog || fencing; }

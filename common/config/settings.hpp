@@ -402,7 +402,8 @@ struct Settings {
     Duration drain_move{};           // K8; zero: as `drain`
     std::string watchdog;            // the device of this node; empty: none
     bool watchdog_evidence = false;  // every node has one: it resets a node that could not let go
-    bool accept_disk_risk = false;   // a shared disk without a proof is no problem in the status
+    bool accept_disk_risk = false;   // shared disks and DRBD fail over without a proof
+    bool reserve_disks = true;       // G19
     std::optional<WitnessHost> witness;      // of two nodes (Q1)
     std::string bgp_socket;                  // empty: the usual ones of BIRD and FRR
     std::vector<std::string> bgp_neighbors;  // whose sessions count; empty: all
@@ -443,7 +444,8 @@ struct Settings {
               HB_F(drained, Most{kFileLines}, Bytes{kWordBytes}),
               HB_F(local_data, Most{kFileLines}, Bytes{kWordBytes}),
               HB_F(provider_addresses, Most{kFileLines}), HB_F(watchdog, Bytes{kWordBytes}),
-              HB_F(watchdog_evidence), HB_F(accept_disk_risk), HB_F(bgp_socket, Bytes{kWordBytes}),
+              HB_F(watchdog_evidence), HB_F(accept_disk_risk), HB_F(reserve_disks),
+              HB_F(bgp_socket, Bytes{kWordBytes}),
               HB_F(bgp_neighbors, Most{kFileLines}, Bytes{kWordBytes}), HB_F(witness),
               HB_F(gate_ignore, Most{kFileLines}), HB_F(logfile, Bytes{kWordBytes}),
               HB_F(debugfile, Bytes{kWordBytes}), HB_F(logfacility, Bytes{kWordBytes}),

@@ -25,6 +25,18 @@ std::vector<SharedDisk> shared_disks(const Group& group) {
     return disks;
 }
 
+std::string why_not_reserved(const Settings& settings, const Group& group) {
+    if (!settings.reserve_disks) return "ha.cf has 'reserve_disks off'";
+    if (settings.nodes.size() != 2) return "only a pair reserves disks";
+    if (settings.accept_disk_risk) return "ha.cf has 'accept_disk_risk on'";
+    if (settings.watchdog_evidence || !settings.fencing.devices.empty())
+        return "a cluster with fence devices or 'watchdog_evidence' reserves no disks";
+    for (const SharedDisk& disk : shared_disks(group))
+        if (disk.path.empty() || disk.needs_group)
+            return "the disk belongs to LVM or RAID, or follows a resource that may provide it";
+    return {};
+}
+
 std::string why_disk_waits(const std::string& group, const std::string& disk) {
     return fmt::format(
         "if its owner fails, {} will wait until an admin runs 'hactl lost', because nothing proves "

@@ -22,6 +22,9 @@ struct SharedDisk {
 // A group with replicated data has none, because each node has a disk of its own.
 [[nodiscard]] std::vector<SharedDisk> shared_disks(const Group& group);
 
+// G19. Why the files rule out a reservation for a group with shared disks; empty: they do not.
+[[nodiscard]] std::string why_not_reserved(const Settings& settings, const Group& group);
+
 // For a disk without a proof. The status, `hactl check`, `init`, `apply` and the package say the
 // same.
 [[nodiscard]] std::string why_disk_waits(const std::string& group, const std::string& disk);

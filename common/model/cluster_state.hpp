@@ -28,6 +28,7 @@
 #include "common/model/ids.hpp"
 #include "common/model/passed_request.hpp"
 #include "common/model/release.hpp"
+#include "common/model/reservation.hpp"
 #include "common/model/routing.hpp"
 #include "common/model/witness.hpp"
 
@@ -238,6 +239,8 @@ struct GroupReport {
     bool is_latched = false;     // T4: such a timeout is only reported, and nothing fails back
     bool is_answered = false;    // it waits here, and an unreachable node answers for its address
     bool is_last_owner = false;  // G17: of its shared disk, which no other node has had since
+    std::optional<ReservationReport> reservation;
+    std::string no_reservation;  // G19: what is wrong with the disk on this node, for people
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(conditions, Translated{}), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -250,7 +253,8 @@ struct GroupReport {
               HB_F(images, Most{kMostNeeds}), HB_F(accounts, Most{kMostNeeds}), HB_F(drain),
               HB_F(missed_ports, Most{LearnedPorts::kMost}),
               HB_F(visited_ports, Most{LearnedPorts::kMost}), HB_F(times_out), HB_F(is_latched),
-              HB_F(is_answered), HB_F(is_last_owner))
+              HB_F(is_answered), HB_F(is_last_owner), HB_F(reservation),
+              HB_F(no_reservation, Shared{}))
 };
 
 // G13: what a node of a pair says about the watchdogs.

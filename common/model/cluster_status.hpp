@@ -178,9 +178,11 @@ struct GroupSummary {
     bool order_known = false;      // all nodes that are heard, and take orders, agree on that
     bool is_outage = false;        // it is down, and not just for a planned move or its first start
     std::string shared_disk = {};  // its first one
-    bool is_risk_accepted = false;  // `may_run_twice` is no problem, by the admin's word
-    bool waits_for_proof = false;   // G17: after a failure of its owner
-    std::string no_proof = {};      // why a takeover would have to wait for an admin (G13)
+    bool is_risk_accepted = false;    // `may_run_twice` is no problem, by the admin's word
+    bool waits_for_proof = false;     // G17: after a failure of its owner
+    std::string no_reservation = {};  // G19: why that is no proof
+    bool is_disk_being_tested = false;
+    std::string no_proof = {};  // why a takeover would have to wait for an admin (G13)
     std::vector<ServiceSummary> services = {};   // daemons before 0.5.0 leave it empty
     bool has_only_addresses = false;             // on its line of haresources
     std::set<std::uint32_t> visited_ports = {};  // as the owner reports them (H7)
@@ -202,7 +204,8 @@ struct GroupSummary {
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(addresses), HB_F(down_for),
               HB_F(slow_stop), HB_F(maintenance_by_admin), HB_F(conditions, Translated{}),
               HB_F(is_stopped), HB_F(order_known), HB_F(is_outage), HB_F(shared_disk),
-              HB_F(is_risk_accepted), HB_F(waits_for_proof), HB_F(no_proof),
+              HB_F(is_risk_accepted), HB_F(waits_for_proof), HB_F(no_reservation),
+              HB_F(is_disk_being_tested), HB_F(no_proof),
               HB_F(services, Most{limits::kResourcesPerGroup + limits::kHealthChecks}),
               HB_F(visited_ports, Most{LearnedPorts::kMost}), HB_F(has_only_addresses),
               HB_F(is_answered), HB_F(recovery, OrNone{}))

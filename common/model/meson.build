@@ -7,6 +7,7 @@ common_sources += files(
   'group_change.cpp',
   'mirror.cpp',
   'reload_outcome.cpp',
+  'reservation.cpp',
   'to_string.cpp',
   'transition.cpp',
 )

@@ -44,8 +44,9 @@ enum class StateFile : std::uint8_t {
     kContainers,
     kHere,
     kLastOwner,
+    kReservations,
 };
-HB_VALUES(StateFile, kGenerations, kLastOwner)
+HB_VALUES(StateFile, kGenerations, kReservations)
 
 // Each value includes those before it. Only the last one is kept in the state directory.
 enum class Survives : std::uint8_t {
@@ -116,6 +117,7 @@ inline constexpr auto kStateTable = [] {
         // Every user may read its copy in the run directory, which systemd-tmpfiles makes at boot.
         {kHere, "here", "hb-master", kPowerLoss},
         {kLastOwner, "last-owner", "hb-resource", kRestart},
+        {kReservations, "reservations", "hb-resource", kPowerLoss, 256 * kKiB},
     });
 }();
 

@@ -86,6 +86,8 @@ class DownGroup {
         if ((is_blocked_by("G5") || is_blocked_by("G13")) && unheard_.size() == 1)
             return fmt::format("if this lasts, switch {0} off, then run 'hactl lost {0}'",
                                name(unheard_.front()));
+        if (is_blocked_by("G19") && !unheard_.empty())
+            return "run 'hactl net' to see why the nodes are not connected";
         if (is_blocked_by("G17") && !unheard_.empty())
             return fmt::format("make sure that {} is off, and then run '{}'",
                                listed_nodes(status_, unheard_), lost_command(status_));

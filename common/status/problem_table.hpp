@@ -69,7 +69,8 @@ inline constexpr auto kProblemTable = [] {
         {"containers-unguarded", kWeakened,
          "A node does not know the group's containers, so its Docker may revive a copy."},
         {"disk-unprotected", kWeakened,
-         "Neither fencing nor watchdogs protect a shared disk, so a failover waits for an admin."},
+         "Neither a reservation, fencing nor watchdogs protect a shared disk, so a failover waits "
+         "for an admin."},
         {"stop-too-slow", kWeakened, "A stop has taken longer than the other nodes would wait."},
         {"shared-resource", kWeakened, "Several groups have the same resource."},
         // Taking a group over

@@ -50,6 +50,27 @@ std::string why_no_proof(const ClusterStatus& status, const StatusView& view,
     return {};
 }
 
+// G19. A node that is away is not asked, so a survivor goes by its own word.
+void note_reservation(const ClusterStatus& status, const StatusView& view, GroupSummary& group) {
+    bool is_proof = false;
+    for (const NodeView& node : view.nodes) {
+        if (!node.report || !status.nodes.at(rank(node.node)).in_view) continue;
+        const auto said = node.report->groups.find(group.name);
+        if (said == node.report->groups.end()) continue;
+        const std::string& why = said->second.no_reservation;
+        if (!why.empty()) {
+            group.no_reservation = fmt::format("on {}, {}", node.name, why);
+            group.is_disk_being_tested = false;
+            return;
+        }
+        is_proof = said->second.reservation && said->second.reservation->is_proof;
+        if (is_proof) continue;
+        group.no_reservation = "the storage has not been seen to refuse the standby";
+        group.is_disk_being_tested = true;
+    }
+    if (is_proof && group.no_reservation.empty()) group.waits_for_proof = false;
+}
+
 // A node names its resources only while it knows that its haresources differs from a peer's.
 bool lacks_containers(const Report& report, const config::Group& containers) {
     const auto said = report.groups.find(containers.name);
@@ -95,7 +116,11 @@ void note_protection(ClusterStatus& status, const StatusView& view,
             group.waits_for_proof =
                 group.may_run_twice && !group.is_risk_accepted &&
                 std::ranges::all_of(status.nodes, waits_for_proof, &NodeSummary::release);
-            if (group.waits_for_proof) group.may_run_twice = false;
+            if (group.waits_for_proof) {
+                group.may_run_twice = false;
+                group.no_reservation = config::why_not_reserved(settings, line);
+                if (group.no_reservation.empty()) note_reservation(status, view, group);
+            }
         }
         if (group.owner) group.no_proof = why_no_proof(status, view, settings, *group.owner, kind);
         const config::Group containers = config::docker_part(line);
@@ -120,9 +145,15 @@ void add_protection_problems(const ClusterStatus& status, const GroupSummary& gr
                              owner))
             .allow(kStepTime);
     }
-    if (group.waits_for_proof)
-        problems.add("disk-unprotected", config::why_disk_waits(group.shown(), group.shared_disk),
-                     config::kHowToProtectDisks);
+    if (group.waits_for_proof) {
+        std::string text = config::why_disk_waits(group.shown(), group.shared_disk);
+        if (!group.no_reservation.empty())
+            text += fmt::format(" (no SCSI reservation counts: {})", group.no_reservation);
+        Problem& problem = problems.add("disk-unprotected", text, config::kHowToProtectDisks);
+        if (group.is_disk_being_tested)
+            problem.allow(kStepTime,
+                          fmt::format("testing the reservation of {}", group.shared_disk));
+    }
     if (!group.may_run_twice || group.is_risk_accepted) return;
     if (!group.shared_disk.empty()) {
         problems.add(

@@ -17,6 +17,7 @@
 #include "common/base/version.hpp"
 #include "common/config/checks/check_traps.hpp"
 #include "common/config/secrets.hpp"
+#include "common/config/shared_disks.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/state_file.hpp"
@@ -26,6 +27,7 @@
 #include "daemons/hb-master/public_files.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/hb-master/trap_watch.hpp"
+#include "daemons/hb-reserve/scsi_disk.hpp"
 #include "daemons/programs.hpp"
 
 namespace hb::master {
@@ -44,6 +46,7 @@ struct Kept {
     bool trial_of_files = false;
     bool verdict_on_files = false;
     bool after_upgrade = false;
+    bool before_removal = false;
     bool traps = false;
     std::string cgroup_tree;
 };
@@ -81,8 +84,9 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"judge-files", "", &keep.verdict_on_files},
             {"find-traps", "", &keep.traps},
             {"cgroup-tree", "", &keep.cgroup_tree},
-            // For the package's upgrade.
+            // For the package's scripts.
             {"after-upgrade", "", &keep.after_upgrade},
+            {"before-removal", "", &keep.before_removal},
             // After an upgrade, the running hb-master of an earlier release calls this program.
             {"keep-generations", "", &keep.by_old_option[StateFile::kGenerations]},
             {"keep-data", "", &keep.by_old_option[StateFile::kData]},
@@ -179,6 +183,16 @@ int keep_state(const Options& options, const std::string& name) {
     return ended(done);
 }
 
+// G19. One host cannot know whether the other still relies on a reservation.
+int name_reservations(const Options& options) {
+    for (const config::Group& group :
+         config::load_directory(options.config_dir, options.node).settings.groups)
+        if (const auto disks = config::shared_disks(group); !disks.empty())
+            if (const auto text = reserve::tell_of_reservation(disks.front().path); !text.empty())
+                fmt::print("{}\n", text);
+    return 0;
+}
+
 int finish_upgrade(const Options& options) {
     for (const std::string& text : config::groups_that_would_wait(
              config::load_directory(options.config_dir, options.node).settings))
@@ -216,6 +230,7 @@ int hb::master_main(int argc, char** argv) {
         if (keep.verdict_on_files) return master::judge_files(options);
         if (keep.traps) return master::find_traps(options, keep.cgroup_tree);
         if (keep.after_upgrade) return master::finish_upgrade(options);
+        if (keep.before_removal) return master::name_reservations(options);
         return master::run_and_restart(options, argv);
     } catch (const std::exception& problem) {
         fmt::print(stderr, "hb-master: {}\n", problem.what());

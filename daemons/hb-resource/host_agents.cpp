@@ -71,6 +71,7 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
       bgp_(loop, sink_),
       connections_(loop, sink_),
       drains_(loop, sink_),
+      reservations_(loop, sink_),
       preparation_(loop, spec.config_dir, spec.self,
                    [this](std::string_view line) {
                        sink_(Event{"unit-prepared", Level::kNotice, std::string(line), {}});
@@ -220,6 +221,7 @@ void HostAgents::act(const HostAction& action) {
         [&](const StartDrain& m) { drains_.start(m, why_clients_would_suffer(m)); },
         [&](const ReloadServers& m) { drains_.reload(m); },
         [&](const EndDrain& m) { drains_.end(m); },
+        [&](const OrderDisk& m) { reservations_.order(m); },
         [&](const ipc::ConnectionsSetup& m) { connections_.configure(m); },
         [&](const ipc::GroupHolders& m) { connections_.holders_are(m); },
         [&](const ipc::ConnectionPages& m) { connections_.pages_arrived(m); }};

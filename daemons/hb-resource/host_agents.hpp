@@ -18,6 +18,7 @@
 #include "daemons/hb-resource/host/connections_link.hpp"
 #include "daemons/hb-resource/host/drain_link.hpp"
 #include "daemons/hb-resource/host/policy_return.hpp"
+#include "daemons/hb-resource/host/reserve_link.hpp"
 #include "daemons/hb-resource/host/unit_preparation.hpp"
 #include "daemons/hb-resource/kinds/resource_kind.hpp"
 #include "daemons/hb-resource/observers/bgp_watch.hpp"
@@ -108,6 +109,7 @@ class HostAgents final : public GroupAgents {
     BgpWatch bgp_;
     ConnectionsLink connections_;
     DrainLink drains_;
+    ReserveLink reservations_;
     UnitPreparation preparation_;
     std::optional<PolicyReturn> policies_;
     std::optional<HostTests> tests_;

@@ -48,7 +48,8 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings 
              config::shared_disks(group), has_only_addresses(group),
              config::services_of(settings, group), config::units_to_reload(settings, group),
              config::services_against_drain(settings, group),
-             config::asks_for_hosts(settings, group)});
+             config::asks_for_hosts(settings, group),
+             config::why_not_reserved(settings, group).empty()});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);

@@ -58,6 +58,7 @@ enum class Role : std::uint8_t {
     kGroupFiles,
     kConnections,
     kDrain,
+    kReserve,
 };
 
 enum class RunsAs : std::uint8_t {
@@ -134,6 +135,7 @@ inline constexpr auto kProgramTable = [] {
          capabilities({CAP_NET_ADMIN, CAP_NET_RAW}), true, Filter::kNetwork, kRead},
         {Role::kDrain, "hb-drain", kHacluster, capabilities({CAP_NET_ADMIN, CAP_NET_RAW}), true,
          Filter::kNetwork, kRead},
+        {Role::kReserve, "hb-reserve", kRoot, capabilities({CAP_SYS_RAWIO}), true, kOpen, kAdmin},
     });
 }();
 

@@ -19,6 +19,7 @@
 #include "tests/sim/sim_mirror.hpp"
 #include "tests/sim/sim_network.hpp"
 #include "tests/sim/sim_provider.hpp"
+#include "tests/sim/sim_storage.hpp"
 #include "tests/sim/sim_witness.hpp"
 #include "tests/sim/world.hpp"
 
@@ -53,6 +54,7 @@ class Cluster {
     [[nodiscard]] ServiceNet& service() { return service_; }
     [[nodiscard]] FenceDevice& fence() { return fence_; }
     [[nodiscard]] SimProvider& provider() { return provider_; }
+    [[nodiscard]] SimStorage& storage() { return storage_; }
     [[nodiscard]] SimDrains& drains() { return drains_; }
     [[nodiscard]] SimWitness* witness() { return witness_.get(); }  // null: none
     [[nodiscard]] std::deque<SimData>& data() { return data_; }
@@ -95,6 +97,7 @@ class Cluster {
     void tell(Function function) {
         function(provider_);
         function(drains_);
+        function(storage_);
         for (const auto& checker : checkers_)
             function(*checker);
     }
@@ -125,6 +128,7 @@ class Cluster {
     ServiceNet service_;
     FenceDevice fence_;
     SimProvider provider_{*this};
+    SimStorage storage_{*this};
     std::unique_ptr<SimWitness> witness_;
     std::vector<std::unique_ptr<Node>> nodes_;
     std::deque<SimData> data_;

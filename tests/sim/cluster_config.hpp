@@ -24,6 +24,14 @@ namespace hb::sim {
 
 inline constexpr const char* kAddressType = "IPaddr";
 
+// What the storage behind a shared disk does with SCSI reservations.
+enum class Storage : std::uint8_t {
+    kWithout,
+    kEnforces,
+    kOnlyPretends,  // it keeps keys and a holder, but accepts the writes of every host
+    kHasOtherData,  // on a partition that is not the group's
+};
+
 struct GroupSpec {
     GroupName name;
     NodeId preferred{};
@@ -34,6 +42,7 @@ struct GroupSpec {
     std::optional<std::vector<std::string>> data = {};
     bool is_routed = false;                // without `has_address`: BGP announces resource 0
     std::optional<std::size_t> disk = {};  // the resource that mounts a shared disk
+    Storage storage = Storage::kWithout;
     [[nodiscard]] std::size_t first_service() const { return has_address ? 1 : 0; }
     // As haresources names that resource.
     [[nodiscard]] std::string word(std::size_t resource) const {

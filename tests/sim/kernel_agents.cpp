@@ -74,6 +74,9 @@ void KernelAgents::act(const resource::HostAction& action) {
                           [&](const resource::EndDrain& m) {
                               if (acts()) node_.cluster().drains().end(node_.id(), m.group);
                           },
+                          [&](const resource::OrderDisk& m) {
+                              if (acts()) node_.cluster().storage().order(node_.id(), m, sink_);
+                          },
                           [](const auto&) {}},
                action);
 }

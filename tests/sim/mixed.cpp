@@ -61,6 +61,8 @@ void choose_disks(ClusterConfig& c, Prng& prng) {
         const std::size_t first = group.is_routed ? 1 : group.first_service();
         if (!group.data && group.resources > first && prng.chance(is_protected ? 700 : 200))
             group.disk = prng.chance(800) ? first : group.resources - 1;
+        if (group.disk && c.nodes == 2 && !is_protected && prng.chance(800))
+            group.storage = prng.chance(850) ? Storage::kEnforces : Storage::kOnlyPretends;
     }
 }
 
@@ -93,6 +95,21 @@ Profile profiles::mixed_with_losses() {
         c.has_mirrors = false;
         c.groups.front().data.emplace();
         c.groups.front().disk.reset();
+        c.groups.front().storage = Storage::kWithout;
+    };
+    return p;
+}
+
+Profile profiles::mixed_with_reservations() {
+    Profile p = mixed();
+    p.nodes_high = 2;
+    p.adjust = [](ClusterConfig& c) {
+        c.fencing = c.watchdog_evidence = false;
+        GroupSpec& group = c.groups.front();
+        group.data.reset();
+        group.resources = std::max<std::size_t>(group.resources, 2);
+        group.disk = 1;
+        group.storage = Storage::kEnforces;
     };
     return p;
 }
@@ -167,6 +184,7 @@ std::string features_of(const ClusterConfig& c) {
     add(c.watchdog && c.watchdog_evidence, "evidence");
     for (std::size_t g = 0; g < c.groups.size(); g++) {
         add(c.groups[g].disk.has_value(), "disk-of-" + c.groups[g].name);
+        add(c.groups[g].storage != Storage::kWithout, "reservation-of-" + c.groups[g].name);
         if (!c.groups[g].data) continue;
         add(true, c.data_name(g));
         for (const std::string& option : *c.groups[g].data)

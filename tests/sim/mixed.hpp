@@ -12,6 +12,8 @@ namespace profiles {
 [[nodiscard]] Profile mixed();
 // The same for a pair with a witness and a database, where `hactl lost` is among the faults.
 [[nodiscard]] Profile mixed_with_losses();
+// A pair whose first group has a disk that only its reservation protects (G19).
+[[nodiscard]] Profile mixed_with_reservations();
 }  // namespace profiles
 
 // With zero `nodes`, the seed chooses their number too.

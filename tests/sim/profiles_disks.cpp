@@ -365,6 +365,69 @@ Profile part_is_found_behind_a_cut() {
     });
 }
 
+namespace {
+
+template <Storage Kind>
+Profile on_storage(DataScript script) {
+    return shared_disk(Arbiter::kNone, script,
+                       [](ClusterConfig& c) { c.groups.front().storage = Kind; });
+}
+
+void pass_seconds(Cluster& cluster, int seconds) {
+    cluster.world().run_until(cluster.world().now() + seconds * 1s);
+}
+
+}  // namespace
+
+Profile disk_has_other_data() {
+    return on_storage<Storage::kHasOtherData>(
+        [](Cluster& cluster) { expect_no_move(cluster, kOwner, 10s); });
+}
+
+Profile storage_only_pretends() {
+    return on_storage<Storage::kOnlyPretends>([](Cluster& cluster) {
+        cluster.node(kOwner).freeze(Freeze::kMachine);
+        pass_seconds(cluster, 30);
+    });
+}
+
+// The standby wins as soon as the owner is really gone.
+Profile holder_is_cut_off() {
+    return on_storage<Storage::kEnforces>([](Cluster& cluster) {
+        cut_off(cluster, kOwner);
+        expect_no_move(cluster, kOwner, 30s);
+        cluster.node(kOwner).power_off();
+        expect_owner(cluster, kStandby);
+    });
+}
+
+// Only the storage can tell the owner, because its cables are cut.
+Profile holder_misses_its_defence() {
+    return on_storage<Storage::kEnforces>([](Cluster& cluster) {
+        Node& owner = cluster.node(kOwner);
+        owner.set_illness(Illness::kDiskPath);
+        cut_off(cluster, kOwner);
+        expect_owner(cluster, kStandby);
+        owner.set_illness(Illness::kNone);
+        pass_seconds(cluster, 30);
+        if (owner.kernel().any_up(0))
+            cluster.violated("I10 one owner", "the node that has lost the disk keeps the group");
+    });
+}
+
+Profile winner_stops_before_the_thaw() {
+    return on_storage<Storage::kEnforces>([](Cluster& cluster) {
+        cluster.node(kOwner).freeze(Freeze::kMachine);
+        expect_owner(cluster, kStandby);
+        cluster.wish(kStandby, ipc::RequestKind::kStandby, ipc::Scope::kAll, {}, /*stay=*/true);
+        pass_seconds(cluster, 10);
+        cluster.node(kStandby).stop_suite();
+        pass_seconds(cluster, 10);
+        cluster.node(kOwner).thaw();
+        pass_seconds(cluster, 10);
+    });
+}
+
 Profile worker_without_heartbeats() {
     Profile p = plain_service(Arbiter::kNone, [](Cluster& cluster) {
         cluster.network().cut_both(kOwner, kStandby);

@@ -26,6 +26,11 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile disk_without_proof();
 [[nodiscard]] Profile former_owner_is_cut_off();
 [[nodiscard]] Profile survivor_is_restarted();
+[[nodiscard]] Profile disk_has_other_data();
+[[nodiscard]] Profile storage_only_pretends();
+[[nodiscard]] Profile holder_is_cut_off();
+[[nodiscard]] Profile holder_misses_its_defence();
+[[nodiscard]] Profile winner_stops_before_the_thaw();
 [[nodiscard]] Profile worker_without_heartbeats();
 [[nodiscard]] Profile part_is_found_behind_a_cut();
 

@@ -16,6 +16,7 @@ std::vector<NamedProfile> named_profiles() {
                                   {"many-groups", profiles::many_groups},
                                   {"changes", profiles::changes},
                                   {"losses", profiles::mixed_with_losses},
+                                  {"reservations", profiles::mixed_with_reservations},
                                   {"drbd-primary-dies", profiles::drbd_primary_dies},
                                   {"data-primary-dies", profiles::data_primary_dies}};
     all.insert(all.end(), regressions().begin(), regressions().end());

@@ -52,6 +52,7 @@ if [ "$1" -eq 0 ]; then
         systemctl stop 'ha-suite-hold@*.service' || :
     fi
     /usr/lib/ha-suite/hb-agent --give-back 2>&1 | sed 's/^/ha-suite: /'
+    /usr/lib/ha-suite/hb-master --before-removal | sed 's/^/ha-suite: /'
     systemctl disable --quiet ha-suite.service || :
 fi
 

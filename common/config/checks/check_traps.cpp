@@ -116,10 +116,15 @@ void check_unfenced_disks(const Settings& settings, Diagnostics& to) {
         return;
     for (const Group& group : settings.groups)
         if (const std::vector<SharedDisk> disks = shared_disks(group); !disks.empty())
-            to.warning(disks.front().position,
-                       fmt::format("{}. For an automatic failover, {}",
-                                   why_disk_waits(group.shown(), printable(disks.front().name)),
-                                   kHowToProtectDisks));
+            to.warning(
+                disks.front().position,
+                fmt::format("{}. {} an automatic failover, {}",
+                            why_disk_waits(group.shown(), printable(disks.front().name)),
+                            why_not_reserved(settings, group).empty()
+                                ? "Storage with SCSI reservations gives that proof by itself, and "
+                                  "'hactl status' then shows no problem. Otherwise, for"
+                                : "For",
+                            kHowToProtectDisks));
 }
 
 std::vector<std::string> groups_that_would_wait(const Settings& settings) {

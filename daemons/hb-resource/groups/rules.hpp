@@ -55,6 +55,12 @@ struct TestOnlyRulesDropped {
     bool g17_handed = false;         // a node stays the last owner after it has handed a group over
     bool g17_last = false;           // the last owner needs a proof too
     bool g18_hosts = false;          // a missing node's own addresses are not asked for
+    bool g19_when = false;           // a disk is reserved although it has the data of others too
+    bool g19_test = false;           // a reservation counts without a test of the storage
+    bool g19_wait = false;           // the holder gets no time to defend its reservation
+    bool g19_defence = false;        // the holder leaves the keys of challengers alone
+    bool g19_loss = false;           // a node that has lost the reservation keeps the group
+    bool g19_kept = false;           // a stop releases the reservation
     bool m7_owner = false;           // a part of a group is completed while a node is missing
     bool h9_read = false;            // an owner is fenced although no peer has read its disk
     bool l4 = false;                 // takers wait T for who has to let go

@@ -119,7 +119,8 @@ GateVerdict ask_for_proof(const GatePeer& p, const GateInput& in,
                                                              : fmt::format(" ({})", p.fence_text)));
     if (!in.watchdog) {
         if (in.kind != config::GroupKind::kSharedDisk || in.accepts_disk_risk ||
-            in.are_missing_shut_out || drop.g17_proof)
+            in.are_missing_shut_out || drop.g17_proof ||
+            config::suffice({.reservation = in.is_reservation_proof}, in.kind))
             return {};
         return closed(
             "G17",
@@ -136,6 +137,11 @@ GateVerdict ask_for_proof(const GatePeer& p, const GateInput& in,
                   fmt::format("nothing proves that {} has let go, because {}", p.name,
                               in.is_peer_outvoted ? "it has not reported a watchdog"
                                                   : "the witness has shown no vote for this node"));
+}
+
+// A last owner may start its group again without a word to this node.
+bool has_let_go(const GatePeer& p) {
+    return left_in_order(p) && !p.report->is_last_owner;
 }
 
 GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRulesDropped& drop) {
@@ -170,9 +176,7 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
                                          "maintenance mode, and has not come back",
                                          p.name));
     const bool off = is_off(p, in, drop);
-    // A last owner may start its group again without a word to this node.
-    const bool has_let_go = left && !p.report->is_last_owner;
-    if (!has_let_go && !drop.g5 && !off)
+    if (!has_let_go(p) && !drop.g5 && !off)
         if (GateVerdict v = ask_for_proof(p, in, drop); !v.open()) return v;
     if (!left && !off && is_still_stopping(p, in, drop))
         return closed("L4", fmt::format("waiting for {} to stop its groups (handover timeout: {})",
@@ -384,8 +388,11 @@ GateVerdict ask_gate(const GateInput& in, const TestOnlyRulesDropped& drop) {
         in.now - *in.pings_whole_since < longest_deadtime(in) + letting_go(in, drop))
         return closed("G7", "the node was isolated until a moment ago");
 
-    if (drop.g8 || (drop.g6_left_passes_g8 && only_left)) return {};
     GateVerdict verdict;
+    verdict.is_unproved = std::ranges::any_of(in.peers, [&](const GatePeer& p) {
+        return !in.view.contains(p.status.peer) && !has_let_go(p) && !is_off(p, in, drop);
+    });
+    if (drop.g8 || (drop.g6_left_passes_g8 && only_left)) return verdict;
     // A holder behind a heartbeat cut that vanished before the first probe of this node may not
     // know it yet (L6).
     const Duration long_enough = 2 * ping_patience(longest_deadtime(in)) + letting_go(in, drop);

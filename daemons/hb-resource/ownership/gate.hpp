@@ -76,6 +76,7 @@ struct GateInput {
     config::GroupKind kind{};
     bool accepts_disk_risk = false;
     bool are_missing_shut_out = false;  // G17: the last owner is, or was, in this view
+    bool is_reservation_proof = false;  // G19: it is won after the gate has opened
     Duration handover{};                // T of L4
     // Since when hb-comm listens for nodes that run Heartbeat itself; none: long enough.
     std::optional<MonoTime> listens_since;
@@ -101,6 +102,7 @@ struct GateVerdict {
     bool a_moment = false;      // closed only until others have answered: nothing to tell
     std::vector<NodeId> fence;  // closed by G5, and this node may have them switched off
     bool is_answered = false;   // closed by G18, because the host of a missing node answers
+    bool is_unproved = false;   // open, although a missing node may still run the group
     [[nodiscard]] bool open() const { return rule.empty(); }
 };
 

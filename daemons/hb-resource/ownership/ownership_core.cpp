@@ -216,6 +216,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     regrouping.block_what_waits();
     watchdog.note_losses(now);
     pair_watchdog.judge(now);
+    reservations.judge();
     connectivity.tell_of_silent_ports(now);
     for (const Group* excused : sickness.examine(now))
         forget_failures(*excused);
@@ -231,6 +232,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     starting.name_strangers();
     serials.tell();
     holders.tell();
+    reservations.act(now);
     plan_tests();
     tell_use_of_files();
     claims.announce_while_a_node_is_missing();
@@ -269,6 +271,7 @@ MonoTime Impl::next_deadline() const {
     next.at(watchdog.next_deadline(settled_at));
     next.at(pair_watchdog.next_deadline());
     next.at(replicas.next_deadline(settled_at));
+    next.at(reservations.next_deadline(settled_at));
     next.at(groups_due);
     next.at(passed.next_deadline());
     next.at(drains.next_deadline(settled_at));

@@ -55,6 +55,7 @@ struct GroupSettings {
     std::vector<std::string> units_to_reload = {};  // in a drain (K7)
     std::vector<config::Service> against_drain = {};
     bool asks_for_hosts = false;  // G18
+    bool reserves_disk = false;   // G19
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
@@ -178,6 +179,10 @@ struct ReloadNews {  // likewise, of its hb-reload
     std::string why = {};
     Duration stop_timeout = Duration::max();  // with kPossible
 };
+struct DiskAnswered {  // once for each OrderDisk
+    std::string path;  // its first one
+    DiskAnswer answer;
+};
 
 using OwnershipInput =
     std::variant<ipc::MembershipReady, ipc::ViewChanged, ipc::PeerStatus, ipc::PeerReport,
@@ -190,7 +195,8 @@ using OwnershipInput =
                  ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
                  DataOperation, DataOperationCancelled, DriverDone, DriverAdvanced, BgpState,
                  HostTested, GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding,
-                 ipc::Stored, ipc::SuiteSeen, ipc::DeviceAnswer, DrainNews, ReloadNews>;
+                 ipc::Stored, ipc::SuiteSeen, ipc::DeviceAnswer, DrainNews, ReloadNews,
+                 DiskAnswered>;
 
 // ---- actions
 
@@ -277,6 +283,10 @@ struct EndDrain {  // K5: its rules and addresses go at once
     GroupName group;
     bool resets_clients = false;
 };
+struct OrderDisk {                   // G19; a disk has one at a time
+    std::vector<std::string> paths;  // the devices of one group
+    DiskOrder order;
+};
 // Nothing more will be stopped, every heard peer knows: the process may exit.
 struct LeaveDone {
     bool all_stopped = true;  // false: a stop failed
@@ -290,7 +300,7 @@ using OwnershipAction =
                  PrimaryChanged, UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses,
                  KillGroup, ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
                  HasFitPeer, ipc::Store, TestPlan, PrepareUnits, StartDrain, ReloadServers,
-                 EndDrain, Event>;
+                 EndDrain, OrderDisk, Event>;
 
 class OwnershipCore {
   public:

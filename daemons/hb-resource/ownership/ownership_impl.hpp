@@ -103,6 +103,7 @@ struct OwnershipCore::Impl {
     void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
     void on(const DrainNews& m, MonoTime) { drains.heard(m); }
     void on(const ReloadNews& m, MonoTime) { drains.heard(m); }
+    void on(const DiskAnswered& m, MonoTime now) { reservations.heard(m, now); }
     void on(const BgpState& m, MonoTime) { conditions.bgp_is(m); }
     void on(const ipc::FilesStanding& m, MonoTime) { known.files = m; }
     void on(const ipc::Stored& m, MonoTime) {
@@ -167,21 +168,23 @@ struct OwnershipCore::Impl {
     PairWatchdog pair_watchdog{known, outbox, contact};
     FailedStarts failed_starts{known, outbox};
     Drains drains{known, outbox, contact, conditions};
-    Stopping stopping{known, groups, outbox, contact, maintenance, table, drains};
+    Reservations reservations{known, outbox, contact};
+    Stopping stopping{known, groups, outbox, contact, maintenance, table, drains, reservations};
     StopTimes stop_times{known, contact};
     Sickness sickness{known, outbox, connectivity, stopping};
     ServicePorts ports{known, conditions};
     RouteSerials serials{known, outbox};
     Holders holders{known, outbox, contact, fencing, drains};
     LastOwners last_owners{known, outbox, conditions};
-    Starting starting{known,  groups,   outbox,        contact, fencing,
-                      claims, watchdog, pair_watchdog, serials, last_owners};
+    Starting starting{known,    groups,        outbox,  contact,     fencing,     claims,
+                      watchdog, pair_watchdog, serials, last_owners, reservations};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims,      orders};
     Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas, drains};
-    Publication publication{
-        known, contact, connectivity, conditions, routes, maintenance,   fencing, replicas,
-        table, serials, stop_times,   orders,     passed, pair_watchdog, drains,  latch};
+    Publication publication{known,       contact,     connectivity, conditions,    routes,
+                            maintenance, fencing,     replicas,     table,         serials,
+                            stop_times,  orders,      passed,       pair_watchdog, drains,
+                            latch,       reservations};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

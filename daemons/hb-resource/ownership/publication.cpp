@@ -133,6 +133,7 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.transition = g.transition;
     r.longest_stop = stop_times_.longest(g);
     drains_.describe(g, r);
+    reservations_.describe(g, r);
     return r;
 }
 

@@ -15,6 +15,7 @@
 #include "daemons/hb-resource/ownership/pair_watchdog.hpp"
 #include "daemons/hb-resource/ownership/passed_requests.hpp"
 #include "daemons/hb-resource/ownership/replicas.hpp"
+#include "daemons/hb-resource/ownership/reservations.hpp"
 #include "daemons/hb-resource/ownership/route_serials.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 #include "daemons/hb-resource/ownership/standing_orders.hpp"
@@ -30,7 +31,7 @@ class Publication {
                 const Replicas& replicas, OwnerTable& table, const RouteSerials& serials,
                 const StopTimes& stop_times, const StandingOrders& orders,
                 const PassedRequests& passed, const PairWatchdog& pair_watchdog,
-                const Drains& drains, const TimeoutLatch& latch)
+                const Drains& drains, const TimeoutLatch& latch, const Reservations& reservations)
         : known_(known),
           contact_(contact),
           connectivity_(connectivity),
@@ -46,7 +47,8 @@ class Publication {
           passed_(passed),
           pair_watchdog_(pair_watchdog),
           drains_(drains),
-          latch_(latch) {}
+          latch_(latch),
+          reservations_(reservations) {}
 
     // An hb-membership is there that may know nothing of this process.
     [[nodiscard]] ipc::ResourceHello hello() const;
@@ -87,6 +89,7 @@ class Publication {
     const PairWatchdog& pair_watchdog_;
     const Drains& drains_;
     const TimeoutLatch& latch_;
+    const Reservations& reservations_;
     Report last_;
     bool published_ = false;
     bool adopted_ = false;

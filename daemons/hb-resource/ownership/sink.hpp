@@ -22,6 +22,6 @@ using TellMaster = std::function<bool(const ipc::DaemonToMaster&)>;
 using HostAction =
     std::variant<AnnounceGroup, KeepAnnouncing, KeepQuiet, UseRouteMetric, TestPlan, PrepareUnits,
                  EndDriverCall, ipc::ConnectionsSetup, ipc::GroupHolders, ipc::ConnectionPages,
-                 StartDrain, ReloadServers, EndDrain>;
+                 StartDrain, ReloadServers, EndDrain, OrderDisk>;
 
 }  // namespace hb::resource

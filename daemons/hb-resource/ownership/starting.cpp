@@ -123,6 +123,7 @@ void Starting::start_what_may(MonoTime now) {
                             known_.name_of(*member));
             continue;
         }
+        if (v.open()) v = reservations_.try_to_win(g, v, now);
         v.open() ? start(g, v) : stay_closed(g, v);
     }
 }
@@ -269,6 +270,7 @@ GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTim
     in.kind = kind_of(g);
     in.accepts_disk_risk = s.config.accept_disk_risk;
     in.are_missing_shut_out = last_owners_.shuts_out_the_missing(g);
+    in.is_reservation_proof = reservations_.is_proof(g);
     in.handover = s.config.handover;
     in.listens_since = contact_.listens_since(now);
     in.ping_nodes = s.has_ping_nodes();

@@ -15,6 +15,7 @@
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/pair_watchdog.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
+#include "daemons/hb-resource/ownership/reservations.hpp"
 #include "daemons/hb-resource/ownership/route_serials.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 #include "daemons/hb-resource/ownership/watchdog_rules.hpp"
@@ -25,7 +26,8 @@ class Starting {
   public:
     Starting(const Situation& known, GroupList& groups, Outbox& outbox, const Contact& contact,
              Fencing& fencing, const AddressClaims& claims, const WatchdogRules& watchdog,
-             const PairWatchdog& pair_watchdog, RouteSerials& serials, LastOwners& last_owners)
+             const PairWatchdog& pair_watchdog, RouteSerials& serials, LastOwners& last_owners,
+             Reservations& reservations)
         : known_(known),
           groups_(groups),
           outbox_(outbox),
@@ -35,7 +37,8 @@ class Starting {
           watchdog_(watchdog),
           pair_watchdog_(pair_watchdog),
           serials_(serials),
-          last_owners_(last_owners) {}
+          last_owners_(last_owners),
+          reservations_(reservations) {}
 
     void start_what_may(MonoTime now);
     // T9.2 holds for every member: where one does not know the group, no node starts it.
@@ -75,6 +78,7 @@ class Starting {
     const PairWatchdog& pair_watchdog_;
     RouteSerials& serials_;
     LastOwners& last_owners_;
+    Reservations& reservations_;
     PerGroup<GroupGate> gates_;
 };
 

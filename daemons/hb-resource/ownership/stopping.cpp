@@ -174,6 +174,9 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
         return stop(g, StateCause::kMustStop,
                     "this node is isolated (it cannot reach any peer or ping node)");
     if (!g.copies.must_stop.empty()) return stop(g, StateCause::kMustStop, g.copies.must_stop);
+    if (reservations_.is_lost(g) && !g.maintenance.on)
+        return stop(g, StateCause::kMustStop,
+                    "this node has lost the reservation of its shared disk");
     // M2, M3
     if (is_leaving || (g.maintenance.on && !maintenance_.another_has_it(g))) return;
     if (g.order.is_stopped) return stop(g, StateCause::kMustStop, "an admin has stopped the group");

@@ -9,6 +9,7 @@
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/owner_table.hpp"
+#include "daemons/hb-resource/ownership/reservations.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
 namespace hb::resource {
@@ -16,14 +17,16 @@ namespace hb::resource {
 class Stopping {
   public:
     Stopping(const Situation& known, GroupList& groups, Outbox& outbox, const Contact& contact,
-             const MaintenanceRules& maintenance, OwnerTable& table, Drains& drains)
+             const MaintenanceRules& maintenance, OwnerTable& table, Drains& drains,
+             const Reservations& reservations)
         : known_(known),
           groups_(groups),
           outbox_(outbox),
           contact_(contact),
           maintenance_(maintenance),
           table_(table),
-          drains_(drains) {}
+          drains_(drains),
+          reservations_(reservations) {}
 
     // L5. The whole host paused, or all of the suite: what was held may have been taken meanwhile.
     // If only hb-comm did (`all_held` is false), the kernel went on answering for what ran; nothing
@@ -55,6 +58,7 @@ class Stopping {
     const MaintenanceRules& maintenance_;
     OwnerTable& table_;
     Drains& drains_;
+    const Reservations& reservations_;
     bool waits_ = false;
 };
 

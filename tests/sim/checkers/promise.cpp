@@ -90,9 +90,11 @@ PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder, std:
     const auto since = [&](WorldTime when, Duration length) { return now - when >= length; };
 
     PromiseFacts f;
-    // G17: without a watchdog, a shared disk waits for a proof, whatever has happened.
+    // G17: without a watchdog, a shared disk waits for a proof, whatever has happened. Where the
+    // storage refuses the holder (G19), the rest of the group has the promises of any other.
     f.always = config.always_one_owner ||
-               (config.groups.at(group).disk && !(config.watchdog && config.watchdog_evidence));
+               (config.groups.at(group).disk && !(config.watchdog && config.watchdog_evidence) &&
+                !cluster.storage().refuses(holder, group));
     f.in_maintenance = j.in_maintenance(config.groups.at(group).name);
     // G13: in a pair, only a shared disk waits for the watchdog whatever has become of the witness.
     const bool needs_watchdog =

@@ -108,7 +108,7 @@ Profile profiles::mixed_with_reservations() {
         GroupSpec& group = c.groups.front();
         group.data.reset();
         group.resources = std::max<std::size_t>(group.resources, 2);
-        group.disk = 1;
+        group.disk = group.is_routed ? 1 : group.first_service();
         group.storage = Storage::kEnforces;
     };
     return p;

@@ -419,8 +419,10 @@ Profile winner_stops_before_the_thaw() {
     return on_storage<Storage::kEnforces>([](Cluster& cluster) {
         cluster.node(kOwner).freeze(Freeze::kMachine);
         expect_owner(cluster, kStandby);
-        cluster.wish(kStandby, ipc::RequestKind::kStandby, ipc::Scope::kAll, {}, /*stay=*/true);
-        pass_seconds(cluster, 10);
+        // The group stops while the suite still runs, which gives a release all the time it needs.
+        cluster.node(kStandby).kernel().faults(0).start_fails = true;
+        cluster.node(kStandby).kernel().dies(0, 1);
+        pass_seconds(cluster, 30);
         cluster.node(kStandby).stop_suite();
         pass_seconds(cluster, 10);
         cluster.node(kOwner).thaw();

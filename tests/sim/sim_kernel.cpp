@@ -55,6 +55,7 @@ bool SimKernel::any_fault() const {
 void SimKernel::set(std::size_t group, std::size_t resource, bool up) {
     if (up_.at(group).at(resource) == up) return;
     up_[group][resource] = up;
+    if (!up) adopted_.erase({group, resource});
     const bool address = config_.groups[group].has_address && resource == 0;
     if (address) address_changed_[group] = world_.now();
     world_.say(who_, "{} of group {} is {}", address ? "address" : "service",
@@ -87,8 +88,10 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
     }
     // A new hb-resource takes a stray copy for its predecessor's, and holds it from then on.
     if (operation.operation == Operation::kStatus && !operation.of_copy &&
-        copies_.erase({group, operation.resource}) > 0)
+        copies_.erase({group, operation.resource}) > 0) {
+        adopted_.emplace(group, operation.resource);
         set(group, operation.resource, true);
+    }
     const AgentFaults faults = take_faults(call);
     const Delay& length = operation.operation == Operation::kStart  ? times.start
                           : operation.operation == Operation::kStop ? times.stop

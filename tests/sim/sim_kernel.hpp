@@ -125,6 +125,10 @@ class SimKernel {
     [[nodiscard]] bool has_copy(std::size_t group) const {
         return std::ranges::any_of(copies_, [&](const auto& copy) { return copy.first == group; });
     }
+    // Whether the suite has taken such a copy for its own, and has not stopped it yet.
+    [[nodiscard]] bool holds_stray_copy(std::size_t group, std::size_t resource) const {
+        return adopted_.contains({group, resource});
+    }
     // The resources whose status has told the present hb-resource that they do not run.
     [[nodiscard]] std::set<std::pair<std::size_t, std::size_t>>& seen_stopped() {
         return seen_stopped_;
@@ -192,6 +196,7 @@ class SimKernel {
     std::vector<WorldTime> bad_status_;
     std::vector<std::vector<WorldTime>> deaths_;            // as up_
     std::set<std::pair<std::size_t, std::size_t>> copies_;  // group and resource
+    std::set<std::pair<std::size_t, std::size_t>> adopted_;
     std::set<std::pair<std::size_t, std::size_t>> seen_stopped_;
     std::set<std::size_t> hanging_;            // groups
     std::set<std::size_t> failed_since_boot_;  // groups

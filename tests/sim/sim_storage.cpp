@@ -95,6 +95,11 @@ void SimStorage::judge(std::size_t group) {
     if (disk.holder && spec.storage == Storage::kHasOtherData)
         cluster_.violated(kOnlyOwnDisks, "the disk of " + spec.name + " is reserved");
     std::erase_if(disk.outdated, [&](NodeId node) { return !has_mounted(node, group); });
+    const auto has_stray = [&](NodeId node) {
+        return cluster_.node(node).kernel().holds_stray_copy(group, *spec.disk);
+    };
+    if (!disk.holder || spec.storage == Storage::kOnlyPretends)
+        if (has_stray(node_id(0)) || has_stray(node_id(1))) return disk.outdated.clear();
     for (const NodeId node : {node_id(0), node_id(1)}) {
         if (!has_mounted(node, group) || refuses(node, group)) continue;
         if (disk.outdated.contains(node))

@@ -1,6 +1,7 @@
 // The storage behind the shared disks, with keys and a holder, and who judges G19. A host can be
 // paused before each command, and between a command and the reading of its outcome.
 //
+// NOT promised: anything about a mount by another program, unless the storage refuses it.
 // NOT modelled: storage that forgets its keys, which ends the protection.
 #pragma once
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/model/group_change.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/membership_process.hpp"
 #include "tests/sim/resource_process.hpp"
@@ -92,9 +93,12 @@ PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder, std:
     PromiseFacts f;
     // G17: without a watchdog, a shared disk waits for a proof, whatever has happened. Where the
     // storage refuses the holder (G19), the rest of the group has the promises of any other.
-    f.always = config.always_one_owner ||
-               (config.groups.at(group).disk && !(config.watchdog && config.watchdog_evidence) &&
-                !cluster.storage().refuses(holder, group));
+    const GroupSpec& spec = config.groups.at(group);
+    const bool mounts = spec.disk && (spec.disk != spec.resources - 1 ||
+                                      !i.timings().without.contains(removed_part(spec.name)));
+    f.always =
+        config.always_one_owner || (mounts && !(config.watchdog && config.watchdog_evidence) &&
+                                    !cluster.storage().refuses(holder, group));
     f.in_maintenance = j.in_maintenance(config.groups.at(group).name);
     // G13: in a pair, only a shared disk waits for the watchdog whatever has become of the witness.
     const bool needs_watchdog =

@@ -11,8 +11,8 @@
 #include "common/base/text.hpp"
 #include "common/runtime/child.hpp"
 #include "common/runtime/privileges.hpp"
-#include "daemons/hb-reserve/scsi_disk.hpp"
 #include "daemons/programs.hpp"
+#include "daemons/shared/scsi_disk.hpp"
 #include "daemons/skeleton/program_table.hpp"
 
 namespace hb::reserve {

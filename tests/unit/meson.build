@@ -307,7 +307,7 @@ runtime_tests = files(
   'daemons/hb-master/master_run_test.cpp',
   'daemons/hb-master/trees/tree_switch_test.cpp',
   'daemons/hb-reload/loaded_files_test.cpp',
-  'daemons/hb-reserve/disk_layout_test.cpp',
+  'daemons/shared/disk_layout_test.cpp',
   'daemons/hb-resource/host/unit_agent_test.cpp',
   'daemons/hb-witness/witness_store_test.cpp',
   'tools/control/private_line_test.cpp',

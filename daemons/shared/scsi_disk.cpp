@@ -1,4 +1,4 @@
-#include "daemons/hb-reserve/scsi_disk.hpp"
+#include "daemons/shared/scsi_disk.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -17,7 +17,7 @@
 #include <memory>
 
 #include "common/runtime/unique_fd.hpp"
-#include "daemons/hb-reserve/disk_layout.hpp"
+#include "daemons/shared/disk_layout.hpp"
 
 namespace hb::reserve {
 namespace {

@@ -1,4 +1,4 @@
-#include "daemons/hb-reserve/disk_layout.hpp"
+#include "daemons/shared/disk_layout.hpp"
 
 #include <gmock/gmock.h>
 

@@ -36,9 +36,10 @@ class DownGroup {
         if (seems_served_elsewhere(status_, group_))
             return fmt::format("{} is probably still served: {} is unreachable, but {}", shown_,
                                listed_nodes(status_, unheard_),
-                               is_blocked_by("G18") ? "its host answers"
-                               : group_.is_answered ? "its address answers"
-                                                    : "the witness hears it");
+                               is_blocked_by("G18")   ? "its host answers"
+                               : is_blocked_by("G19") ? "it defends the shared disk"
+                               : group_.is_answered   ? "its address answers"
+                                                      : "the witness hears it");
         if (has_failed()) return failed_starts_text(status_, group_);
         const bool is_sure = sees_cluster(status_) && group_.state != GroupState::kUnknown;
         const std::string head =
@@ -86,8 +87,6 @@ class DownGroup {
         if ((is_blocked_by("G5") || is_blocked_by("G13")) && unheard_.size() == 1)
             return fmt::format("if this lasts, switch {0} off, then run 'hactl lost {0}'",
                                name(unheard_.front()));
-        if (is_blocked_by("G19") && !unheard_.empty())
-            return "run 'hactl net' to see why the nodes are not connected";
         if (is_blocked_by("G17") && !unheard_.empty())
             return fmt::format("make sure that {} is off, and then run '{}'",
                                listed_nodes(status_, unheard_), lost_command(status_));

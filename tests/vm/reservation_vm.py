@@ -153,11 +153,11 @@ class StoragePair(debian_pair.DebianPair):
         return eventually(is_blocked, pause=1)
 
     def is_protected(self):
-        """The tutorial's key is a problem of its own, so the status is never "All well"."""
+        """The cuts of the story may count as a flapping link, which is no problem of the disk."""
         def is_ready(status):
             return (status and [group['owner'] for group in status['groups']] == ['node1']
                     and all(node['in_view'] for node in status['nodes'])
-                    and {each['id'] for each in status['problems']} <= {'weak-key'})
+                    and {each['id'] for each in status['problems']} <= {'link-flapping'})
         return eventually(lambda: all(is_ready(self.status(name)) for name in NODES), pause=2) and self.writes('node1')
 
     def only_writer(self, name):

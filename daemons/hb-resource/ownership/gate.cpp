@@ -241,7 +241,7 @@ GateVerdict ask_address(const ipc::ProbeStatus& probe, const GateInput& in,
     const bool fresh = probe.window_complete &&
                        in.now - *probe.window_complete <= 2 * probe_window(in.deadtime) &&
                        (!probe.answered || *probe.window_complete > *probe.answered);
-    if (!fresh) return closed("G8", asking_for(in));
+    if (!fresh) return {.rule = "G8", .reason = asking_for(in), .is_asking = true};
     if (!probe.control_heard) {
         if (in.pings_count && !probe.no_control_expected)
             return closed("G8", fmt::format("no traffic at all arrives on {}, so this node cannot "

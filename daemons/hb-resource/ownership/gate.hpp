@@ -101,8 +101,9 @@ struct GateVerdict {
     bool weak = false;          // open, but no control was heard while the address was asked for
     bool a_moment = false;      // closed only until others have answered: nothing to tell
     std::vector<NodeId> fence;  // closed by G5, and this node may have them switched off
-    bool is_answered = false;   // closed by G18, because the host of a missing node answers
+    bool is_answered = false;   // closed by G18 or G19, because a missing node shows that it lives
     bool is_unproved = false;   // open, although a missing node may still run the group
+    bool is_asking = false;     // closed by G8 only until its next question has had its time
     [[nodiscard]] bool open() const { return rule.empty(); }
 };
 

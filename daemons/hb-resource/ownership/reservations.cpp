@@ -191,9 +191,7 @@ void Reservations::note_result(Disk& d, const DiskOrder& order, DiskResult resul
     if (d.key != 0 && !is_overtaken && result == DiskResult::kDone) return;
     d.challenge.reset();
     d.challenge_at = now + kDefencePeriod;
-    d.defeat = result == DiskResult::kInUse
-                   ? "the shared disk is still in use on this host, although the group is stopped"
-                   : "another host defends its reservation of the shared disk";
+    d.defeat = result;
 }
 
 // The holder's write has to be accepted, and the other's refused.
@@ -224,7 +222,7 @@ void Reservations::judge() {
         const GroupReport* const said = peers_word(d);
         const bool runs_on_peer = known_.view && known_.view->members.size() > 1 &&
                                   said != nullptr && said->state != GroupState::kStopped;
-        if (may_have_mounted(&g) || runs_on_peer) d.defeat.clear();
+        if (may_have_mounted(&g) || runs_on_peer) d.defeat.reset();
         if (is_declined(d)) {
             d.proved_id.clear();
         } else if (known_.s.dropped.g19_test && d.seen) {
@@ -320,18 +318,10 @@ std::optional<DiskOrder> Reservations::go_on_challenging(Disk& d, bool waits, Mo
 GateVerdict Reservations::try_to_win(const Group& g, const GateVerdict& open, MonoTime now) {
     if (disk_of(g) == nullptr) return open;
     Disk& d = disks_.at(g.settings.disks.front().path);
-    const auto closed = [](std::string reason, bool a_moment) {
-        return GateVerdict{.rule = "G19", .reason = std::move(reason), .a_moment = a_moment};
-    };
-    const std::string unfit = why_unfit(d);
     if (!is_key_of_suite(d.holder())) {
         if (!d.error.empty() || is_declined(d) || (d.seen && !is_wanted(d))) return open;
-    } else if (!unfit.empty()) {
-        if (may_be_holder(d)) return open;
-        return closed(fmt::format("another host has reserved {}, and this one cannot take it "
-                                  "over, because {}",
-                                  config::printable(d.paths.front()), unfit),
-                      false);
+    } else if (!why_unfit(d).empty()) {
+        return may_be_holder(d) ? open : why_not_won(g);
     }
     if (d.challenge && d.held && d.rival() == 0 && now - *d.held < kDefencePeriod && !d.asked) {
         d.challenge.reset();
@@ -343,8 +333,28 @@ GateVerdict Reservations::try_to_win(const Group& g, const GateVerdict& open, Mo
             send(d, {*order}, now);
             if (d.asked && order->command == DiskCommand::kRegister) d.challenge.emplace();
         }
-    if (!d.error.empty()) return closed(d.error, false);
-    return d.defeat.empty() ? closed("reserving the shared disk", true) : closed(d.defeat, false);
+    return why_not_won(g);
+}
+
+GateVerdict Reservations::why_not_won(const Group& g) const {
+    const Disk* const d = disk_of(g);
+    GateVerdict verdict{.rule = "G19", .reason = "reserving the shared disk"};
+    if (d == nullptr || (d->error.empty() && why_unfit(*d).empty() && !d->defeat)) {
+        verdict.a_moment = true;
+    } else if (!d->error.empty()) {
+        verdict.reason = d->error;
+    } else if (const std::string unfit = why_unfit(*d); !unfit.empty()) {
+        verdict.reason = fmt::format(
+            "another host has reserved {}, and this one cannot take it over, because {}",
+            config::printable(d->paths.front()), unfit);
+    } else if (d->defeat == DiskResult::kInUse) {
+        verdict.reason =
+            "the shared disk is still in use on this host, although the group is stopped";
+    } else {
+        verdict.reason = "another host defends its reservation of the shared disk";
+        verdict.is_answered = true;
+    }
+    return verdict;
 }
 
 MonoTime Reservations::next_deadline(MonoTime from) const {

@@ -38,6 +38,7 @@ class Reservations {
     [[nodiscard]] bool is_proof(const Group& g) const;
     // The last step of the gate. It returns `open` once the group may start.
     [[nodiscard]] GateVerdict try_to_win(const Group& g, const GateVerdict& open, MonoTime now);
+    [[nodiscard]] GateVerdict why_not_won(const Group& g) const;
     [[nodiscard]] bool is_lost(const Group& g) const;
 
     void describe(const Group& g, GroupReport& report) const;
@@ -67,7 +68,7 @@ class Reservations {
         std::uint64_t tested = 0;       // as in ReservationReport
         bool was_refused = false;
         std::optional<Challenge> challenge;
-        std::string defeat;  // why the last challenge has failed
+        std::optional<DiskResult> defeat;  // of the last challenge
         MonoTime challenge_at = kNever;
 
         [[nodiscard]] std::uint64_t holder() const { return seen ? seen->holder : 0; }

@@ -90,6 +90,7 @@ void Starting::start_what_may(MonoTime now) {
         note_holders(g);
         end_doubts(g);
         const bool has_waited_for_data = g.gate.rule == kDataRule;
+        const bool has_waited_for_disk = g.gate.rule == "G19";
         gates_[g].rule.clear();
         gates_[g].waits_for_data = false;
         gates_[g].is_answered = !signs.answered.empty() && wants_to_start(g) && is_answered(g, now);
@@ -109,7 +110,6 @@ void Starting::start_what_may(MonoTime now) {
             continue;
         }
         GateVerdict v = ask_gate(g, signs, now);
-        gates_[g].is_answered = g.gate.is_answered || v.is_answered;
         // The gate closes for a moment whenever it asks the network again, which is no news.
         if (!g.copies.waits.empty() && (v.open() || (has_waited_for_data && v.fence.empty()))) {
             gates_[g].waits_for_data = v.open();
@@ -123,7 +123,11 @@ void Starting::start_what_may(MonoTime now) {
                             known_.name_of(*member));
             continue;
         }
-        if (v.open()) v = reservations_.try_to_win(g, v, now);
+        if (v.open())
+            v = reservations_.try_to_win(g, v, now);
+        else if (v.is_asking && has_waited_for_disk)
+            v = reservations_.why_not_won(g);
+        gates_[g].is_answered = g.gate.is_answered || v.is_answered;
         v.open() ? start(g, v) : stay_closed(g, v);
     }
 }

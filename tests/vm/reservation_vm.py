@@ -157,7 +157,7 @@ class StoragePair(debian_pair.DebianPair):
         def is_ready(status):
             return (status and [group['owner'] for group in status['groups']] == ['node1']
                     and all(node['in_view'] for node in status['nodes'])
-                    and {each['id'] for each in status['problems']} <= {'link-flapping'})
+                    and {each['id'] for each in status['problems']} <= {'link-flaps'})
         return eventually(lambda: all(is_ready(self.status(name)) for name in NODES), pause=2) and self.writes('node1')
 
     def only_writer(self, name):

@@ -251,6 +251,7 @@ bool AddressClaims::is_worth_asking(const Group& g, Prospect& p, MonoTime now) c
 // is late falls silent; at any moment, once only the address is missing.
 MonoTime AddressClaims::decided_from(const Group& g, MonoTime now) const {
     if (g.gate.rule == kDataRule && g.copies.keeps_asking) return kNever;
+    if (g.gate.rule == "G19") return kNever;  // each step of a challenge needs an open gate
     if (!g.gate.rule.empty())
         return g.gate.rule == "G8" || g.gate.rule == "G18" ? kNever : kForever;
     if (known_.view->members.size() < known_.s.config.nodes.size() || known_.has_no_owner_yet(g))

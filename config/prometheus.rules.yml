@@ -4,50 +4,30 @@
 groups:
   - name: ha-suite
     rules:
-      # Nodes up to 0.3.0 report only ids. These lists describe those releases, and never grow.
-      - record: instance:ha_suite_old_problems:severity
-        expr: |
-          label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
-            ha_suite_problems unless on (job, instance) ha_suite_cluster_info,
-            "severity", "weakened", "id", ".*"),
-            "severity", "outage", "id", "group-(down|failed|retrying|slow|unreachable|stalled)|no-quorum|data-waits|resource-restarting|not-routed|route-not-announced"),
-            "severity", "two-owners", "id", "group-twice|node-runs-apart|address-conflict"),
-            "severity", "one-copy", "id", "data-one-copy"),
-            "severity", "no-reserve", "id", "node-(dead|stopped|apart|no-ping|isolated)|no-(takeover|spare|carrier|route|bgp-session)|unit-missing|data-(not-ready|needs-admin|split-brain|outdated)|not-ready|health-(fails|unknown)|group-files-(test-fails|unusable)|bgp-unknown|change-open|host-sick|disk-full"),
-            "severity", "by-admin", "id", "maintenance|node-standby|quorum-ignored")
       - record: cluster:ha_suite_problems:max
-        expr: max without (instance) (ha_suite_problems_by_severity or instance:ha_suite_old_problems:severity)
+        expr: max without (instance) (ha_suite_problems_by_severity)
 
       # A node that boots or is cut off misses groups that its peers serve, so their word prevails.
       # The id is dropped, because it changes with each attempt to start a group.
       - alert: HaSuiteOutage
         expr: |
           max without (id, instance, severity) (
-              cluster:ha_suite_problems:max{severity="outage", nodes!="", group!=""}
+              cluster:ha_suite_problems:max{severity="outage", group!=""}
                 unless on (cluster, nodes, group, exported_group)
                   ((ha_suite_group_served == 1) * on (job, instance) group_left (nodes) ha_suite_cluster_info)
             or
-              cluster:ha_suite_problems:max{severity="outage", nodes!="", group=""}
-                unless on (cluster, nodes) (ha_suite_cluster_info and on (job, instance) ha_suite_group_served == 1)
-                unless on (cluster) (ha_suite_group_served == 1 unless on (job, instance) ha_suite_cluster_info)
-            or
-              cluster:ha_suite_problems:max{severity="outage", nodes=""}
-            or
-              ha_suite_group_served == 0
-                and on (job, instance) instance:ha_suite_old_problems:severity{id=~"health-fails|no-bgp-session"}
-                unless (ha_suite_group_maintenance == 1 or ha_suite_group_stopped == 1))
+              cluster:ha_suite_problems:max{severity="outage", group=""}
+                unless on (cluster, nodes) (ha_suite_cluster_info and on (job, instance) ha_suite_group_served == 1))
         for: 10s
         labels: { severity: critical }
         annotations:
           summary: '{{ or $labels.cluster $labels.nodes "ha-suite" }}: clients are without {{ or $labels.group "a service" }}: hactl status'
-      # The first half tells clusters apart by the nodes that their targets have named. It yields to
-      # any answer of an old node, which names none.
+      # The first half tells clusters apart by the nodes that their targets have named.
       - alert: HaSuiteNoAnswer
         expr: |
           max without (instance) (
               last_over_time(ha_suite_cluster_info[1d]) and on (job, instance) up == 0
                 unless on (cluster, nodes) (last_over_time(ha_suite_cluster_info[1d]) and on (job, instance) up == 1)
-                unless on (cluster) (ha_suite_info unless on (job, instance) ha_suite_cluster_info)
             or on (cluster)
               up{job="ha-suite"} == 0 unless on (cluster) up{job="ha-suite"} == 1)
         for: 30s
@@ -92,9 +72,7 @@ groups:
       - alert: HaSuiteMovesOften
         expr: |
           sum by (cluster, nodes, group) (
-              increase(ha_suite_group_starts_total[1h]) * on (job, instance) group_left (nodes) ha_suite_cluster_info
-            or on (job, instance)
-              increase(ha_suite_group_starts_total[1h])) > 3
+              increase(ha_suite_group_starts_total[1h]) * on (job, instance) group_left (nodes) ha_suite_cluster_info) > 3
         labels: { severity: warning }
         annotations:
           summary: '{{ or $labels.cluster $labels.nodes "ha-suite" }}: {{ $labels.group }} was started again and again in the last hour: hactl timeline'

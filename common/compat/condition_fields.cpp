@@ -1,6 +1,5 @@
 #include "common/compat/condition_fields.hpp"
 
-#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -33,10 +32,7 @@ constexpr std::array kSummaryTexts = {std::pair(Kind::kStartFailed, &SummaryFiel
                                       std::pair(Kind::kFailedBefore, &SummaryFields::failed_before),
                                       std::pair(Kind::kNoData, &SummaryFields::no_data)};
 
-// The releases call these kinds troubles, and count them from 0.
-bool is_trouble(const Condition& one) {
-    return one.kind >= Kind::kRemark && one.kind <= Kind::kNotRouted;
-}
+// The fields call the kinds from kRemark to kNotRouted troubles, and count them from 0.
 std::uint32_t trouble_number(Kind kind) {
     return static_cast<std::uint32_t>(kind) - static_cast<std::uint32_t>(Kind::kRemark);
 }
@@ -53,21 +49,8 @@ Condition from_list(Kind kind, const std::string& detail, std::optional<Effect> 
 
 ReportFields to_fields(const Conditions& conditions) {
     ReportFields fields;
-    for (const auto& [kind, flag] : kReportFlags)
-        fields.*flag = conditions.has(kind);
-    for (const auto& [kind, text] : kReportTexts)
-        fields.*text = conditions.detail(kind);
-    // Release 0.1.0 knows no sessions, and understands only `no_carrier`.
-    fields.no_carrier = conditions.is_unreachable();
-    if (const auto gravest = std::ranges::find_if(conditions, is_trouble);
-        gravest != conditions.end()) {
-        fields.trouble = gravest->detail;
-        fields.trouble_kind = trouble_number(gravest->kind);
-    }
-    const Conditions carried = from_fields(fields);
     for (const Condition& one : conditions)
-        if (std::ranges::count(carried, one) == 0)
-            fields.conditions.push_back({one.kind, one.detail, one.effect});
+        fields.conditions.push_back({one.kind, one.detail, one.effect});
     return fields;
 }
 
@@ -86,22 +69,9 @@ Conditions from_fields(const ReportFields& fields) {
 
 SummaryFields to_fields(const std::map<NodeId, Conditions>& by_node) {
     SummaryFields fields;
-    for (const auto& [node, conditions] : by_node) {
-        for (const auto& [kind, nodes] : kSummaryFlags)
-            if (conditions.has(kind)) (fields.*nodes).push_back(node);
-        for (const auto& [kind, texts] : kSummaryTexts)
-            if (conditions.has(kind)) (fields.*texts)[node] = conditions.detail(kind);
-        for (const Kind kind : {Kind::kNoCarrier, Kind::kNoSession})
-            if (conditions.has(kind)) fields.cut_off[node] = "the node " + in_words({kind});
-        for (const Condition& one : conditions)
-            if (is_trouble(one) && fields.troubles.size() < limits::kNodes)
-                fields.troubles.push_back({node, trouble_number(one.kind), one.detail});
-    }
-    std::map<NodeId, Conditions> carried = from_fields(fields);
     for (const auto& [node, conditions] : by_node)
         for (const Condition& one : conditions)
-            if (std::ranges::count(carried[node], one) == 0)
-                fields.obstacles.push_back({node, one.kind, one.detail, one.effect});
+            fields.obstacles.push_back({node, one.kind, one.detail, one.effect});
     return fields;
 }
 

@@ -1,6 +1,5 @@
-// Conditions as they travel. The releases up to 0.3.0 have a field for each kind that they know.
-// Whatever those fields cannot carry goes into one list, together with its effect. Only the codec
-// uses this file. Pure.
+// Conditions as they travel: in one list, each with its effect. 0.5.0 sends most kinds in fields of
+// their own instead, which are only read. Only the codec uses this file. Pure.
 #pragma once
 
 #include <cstdint>

@@ -36,7 +36,7 @@ struct CheckedServer {
 // As the option probe= has it.
 [[nodiscard]] std::string_view probe_word(PortProbe probe);
 [[nodiscard]] std::optional<PortProbe> probe_named(std::string_view word);
-// Whether the releases up to 0.4.0 would refuse the line.
+// Whether the line has probe=, or names a Unix socket.
 [[nodiscard]] bool needs_probes(const HealthCheck& check);
 // 80 or 443.
 [[nodiscard]] bool is_http_port(std::uint16_t port);

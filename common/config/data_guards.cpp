@@ -110,7 +110,7 @@ std::string why_copies_must_stay(const ClusterStatus& status, const Settings& fr
                     "{} would accept no writes without the copy on {}. Remove copies=2 from "
                     "haresources first",
                     spec.name, node.name);
-            // A mirror says no ends, nor does release 0.2.0. Neither gives its copy up by itself.
+            // A mirror says no ends, and does not give its copy up by itself.
             const auto copy = std::ranges::find(data->copies, member.node, &CopySummary::node);
             if (copy != data->copies.end() && (!copy->report || copy->report->ends.hosts.empty()))
                 return fmt::format(

@@ -72,7 +72,7 @@ std::optional<GroupOffer> read_group_offer(std::string_view line) {
         key, static_cast<GroupOffer::Urge>(urge), is_dry_run != 0, {serial, digest}, life};
 }
 
-// For ha-suite 0.1.0, which copies every file with a greater count.
+// A field of version 1 of the format: no file up to this count is pending.
 std::uint64_t count_in_place(const FileSet& set) {
     std::uint64_t count = set.in_force.count;
     for (const SharedFile& file : set.files)

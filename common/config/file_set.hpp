@@ -1,8 +1,8 @@
 // The configuration files as `hactl apply` gives them from node to node, and keeps them on disk.
 // One text, which names each file with its length. Pure.
 //
-// Words of the form NAME=VALUE at the end of the lines `in-place` and `file` are optional: ha-suite
-// 0.1.0 writes none and skips them, and so does this version with those that it does not know.
+// Words of the form NAME=VALUE at the end of the lines `in-place` and `file` are optional. A stored
+// file may have none, and unknown ones are skipped.
 #pragma once
 
 #include <array>
@@ -19,7 +19,7 @@
 namespace hb::config {
 
 inline constexpr char kAuthkeysFile[] = "authkeys";
-// Beside the three files, where ha.cf has a `witness`. ha-suite 0.1.0 refuses a set that has it.
+// Beside the three files, where ha.cf has a `witness`.
 inline constexpr char kWitnessKeyFile[] = "witness.key";
 inline constexpr std::array<std::string_view, 4> kSharedFiles = {"ha.cf", "haresources",
                                                                  kAuthkeysFile, kWitnessKeyFile};
@@ -49,14 +49,14 @@ struct SharedFile {
 using hb::ChangeNotice;
 
 // In place of configuration files, a set may offer the files of a group. Those travel in letters
-// (docs/internals/protocol.md, section 18). The releases before 0.3.0 refuse such a set.
+// (docs/internals/protocol.md, section 18).
 struct GroupOffer {
     enum class Urge : std::uint8_t {
         kUnasked,  // by `auto=on`
         kAmongAll,
         kAsked,  // for this one group
         kForced,
-        kResolving,  // as kAsked, but the sender wins each conflict; 0.3.0 does not know it
+        kResolving,  // as kAsked, but the sender wins each conflict
     };
     std::uint64_t key = 0;  // files_key() of the group
     Urge urge = Urge::kAmongAll;
@@ -72,7 +72,7 @@ struct FileSet {
     FilesNumber seen;        // F1
     bool is_forced = false;  // root wants the files of this apply to replace newer ones, too
     std::vector<SharedFile> files;
-    std::optional<ChangeNotice> change = {};  // 0.1.0 refuses a set that has one
+    std::optional<ChangeNotice> change = {};
     bool is_repair = false;  // F9: a node that cannot reload these files restarts by itself
     std::optional<GroupOffer> group = {};
     bool operator==(const FileSet&) const = default;

@@ -38,7 +38,7 @@ using FindDriver = std::string (*)(const std::string& driver);
 [[nodiscard]] bool is_excepted(const FilesLine& line, const std::string& path);
 // For a file whose directory is not known.
 [[nodiscard]] bool is_excepted_name(const FilesLine& line, const std::string& name);
-// Adds exceptions for backups and the like, which 0.3.0 compares and copies.
+// Adds exceptions for backups and the like.
 [[nodiscard]] FilesLine without_leftovers(FilesLine line);
 // A web server only looks names up in such a file, so a test does not obey it.
 [[nodiscard]] bool is_password_list(std::string_view path);

@@ -13,7 +13,7 @@
 namespace hb {
 
 enum class CauseKind : std::uint8_t {
-    kUnknown,  // a node of 0.1.0 sends only a sentence
+    kUnknown,  // the coordinator has sent only a sentence, or a later kind
     // The coordinator has decided so (T3 to T5, T13).
     kPreferred,
     kPreferredUnable,

@@ -37,7 +37,7 @@ struct CheckState {
 // Topic `checks`, by hb-health.
 struct ChecksTopic {
     std::vector<CheckState> checks;  // in the order of ha.cf
-    // hb-membership adds these from hb-master. 0.1.0 would refuse a frame with a new topic.
+    // hb-membership adds these from hb-master.
     std::vector<HostTrouble> troubles = {};
     HostRecord record = {};
     std::vector<std::uint64_t> passed = {};  // the questions of checks with `on=owner` that pass

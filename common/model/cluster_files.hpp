@@ -22,8 +22,7 @@ struct FilesNumber {
     HB_FIELDS(FilesNumber, HB_F(count, Given{}), HB_F(by))
 };
 
-// Files are sealed for their readers, each named by a public key (common/wire/sealed_text.hpp). An
-// empty key stands for a reader of version 0.1.0, which has none.
+// Files are sealed for their readers, each named by a public key (common/wire/sealed_text.hpp).
 using ReaderKeys = std::vector<std::string>;
 inline constexpr std::size_t kReaderKeyBytes = 32;
 
@@ -38,7 +37,6 @@ struct FilesTopic {
     bool asks = false;  // to see the files of the other nodes (hactl diff)
     std::string shown;  // the answer: its files as they are now, sealed
 
-    // ha-suite 0.1.0 sends none of the following.
     std::string reader;       // the key of this node's hb-master
     FilesNumber reader_with;  // the files in force when it was made: new files bring a new key
     ReaderKeys sealed_for;
@@ -48,7 +46,7 @@ struct FilesTopic {
     std::string not_in_effect;  // why the files in force are only on disk here; empty: they are not
     FilesNumber seen;           // F1: the greatest number that this node has offered or looked at
     // In place of `problems` for the files of a group, and if one of them is too long for that
-    // list. Earlier releases would refuse its length there.
+    // list. The limit of that list is part of the format.
     std::string group_problem;
     HB_FIELDS(FilesTopic, HB_F(number, OrNone{}), HB_F(sealed, Bytes{limits::kFilesBytes}),
               HB_F(judged, OrNone{}), HB_F(problems, Most{limits::kFilesProblems}), HB_F(asks),

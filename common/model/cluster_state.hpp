@@ -113,7 +113,7 @@ struct ViewTopic {
     WitnessWord witness;  // Q2
     FilesNumber files;    // in force here
     Release release;
-    std::optional<bool> hears_witness = {};  // in time (Q12); none: it has none, or runs 0.1.0
+    std::optional<bool> hears_witness = {};  // in time (Q12); none: it has none
     DataEntries data = {};                   // on disk here (D1)
     bool writes_data = false;                // other entries are on their way to the disk
     HB_FIELDS(ViewTopic, HB_F(incarnation), HB_F(follows), HB_F(accepted), HB_F(installed),
@@ -153,7 +153,7 @@ struct Maintenance {
     std::uint64_t counter = 0;  // 0: never asked for
     NodeId by{};                // where it was asked for
     bool on = false;
-    // N9: no change ends it. Earlier releases drop this flag, so it has no part in the order.
+    // N9: no change ends it. The flag has no part in the order.
     bool by_admin = false;
     std::weak_ordering operator<=>(const Maintenance& other) const {
         return std::tie(counter, by, on) <=> std::tie(other.counter, other.by, other.on);
@@ -287,15 +287,15 @@ struct Report {
     bool no_ping_answers = false;  // so this node would take nothing over (G7)
     std::vector<DataReport> data;
     RoutingReport routing;
-    bool tests_itself = false;      // H1; the releases before 0.3.0 do not
+    bool tests_itself = false;      // only 0.5.0 reads it
     std::uint32_t lost_routes = 0;  // H6: 1 stands for IPv4, and 2 for IPv6
-    bool takes_orders = false;      // the releases before 0.3.0 know none of the following
+    bool takes_orders = false;      // only 0.5.0 reads it
     bool has_unsaved_orders = false;
     bool standby_persists = false;
     NodeSet lost;                       // O5: off, by an admin's word
     std::optional<PassedRequest> asks;  // O4
     std::vector<PassedAnswer> answers;
-    std::optional<std::uint32_t> working_routes;  // H6; the releases before 0.4.0 do not tell
+    std::optional<std::uint32_t> working_routes;  // H6
     bool has_false_device = false;                // G14: `fence_trouble` is about a lie
     bool has_slow_device = false;                 // G16: it is only about a slow device
     NodeSet ordered_off;  // G16: heard, but an order to switch them off may still take effect

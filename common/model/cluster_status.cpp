@@ -314,9 +314,8 @@ class Story {
         for (const Word& word : heard_)
             newest = std::max(newest, word.report->order);
         summary.is_stopped = newest.is_stopped;
-        summary.order_known = std::ranges::all_of(heard_, [&](const Word& word) {
-            return word.report->order == newest || !word.node->report->takes_orders;
-        });
+        summary.order_known = std::ranges::all_of(
+            heard_, [&](const Word& word) { return word.report->order == newest; });
         if (!newest.is_stopped || summary.state != GroupState::kStopped) return;
         summary.owner.reset();
         say(summary, CauseKind::kStopped,

@@ -158,7 +158,7 @@ struct GroupSummary {
     bool unreachable = false;  // its network has no carrier where it runs
     std::string shares;        // a service or disk that another group has, too; empty: none
     std::string blocked_by;    // the rule of the protocol that keeps it from being started
-    // None: the table has no row, this node has not reported, or its daemons are older than 0.2.0.
+    // None: the table has no row, or this node has not reported.
     std::optional<GroupCourse> course;
     Cause cause = {};                       // with which `reason` begins
     std::optional<NodeId> decided_by = {};  // the coordinator, if that is a decision of its table
@@ -183,7 +183,7 @@ struct GroupSummary {
     std::string no_reservation = {};  // G19: why that is no proof
     bool is_disk_being_tested = false;
     std::string no_proof = {};  // why a takeover would have to wait for an admin (G13)
-    std::vector<ServiceSummary> services = {};   // daemons before 0.5.0 leave it empty
+    std::vector<ServiceSummary> services = {};
     bool has_only_addresses = false;             // on its line of haresources
     std::set<std::uint32_t> visited_ports = {};  // as the owner reports them (H7)
     bool is_answered = false;                    // as in GroupReport, on any node that is heard
@@ -229,12 +229,12 @@ struct WitnessSummary {
     std::string host;  // of ha.cf
     bool heard = false;
     WitnessWord word;
-    std::optional<NodeId> vote;              // which node has it
-    std::optional<WitnessDoubt> doubt = {};  // none: the daemons are those of 0.1.0
-    Duration round_trip{};                   // zero: not known
-    Duration longest_round_trip{};           // with which it counts
-    WitnessSilence silence{};                // why it is not heard
-    bool behind = false;                     // it is not yet in the round of `word`
+    std::optional<NodeId> vote;  // which node has it
+    std::optional<WitnessDoubt> doubt = {};
+    Duration round_trip{};          // zero: not known
+    Duration longest_round_trip{};  // with which it counts
+    WitnessSilence silence{};       // why it is not heard
+    bool behind = false;            // it is not yet in the round of `word`
     bool cannot_write = false;
     bool hears_both = false;
     bool bars_peer = false;  // it would keep the absent peer from starting alone
@@ -293,14 +293,14 @@ struct ClusterStatus {
     std::optional<WitnessSummary> witness;  // none: ha.cf names none
     bool is_removing = false;  // what a reload took out of haresources is not gone from this node
     // Keys of the problems that are still young enough to be steps of a change
-    // (common/status/verdict.hpp). The daemons of 0.1.0 do not know of those.
+    // (common/status/verdict.hpp).
     std::vector<std::uint64_t> passing = {};
-    bool knows_passing = false;
+    bool knows_passing = false;                // only the hactl of 0.5.0 reads it
     std::vector<DataSummary> data = {};        // in the order of haresources
     std::optional<OutageRecord> outages = {};  // older daemons keep none
     // For so much longer this node waits for nodes that it has not heard since its start.
     std::optional<Duration> first_wait = {};
-    std::optional<HostReadiness> readiness = {};  // the daemons before 0.4.0 do not tell it
+    std::optional<HostReadiness> readiness = {};
     HB_FIELDS(ClusterStatus, HB_F(self), HB_F(nodes, Most{limits::kNodes}),
               HB_F(groups, Most{limits::kGroups}), HB_F(view), HB_F(installed),
               HB_F(pings, Most{limits::kPingNodes}), HB_F(quorum), HB_F(witness), HB_F(is_removing),

@@ -51,7 +51,6 @@ constexpr auto kConditionTable = [] {
         {kUnknown,       {kUnproven}, "has a problem that this version of ha-suite does not know"},
         {kUnchecked,     {kAwaited}, "has no health check result yet"},
         {kNotReported,   {kUnproven}, "has not reported that it is ready"},
-        // Nodes of earlier releases learn only of the first of these.
         {kNeedsPowerOff, {kWorks, kDown}},
         {kStalled,       {kWorks, kDown}},
         {kConflict,      {kWorks, kPartial}},

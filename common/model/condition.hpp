@@ -41,7 +41,7 @@ enum class ConditionKind : std::uint8_t {
     kOldFiles,
     kNoUnit,
     kUnready,
-    kRemark,         // a node of 0.1.0 sends only a sentence
+    kRemark,         // only a sentence is known
     kRestarting,     // a resource has failed, and is being restarted in place
     kRestarted,      // that is over
     kFailed,         // a resource has failed, and is left alone in maintenance

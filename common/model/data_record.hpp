@@ -173,7 +173,7 @@ enum class CopyState : std::uint8_t {
 };
 HB_VALUES(CopyState, kUnknown, kSplit)
 
-// A node's ends of the connections between the copies. Release 0.2.0 does not say them.
+// A node's ends of the connections between the copies.
 struct DataEnds {
     std::vector<std::string> hosts;  // where it is reached: one for each link, the best first
     std::vector<IpAddress> sources;  // from which it connects
@@ -189,8 +189,7 @@ struct DataTrait {
     HB_FIELDS(DataTrait, HB_F(name, Name{limits::kDataWordBytes}), HB_F(mark))
 };
 
-// What a driver says about its server, apart from the data (docs/reference/drivers.md). Release
-// 0.2.0 says nothing of this.
+// What a driver says about its server, apart from the data (docs/reference/drivers.md).
 struct DataServer {
     std::uint64_t id = 0;  // of the running server; 0: none runs, or it cannot be restarted
     std::string unready = {};
@@ -239,7 +238,7 @@ struct DataReport {
     std::optional<MirrorState> mirror;
     bool wants_alone = false;  // the owner asks the other member to outdate its copy (D15)
     std::string weakness;      // what a failover can lose; a database may say this too
-    // Only a database has these, and not in release 0.2.0.
+    // Only a database has these.
     DataEnds ends = {};
     bool has_weak_key = false;  // its password comes from a key that might be guessed
     std::optional<DataPosition> acknowledged;  // D21

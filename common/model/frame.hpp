@@ -31,8 +31,8 @@ HB_VALUES(Topic, kView, kChecks)
 inline constexpr Topic kAllTopics[] = {Topic::kView,   Topic::kReport, Topic::kTable,
                                        Topic::kIpfail, Topic::kFiles,  Topic::kChecks};
 inline constexpr std::size_t kTopics = std::size(kAllTopics);
-// The first release refuses a frame that names a topic that it does not know, and skips a field
-// that it does not know: later topics stand in fields of their own (rules::Later).
+// A node that is too old may refuse a frame that names a topic that it does not know, and skips a
+// field that it does not know: later topics stand in fields of their own (rules::Later).
 [[nodiscard]] constexpr bool is_later(Topic t) {
     return t > Topic::kIpfail;
 }

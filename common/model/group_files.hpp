@@ -47,8 +47,8 @@ struct GroupFilesState {
     std::string test_failure = {};
     std::string not_copied = {};  // why the last copy that the suite began by itself has failed
     std::vector<TreeDifference> differences = {};
-    bool can_go_by_file = false;  // 0.3.0 cannot
-    bool is_by_file = false;      // S7: otherwise the digest and the rules are those of 0.3.0
+    bool can_go_by_file = false;            // only 0.5.0 reads it
+    bool is_by_file = false;                // S7: false until the stored record has been converted
     std::vector<std::string> missing = {};  // paths of the lines that do not exist on this node
     HB_FIELDS(GroupFilesState, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(digest),
               HB_F(agreed, OrNone{}), HB_F(is_new), HB_F(is_busy), HB_F(is_on_trial),
@@ -59,7 +59,7 @@ struct GroupFilesState {
               HB_F(missing, Most{kMostMissing}, Sentence{limits::kTreeTextBytes}))
 };
 
-// It is empty on a node without a `files` line, and on one of a release before 0.3.0.
+// It is empty on a node without a `files` line.
 struct GroupFilesReport {
     std::string reader;  // the public key for which peers seal letters; new at each start
     std::vector<GroupFilesState> groups = {};

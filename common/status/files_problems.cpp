@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "common/base/text.hpp"
-#include "common/compat/releases.hpp"
 #include "common/status/problem_table.hpp"
 
 namespace hb {
@@ -60,11 +59,8 @@ class FilesSearch {
     void lacks_line(const NodeSummary& node) {
         out_.add("group-files-unchecked",
                  fmt::format("{} does not compare or test the files of {}", node.name, shown_),
-                 keeps_group_files(node.release)
-                     ? "run 'hactl diff', and give all nodes the same files lines in ha.cf"
-                     : fmt::format("upgrade {}, which runs ha-suite {}", node.name,
-                                   node.release.version))
-            .allow(keeps_group_files(node.release) ? kLongCall : Duration(), checking(node.name));
+                 "run 'hactl diff', and give all nodes the same files lines in ha.cf")
+            .allow(kLongCall, checking(node.name));
     }
 
     void look_at(const Side& side) {
@@ -136,29 +132,16 @@ class FilesSearch {
             return fmt::format(
                 "{}. With --force, it also replaces the files that 'hactl join' has kept",
                 run_on(second.state.is_new ? first : second));
-        if (first.state.is_by_file && second.state.is_by_file) {
-            const std::optional<TreeDifference> found = comparison(first, second);
-            if (!found) return "run 'hactl diff'";
-            if (found->conflicts > 0)
-                return fmt::format(
-                    "run 'hactl diff', then '{} --resolve' on the node whose change should stay",
-                    apply);
-            const bool is_mutual = found->own_changes > 0 && found->own_changes < found->count;
-            return fmt::format("{}{}, or leave out what belongs to one host with except= in ha.cf",
-                               run_on(found->own_changes > 0 ? first : second),
-                               is_mutual ? " and on " + second.name : "");
-        }
-        for (const auto& [from, to] : {std::pair(&first, &second), std::pair(&second, &first)}) {
-            const std::uint64_t serial = to->state.agreed.serial;
-            const bool is_behind = from->state.agreed.serial > serial ||
-                                   (from->state.agreed.serial == serial && from->has_edit());
-            if (!to->has_edit() && is_behind) return run_on(*from);
-        }
-        // 0.3.0 replaces all files or none, and the owner has the certificates that are in use.
-        return fmt::format(
-            "run 'hactl diff', make on {0} the changes that should stay, and run '{1} --force' on "
-            "{0}",
-            first.name, apply);
+        const std::optional<TreeDifference> found = comparison(first, second);
+        if (!found) return "run 'hactl diff'";
+        if (found->conflicts > 0)
+            return fmt::format(
+                "run 'hactl diff', then '{} --resolve' on the node whose change should stay",
+                apply);
+        const bool is_mutual = found->own_changes > 0 && found->own_changes < found->count;
+        return fmt::format("{}{}, or leave out what belongs to one host with except= in ha.cf",
+                           run_on(found->own_changes > 0 ? first : second),
+                           is_mutual ? " and on " + second.name : "");
     }
 
     const ClusterStatus& status_;

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/compat/releases.hpp"
 #include "common/status/condition_problems.hpp"
 #include "common/status/group_down.hpp"
 #include "common/status/problem_table.hpp"
@@ -64,15 +63,11 @@ class GroupSearch {
         if (group_.state == GroupState::kFailed || group_.state == GroupState::kUnknown ||
             !group_.owner)
             return;
-        const bool obeys = status_.nodes.at(rank(*group_.owner)).takes_orders;
         out_.add("group-not-stopped",
                  fmt::format("an admin has stopped {}, but it is still {} {}", shown_,
                              to_string(group_.state), where()),
-                 obeys ? "run 'journalctl -u ha-suite' on " + owner_name()
-                       : fmt::format("upgrade {}, or run 'hactl start {}'", owner_name(),
-                                     shell_word(shown_)));
-        if (obeys)
-            out_.all.back().allow(kLongCall, fmt::format("{} is stopping {}", shown_, where()));
+                 "run 'journalctl -u ha-suite' on " + owner_name())
+            .allow(kLongCall, fmt::format("{} is stopping {}", shown_, where()));
     }
 
     // False: it is down, and that has been noted.
@@ -132,7 +127,6 @@ class GroupSearch {
             return out_.all.push_back(why_down(status_, group_));
         const bool is_sure =
             group_.state == GroupState::kStopped && group_.by_node.size() == status_.nodes.size();
-        if (!is_sure && !times_maintenance(status_.nodes.at(rank(status_.self)).release)) return;
         out_.all.emplace_back(why_down(status_, group_))
             .suspect_for(is_sure ? kStepTime : kRestartOfSuite,
                          fmt::format("waiting for a node to report that it runs {}", shown_));

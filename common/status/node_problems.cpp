@@ -233,6 +233,8 @@ class NodeSearch {
                     fmt::format(
                         "the configuration files of {} still differ from those on this node", n));
         }
+        if (const std::string why = why_too_old(node_); !why.empty())
+            out_.add("node-too-old", why, kHowToUpgradeOldNodes);
         if (!node_.leftover.empty()) {
             out_.add(
                 "leftover",

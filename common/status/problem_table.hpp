@@ -171,6 +171,7 @@ inline constexpr auto kProblemTable = [] {
         {"finish-fails", kWeakened, "A node cannot finish the work that a command has left."},
         {"state-not-saved", kWeakened, "A node cannot write one of its state files."},
         {"clients-not-woken", kWeakened, "Waiting clients would not learn of a failover."},
+        {"node-too-old", kWeakened, "A node runs a release before 0.5.0, so changes are refused."},
         {"host-trouble", kWeakened, "A host has a problem that has no id in this release."},
         // Ping nodes and the witness
         {"ping-dead", kWeakened, "A ping node does not answer."},

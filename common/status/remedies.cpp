@@ -5,13 +5,22 @@
 #include <algorithm>
 #include <chrono>
 
+#include "common/compat/releases.hpp"
+
 namespace hb {
 
 std::string command_for(const ClusterStatus& status, NodeId node, std::string_view words) {
     const NodeSummary& there = status.nodes.at(rank(node));
-    return there.in_view && there.takes_orders && status.nodes.at(rank(status.self)).takes_orders
+    return there.in_view && !is_too_old(there.release)
                ? fmt::format("'hactl {} --node {}'", words, there.name)
                : fmt::format("'hactl {}' on {}", words, there.name);
+}
+
+std::string why_too_old(const NodeSummary& node) {
+    return is_too_old(node.release)
+               ? fmt::format("{} runs ha-suite {}, and this version works only beside {} or later",
+                             node.name, node.release.version, kOldestRelease)
+               : "";
 }
 
 bool has_open_change(const ClusterStatus& status) {
@@ -60,7 +69,7 @@ bool is_doubted_by_witness(const ClusterStatus& status) {
 std::string how_to_record_loss(const WitnessSummary& witness) {
     if (!witness.heard) return "make the witness reachable";
     if (witness.cannot_write) return "repair the witness's disk";
-    return "upgrade the witness if it runs 0.2.0 or older";
+    return "upgrade the witness";
 }
 
 std::string start_or_give_up(const ClusterStatus& status) {

@@ -9,9 +9,15 @@
 
 namespace hb {
 
-// "'hactl active --node node2'", or "'hactl active' on node2" if an earlier release is involved.
+// "'hactl active --node node2'", or "'hactl active' on node2" if that node takes no commands.
 [[nodiscard]] std::string command_for(const ClusterStatus& status, NodeId node,
                                       std::string_view words);
+
+// Returns the empty text for a node that this version can work with.
+[[nodiscard]] std::string why_too_old(const NodeSummary& node);
+inline constexpr const char* kHowToUpgradeOldNodes =
+    "run 'hactl maintenance on', stop ha-suite on all nodes, install the new package, start "
+    "ha-suite on all nodes, and run 'hactl maintenance off'. The services keep running";
 
 // `hactl key rotate` would send the new key under the old one.
 inline constexpr const char* kHowToChangeTheKey =

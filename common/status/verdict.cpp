@@ -133,8 +133,6 @@ std::uint64_t passing_key(const Problem& problem) {
 
 bool is_passing(const Problem& problem, const ClusterStatus& status) {
     if (problem.grace == Duration::zero()) return false;
-    // Older daemons cannot tell how long a start has taken.
-    if (!status.knows_passing) return problem.grace >= kLongCall;
     return std::ranges::binary_search(status.passing, passing_key(problem));
 }
 

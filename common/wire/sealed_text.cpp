@@ -15,9 +15,8 @@ namespace hb::wire {
 
 namespace {
 
-// First a byte of the format and one that counts the covers; in format 2 then a public key of the
+// First a byte of the format and one that counts the covers; then a public key of the
 // sender's, made for this seal; then the key of the text, once in each cover; then the text.
-constexpr char kFormatOfKeys = 1;
 constexpr char kFormatOfReaders = 2;
 constexpr std::size_t kMostCovers = 255;
 constexpr std::size_t kCover = crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES;
@@ -144,32 +143,22 @@ Result<std::string> SealReader::open(std::string_view sealed, const config::Auth
         return failure(std::move(why));
     if (public_key_.empty())
         return failure("the encryption library libsodium cannot be initialised");
-    if (sealed.size() < 2 || (sealed[0] != kFormatOfKeys && sealed[0] != kFormatOfReaders))
+    if (sealed.size() < 2 || sealed[0] != kFormatOfReaders)
         return failure("the received data comes from a different version of ha-suite");
-    const std::size_t sender_bytes = sealed[0] == kFormatOfReaders ? kKeyBytes : 0;
     const std::size_t cover_bytes = static_cast<std::uint8_t>(sealed[1]) * (kCover + kKeyBytes);
     sealed.remove_prefix(2);
-    if (sealed.size() < sender_bytes + cover_bytes)
-        return failure("the received data is truncated");
-    const std::string_view sender = sealed.substr(0, sender_bytes);
+    if (sealed.size() < kKeyBytes + cover_bytes) return failure("the received data is truncated");
+    const std::string_view sender = sealed.substr(0, kKeyBytes);
     for (const auto& [index, key] : keys.keys) {
-        const std::optional<Key> shared =
-            sender.empty() ? key_for_texts(key)
-                           : key_between(key, {sender, public_key_}, secret_, sender);
+        const std::optional<Key> shared = key_between(key, {sender, public_key_}, secret_, sender);
         if (!shared) break;
-        if (auto text = open_with(sealed.substr(sender_bytes, cover_bytes),
-                                  sealed.substr(sender_bytes + cover_bytes), *shared))
+        if (auto text = open_with(sealed.substr(kKeyBytes, cover_bytes),
+                                  sealed.substr(kKeyBytes + cover_bytes), *shared))
             return std::move(*text);
     }
     return failure(
-        sender.empty()
-            ? "no key in this node's authkeys can decrypt the received data"
-            : "the received data cannot be decrypted. Either the two nodes have different keys, or "
-              "they were not in contact when the data was encrypted. Try again");
-}
-
-bool has_old_reader(const std::vector<std::string>& readers) {
-    return std::ranges::any_of(readers, &std::string::empty);
+        "the received data cannot be decrypted. Either the two nodes have different keys, or "
+        "they were not in contact when the data was encrypted. Try again");
 }
 
 Result<std::string> seal_text(std::string_view text, const config::AuthKeys& keys,
@@ -186,10 +175,7 @@ Result<std::string> seal_text(std::string_view text, const config::AuthKeys& key
     Key own{};
     ::randombytes_buf(own.data(), own.size());
     std::string key_text(own.begin(), own.end());
-    Result<std::string> sealed =
-        has_old_reader(readers)
-            ? std::string{kFormatOfKeys, 1} + cover(key_text, key_for_texts(signing->second))
-            : covers_for_readers(key_text, signing->second, readers);
+    Result<std::string> sealed = covers_for_readers(key_text, signing->second, readers);
     if (sealed) *sealed += cover(text, own);
     config::wipe(key_text);
     ::sodium_memzero(own.data(), own.size());

@@ -13,6 +13,7 @@
 #include "common/base/limits.hpp"
 #include "common/ipc/hello.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/status/remedies.hpp"
 #include "proto/codec.hpp"
 
 namespace hb::control {
@@ -169,13 +170,15 @@ Outcome<std::optional<GroupStory>> Client::why(const GroupName& group) {
 Outcome<ipc::AdminAnswer> Client::request(ipc::AdminRequest request, Duration patience) {
     if (request.node || request.dry_run || request.persist ||
         request.kind >= ipc::RequestKind::kStop) {
-        // Older daemons would ignore these members, and so carry a dry run out.
+        // A node that is too old would carry a dry run out, or start a stopped group again.
         const auto now = status();
         if (!now) return std::unexpected(now.error());
-        if (!now->nodes.at(rank(now->self)).takes_orders)
-            return ipc::AdminAnswer{.text =
-                                        "this node still runs an older version, which does not "
-                                        "know this request: run 'hactl upgrade --this-node' first"};
+        for (std::size_t r = 0; r < now->nodes.size(); ++r) {
+            const bool takes_part = node_id(r) == now->self || node_id(r) == request.node ||
+                                    request.kind == ipc::RequestKind::kStop;
+            if (const std::string why = why_too_old(now->nodes[r]); takes_part && !why.empty())
+                return ipc::AdminAnswer{.text = why + ". To upgrade, " + kHowToUpgradeOldNodes};
+        }
         patience += ipc::kPassedPatience;
     }
     request.id = next_id_++;

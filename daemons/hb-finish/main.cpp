@@ -7,8 +7,6 @@
 
 #include <thread>
 
-#include "common/change/change_steps.hpp"
-#include "common/change/cluster_change.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -19,7 +17,6 @@
 namespace hb::finish {
 namespace {
 
-constexpr Duration kLookAtChange = 50ms;
 constexpr Duration kLookAtGroups = 250ms;
 constexpr Duration kHomeWithin = 5min;
 
@@ -27,42 +24,12 @@ struct Errand {
     std::string state_dir;
     std::string run_dir;
     std::string node;
-    Duration deadtime{};
 };
 
 // A request that is refused or lost is made again after the next look at the status.
 void ask_suite(const Errand& errand, const ipc::AdminRequest& request) {
     if (auto client = control::Client::connect(errand.run_dir))
         std::ignore = client->request(request);
-}
-
-// Only the hb-master of release 0.2.0 asks for this, between an upgrade and its restart.
-Result<void> step_of_change(const Errand& errand) {
-    const std::string path = config::change_path(errand.state_dir);
-    const auto text = runtime::read_state_file(path);
-    if (!text) return std::unexpected(text.error());
-    auto change = config::parse_cluster_change(text->value_or(""));
-    if (!change) return failure(fmt::format("{}: {}", path, change.error().text));
-    const std::string cancel = config::cancel_path(errand.run_dir, change->notice);
-    for (const MonoTime began = runtime::now();; std::this_thread::sleep_for(kLookAtChange)) {
-        const std::optional<ClusterStatus> status = control::present_status(errand.run_dir);
-        const config::ChangeStep step =
-            config::next_change_step({.notice = change->notice,
-                                      .phase = change->phase,
-                                      .self = errand.node,
-                                      .status = status ? &*status : nullptr,
-                                      .waited = runtime::now() - began,
-                                      .patience = config::change_patience(errand.deadtime),
-                                      .is_cancelled = ::access(cancel.c_str(), F_OK) == 0});
-        if (step.maintenance)
-            ask_suite(errand, {.kind = *step.maintenance ? ipc::RequestKind::kMaintenanceOn
-                                                         : ipc::RequestKind::kMaintenanceOff,
-                               .target = {}});
-        if (!step.next) continue;
-        change->phase = *step.next;
-        fmt::print("{}\n", step.why);
-        return runtime::replace_durably(path, to_text(*change));
-    }
 }
 
 // Returns the groups that have not come back. A move that hactl asked for at its last moment shows
@@ -117,25 +84,19 @@ Result<void> end_rehearsal(const Errand& errand) {
 
 int hb::finish_main(int argc, char** argv) {
     finish::Errand errand;
-    unsigned deadtime = 0;
-    bool is_change = false;
     bool is_rehearsal = false;
     const runtime::CommandLine line = {
         .program = "hb-finish",
         .about = "hb-finish is an internal program of ha-suite, started by hb-master.",
         .options = {
-            {"change", "", &is_change},
             {"rehearsal", "wait for the end of the rehearsal, and clean up", &is_rehearsal},
             {"state-dir", "the state directory of ha-suite", &errand.state_dir, true},
             {"run-dir", "the runtime directory of ha-suite", &errand.run_dir, true},
             {"node", "name of this node", &errand.node, true},
-            {"deadtime-ms", "the deadtime from ha.cf, in milliseconds", &deadtime},
         }};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
-    errand.deadtime = std::chrono::milliseconds(deadtime);
-    const Result<void> done = is_change      ? finish::step_of_change(errand)
-                              : is_rehearsal ? finish::end_rehearsal(errand)
-                                             : failure("specify --rehearsal");
+    const Result<void> done =
+        is_rehearsal ? finish::end_rehearsal(errand) : failure("specify --rehearsal");
     if (!done) fmt::print("{}\n", done.error().text);
     return done ? 0 : 1;
 }

@@ -17,11 +17,10 @@
 
 namespace hb::health {
 
-int run_checker(const std::vector<std::string>& arguments) {
+int run_checker() {
     ::signal(SIGPIPE, SIG_IGN);
     ::prctl(PR_SET_NAME, "hb-health");  // hb-master starts it by a descriptor of its file
-    const bool are_private = arguments.size() == 1 && arguments.front().starts_with("--");
-    const auto given = are_private ? skeleton::read_lines() : skeleton::PrivateLines{arguments, {}};
+    const auto given = skeleton::read_lines();
     if (!given) {
         fmt::print(stderr, "hb-health: {}\n", given.error().text);
         return 1;

@@ -44,8 +44,7 @@ class AllChecks final : public Checks {
 };
 
 int run(int argc, char** argv) {
-    if (argc > 1 && std::string_view(argv[1]) == skeleton::kCheckerOption)
-        return run_checker({argv + 2, argv + argc});
+    if (argc > 1 && std::string_view(argv[1]) == skeleton::kCheckerOption) return run_checker();
     return skeleton::daemon_main(argc, argv,
                                  {.program = ipc::Program::kHealth,
                                   .make = [](skeleton::Process& process, const ipc::Setup& setup) {

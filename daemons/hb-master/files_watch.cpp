@@ -78,7 +78,7 @@ int judge_files(const Options& options) {
         fmt::print("ha.cf\n");
         return kExitNotConfigured;
     }
-    // There are no texts during a change, or if hb-master is that of an earlier release.
+    // There are no texts during a change.
     const auto texts =
         config::parse_file_set(std::string(std::istreambuf_iterator<char>(std::cin), {}));
     if (!texts) return 0;

@@ -41,7 +41,6 @@ std::string absolute_directory(const std::string& given) {
 // What to put on disk, and end.
 struct Kept {
     std::string name;  // of a row of the table of state
-    std::map<StateFile, bool> by_old_option;
     bool files = false;
     bool trial_of_files = false;
     bool verdict_on_files = false;
@@ -87,16 +86,8 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             // For the package's scripts.
             {"after-upgrade", "", &keep.after_upgrade},
             {"before-removal", "", &keep.before_removal},
-            // After an upgrade, the running hb-master of an earlier release calls this program.
-            {"keep-generations", "", &keep.by_old_option[StateFile::kGenerations]},
-            {"keep-data", "", &keep.by_old_option[StateFile::kData]},
-            {"keep-history", "", &keep.by_old_option[StateFile::kFileHistory]},
-            {"keep-witness-address", "", &keep.by_old_option[StateFile::kWitnessAddress]},
-            {"keep-change", "", &keep.by_old_option[StateFile::kChange]},
         }};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return end;
-    for (const auto& [file, is_given] : keep.by_old_option)
-        if (is_given) keep.name = state_row(file).name;
     options.log = target == "journal" ? log::Target::kJournal : log::Target::kStderr;
     options.realtime = !no_realtime;
     // Daemons and agents run elsewhere ("/"): for them a relative path would be another one.

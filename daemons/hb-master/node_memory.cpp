@@ -162,7 +162,7 @@ void NodeMemory::remember_data(ipc::DataFile file) {
         data_ = {.kept = file.entries, .unfinished = {}};
         word_on_disk_ = std::max(word_on_disk_, file.word);
         send_(ipc::Program::kMembership, ipc::DataKept{file});
-        // `generations` repeats the word, because an earlier release looks for it there.
+        // Version 1 of `generations` has the word too.
         save_generations(file.word.number != 0 && generations_.remember_witness(file.word));
     });
 }

@@ -136,7 +136,7 @@ void MessageCore::take_start(const Told& told) {
 }
 
 // The owner tells of an outage that no message has named. Otherwise the node tells its end that
-// would do so anyway, as the nodes of earlier releases expect.
+// would do so anyway.
 void MessageCore::take_recovery(const Told& told) {
     const std::string key = outage_key(told.group);
     const auto outage = alerts_.find(key);

@@ -45,7 +45,7 @@ using History = std::vector<Timeline>;
 [[nodiscard]] Result<History> parse_history(std::uint32_t timeline, std::string_view text);
 // The line that marks the last entry of a history file.
 [[nodiscard]] std::string promotion_mark(std::string_view node, std::string_view token);
-// The line that gives `outside_from` of the entry before the last. Release 0.2.0 ignores it.
+// The line that gives `outside_from` of the entry before the last.
 [[nodiscard]] std::string outside_mark(Lsn from);
 
 [[nodiscard]] std::uint32_t timeline_at(const History& history, Lsn position);

@@ -306,7 +306,7 @@ void restart_primary(const Instance& instance) {
         !why.empty())
         fail("{}", why);
     try {
-        // The suite has called `prepare`, unless it is of an earlier release.
+        // `prepare` may have been long ago, or may have failed.
         if (!crashed) server.connect(5s).ask("CHECKPOINT");
     } catch (const Failure& trouble) {
         fmt::print("{}\n", trouble.what());

@@ -1,8 +1,8 @@
 // Replication slots: the one that keeps WAL for a replica that is away, and those with which
 // PostgreSQL 17 and later let logical slots fail over.
 //
-// No replica streams through the first one. The driver advances it instead, so that it also serves
-// a replica of an older release, and no stale connection can keep a replica out.
+// No replica streams through the first one. The driver advances it instead, so that no stale
+// connection can keep a replica out.
 #pragma once
 
 #include <string>

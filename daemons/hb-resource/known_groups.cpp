@@ -11,7 +11,7 @@ namespace hb::resource {
 
 namespace {
 
-// None: the peer does not name its resources, as 0.1.0 never does.
+// None: the peer does not name its resources.
 std::optional<config::Layout> reported_layout(const Report& report) {
     config::Layout layout;
     for (const auto& [name, group] : report.groups) {

@@ -231,7 +231,7 @@ void write_verdict(const ClusterStatus& status, const Verdict& verdict, Expositi
 void write_checks(const ClusterStatus& status, Exposition& out) {
     out.metric("health_check_passes");
     for (const NodeSummary& node : status.nodes) {
-        std::map<std::string_view, bool> passes;  // earlier releases give two lines one name
+        std::map<std::string_view, bool> passes;  // a series must not stand twice
         for (const CheckState& check : node.checks)
             if (check.answered) {
                 bool& all = passes.try_emplace(check.check, true).first->second;

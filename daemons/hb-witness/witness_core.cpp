@@ -65,7 +65,7 @@ bool WitnessCore::is_declared_lost(std::size_t node) const {
            nodes_[node].said.word.step() == WitnessWord::Step::kWithout && !dropped_.q14_pending;
 }
 
-// A node of 0.2.0 lacks Q13, and goes by the permission that it won in an earlier round.
+// A node that is too old lacks Q13, and goes by the permission that it won in an earlier round.
 bool WitnessCore::ignores_vote(std::size_t node) const {
     const Node& n = nodes_[node];
     const bool is_outvoted = ballot_.vote == node_id(1 - node) && n.said.word < ballot_.round &&

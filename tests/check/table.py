@@ -66,7 +66,8 @@ JOBS = [
         [Program(f'{CHAOS} --seeds SEEDS:10000 --workload shared-disk --rounds 1 --histories 100')]),
     Row('known-faults', 7, 'chaos must find the known faults of earlier releases', [*LAB, b.old_releases],
         [Program(f'{CHAOS} --known-faults {BUILD}/releases')]),
-    Row('upgrade', 8, 'upgrades from each release; needs Debian 12', [*LAB, b.old_releases], [Suites('upgrade')]),
+    Row('upgrade', 8, 'the rolling upgrade, and the stopped one from older releases; needs Debian 12',
+        [*LAB, b.old_releases], [Suites('upgrade')]),
     *Row('slow', 12, 'the longest stories of the lab', LAB, [Suites('slow', STORIES, is_sample=False)]).in_parts(2),
     *Row('repeats', 20, 'the stories of the lab with all their variants and repetitions', LAB,
          [Suites('lab', STORIES, is_sample=False)]).in_parts(2),
@@ -84,9 +85,8 @@ JOBS = [
     Row('full-load', 62, 'an hour of full CPU and disk load moves nothing', HOSTS, [on_hosts('full_load_test')]),
     Row('soak', 125, 'two hours of planned events lose no commit, raise no alarm and leak nothing', HOSTS,
         [on_hosts('soak_test')]),
-    *(Row(f'upgraded-{release}', 15, 'four kinds of pairs behave after the upgrade as before it',
-          [*HOSTS, b.old_releases], [on_hosts('upgraded_test', f'{BUILD}/releases/{release}.deb')])
-      for release in ('aea21af0', '942283ed', '5a4d1a58', '010415e6')),
+    Row('upgraded', 15, 'four kinds of pairs of 0.5.0 behave after the upgrade as before it', [*HOSTS, b.old_releases],
+        [on_hosts('upgraded_test', f'{BUILD}/releases/010415e6.deb')]),
 
     in_vm('watchdog', 3, "the kernel's software watchdog"),
     in_vm('serial', 3, 'heartbeats on a serial line'),

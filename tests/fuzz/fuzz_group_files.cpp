@@ -82,8 +82,8 @@ void try_letter(TreeLetter letter) {
                 check_steps(kOwn, change->steps);
     }
 
-    // S7: beside 0.3.0, nothing in a letter overrides an edit.
-    letter.is_by_file = false;
+    // Nothing in the letter of a new host overrides an edit.
+    letter.record.is_new = true;
     for (const bool is_offer : {false, true}) {
         const Taking taking{Urge::kAsked, {letter.record.agreed().serial, letter.digest}, is_offer};
         HB_ASSERT(!why_not_replaced({{{1, 10}}}, 11, letter, taking).empty());

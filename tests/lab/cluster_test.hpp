@@ -124,7 +124,7 @@ class ClusterTest : public ::testing::Test {
 
     std::size_t log_ = 0;
     std::size_t addresses_ = 0;
-    // Otherwise each story would wait a minute after each cut. 0.2.0 lacks the directive.
+    // Otherwise each story would wait a minute after each cut.
     bool fails_back_soon_ = true;
 
   private:

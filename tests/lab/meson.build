@@ -171,11 +171,11 @@ stories += thousand_addresses
 test('thousand addresses', lab_test, args: '--gtest_filter=' + thousand_addresses, suite: 'lab',
   protocol: 'gtest', is_parallel: false, priority: -10, timeout: 300)
 # These need the released programs, which tools/check upgrade builds first.
-beside_releases = 'BesideRelease.*:From/RollingUpgrade.*'
+beside_releases = 'BesideRelease.*:From/RollingUpgrade.*:From/TooOld.*'
 stories += beside_releases
 test('releases', lab_test, args: '--gtest_filter=' + beside_releases, suite: 'upgrade', protocol: 'gtest',
   is_parallel: false, timeout: 600)
-database_upgrades = 'From/DatabaseUpgrade.*:DatabaseUpgradeByHactl.*'
+database_upgrades = 'From/DatabaseUpgrade.*:DatabaseUpgradeByHactl.*:From/StoppedDatabaseUpgrade.*'
 stories += database_upgrades
 test('databases of releases', lab_test, args: '--gtest_filter=' + database_upgrades, suite: 'upgrade',
   protocol: 'gtest', is_parallel: false, timeout: 900)

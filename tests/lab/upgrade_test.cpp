@@ -8,12 +8,10 @@
 #include <tuple>
 
 #include "common/base/version.hpp"
-#include "common/model/release.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tools/ha-lab/lab/paths.hpp"
 #include "tools/ha-lab/lab/replicated_postgresql.hpp"
 #include "tools/ha-lab/lab/waiting_clients.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {
@@ -156,11 +154,9 @@ TEST_F(Upgrade, every_program_tells_its_version) {
 
 // ---- beside released programs: the suite `upgrade`
 
-constexpr const char* kReleaseBeforeApply = "f724cc6";
 constexpr const char* kFirstReleaseWithApply = "e360721";
 constexpr const char* kFirstReleaseWithData = "aea21af0";
-constexpr const char* kFirstReleaseWithOrders = "942283ed";
-constexpr const char* kFirstReleaseWithDrains = "5a4d1a58";
+constexpr const char* kOldestPeer = "010415e6";  // of a rolling upgrade
 
 std::vector<std::string> releases() {
     std::ifstream list(source_path("tests/releases.txt"));
@@ -173,6 +169,11 @@ std::vector<std::string> releases() {
 std::vector<std::string> releases_since(const std::string& first) {
     std::vector<std::string> all = releases();
     all.erase(all.begin(), std::ranges::find(all, first));
+    return all;
+}
+
+std::vector<std::string> too_old(std::vector<std::string> all) {
+    all.erase(std::ranges::find(all, kOldestPeer), all.end());
     return all;
 }
 
@@ -202,6 +203,18 @@ class BesideRelease : public Upgrade {
         cluster().start(n);
         cluster().wait_settled();
     }
+    // The way for a release that is too old: two releases never meet.
+    void upgrade_while_stopped(const std::string& release) {
+        in_node(1, file_of(release, "/usr/bin/hactl") + " maintenance on");
+        for (const unsigned n : {2U, 1U}) {
+            EXPECT_EQ(cluster().stop(n), 0);
+            in_node(n, "umount /media/libexec");
+        }
+        cluster().start_all();
+        cluster().wait_all_active();
+        hactl(1, {"maintenance", "off"});
+        wait_release(1, 2, kVersion, false);
+    }
     // Where the nodes see a file of that release's package.
     static std::string file_of(const std::string& release, const std::string& path) {
         return "/media/build/releases/" + release + path;
@@ -214,52 +227,10 @@ class BesideRelease : public Upgrade {
     }
 };
 
-TEST_F(BesideRelease, apply_is_refused_while_a_node_does_not_know_it) {
-    run_with_release(kReleaseBeforeApply, {2});
-    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("runs an older version of ha-suite"));
-    EXPECT_THAT(hactl(2, {"apply"}, 5), HasSubstr("too old to understand the request"));
-}
-
-TEST_F(BesideRelease, daemons_that_tell_no_version_are_shown_as_the_first) {
-    run_with_release(kFirstReleaseWithApply, {2});
-    wait_release(1, 2, kUntoldVersion, nullptr);
-    wait_release(2, 2, kUntoldVersion, true);
-    wait_release(2, 1, nullptr, nullptr);
-    EXPECT_THAT(hactl(2, {"status"}), HasSubstr("ha-suite needs a restart on node2, because"));
-}
-
-TEST_F(BesideRelease, a_change_of_all_nodes_waits_for_the_upgrade) {
-    run_with_release(kFirstReleaseWithApply, {2}, {.keepalive = "200ms"});
-    EXPECT_THAT(hactl(1, {"node", "add", "node3"}, 3), HasSubstr("node2 runs ha-suite 0.1.0"));
-    for (const unsigned n : {1U, 2U}) {
-        in_node(n, "echo 'rtprio 5' >> /etc/ha.d/ha.cf");
-        hactl(n, {"apply", "--restart"}, 3);
-        EXPECT_EQ(node(3 - n).read_file("/etc/ha.d/ha.cf"), cluster().config().ha_cf());
-        cluster().write_config(n);
-    }
-    nothing_moved();
-}
-
-TEST_F(BesideRelease, the_files_of_a_group_wait_for_the_upgrade) {
-    run_with_release(kFirstReleaseWithData, {2},
-                     {.groups = {{.resources = "web = 10.77.0.100/24/eth0"}}});
-    in_node(1, "echo x >/etc/web; echo 'files web /etc/web' >>/etc/ha.d/ha.cf");
-    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("node2 runs ha-suite 0.2.0"));
-    // A line on this node alone is tested here, and hinders nothing else.
-    hactl(1, {"reload"});
-    EXPECT_THAT(hactl(1, {"apply", "--files", "web"}, 3), HasSubstr("node2"));
-    hactl(1, {"move", "web", "node2"});
-    hactl(1, {"move", "web", "node1"});
-    upgrade(2);
-    hactl(1, {"apply", "ha.cf"});
-    hactl(1, {"apply", "--files", "web", "--force"});
-    EXPECT_EQ(node(2).read_file("/etc/web"), "x\n");
-}
-
 TEST_F(BesideRelease, either_node_applies_a_setting_and_a_new_address) {
-    run_with_release(kFirstReleaseWithData, {2},
+    run_with_release(kOldestPeer, {2},
                      {.groups = {{.resources = "web = 10.77.0.50/24/eth0 10.77.0.100/24/eth0"}}});
-    const std::string old_hactl = file_of(kFirstReleaseWithData, "/usr/bin/hactl");
+    const std::string old_hactl = file_of(kOldestPeer, "/usr/bin/hactl");
     for (const unsigned n : {1U, 2U}) {
         in_node(n,
                 fmt::format(
@@ -274,29 +245,15 @@ TEST_F(BesideRelease, either_node_applies_a_setting_and_a_new_address) {
     nothing_moved();
 }
 
-// The older node repeats the setting without saying that an admin has asked for it (N9).
-TEST_F(BesideRelease, maintenance_is_agreed_on_and_carries_a_group_through_the_upgrade) {
-    run_with_release(kFirstReleaseWithData, {1});
-    for (const unsigned n : {1U, 2U}) {
-        hactl(n, {"maintenance", "on"});
-        hactl(3 - n, {"maintenance", "off"});
-    }
-    hactl(2, {"maintenance", "on"});
-    upgrade(1);
-    hactl(1, {"maintenance", "off"});
-    hactl(2, {"status", "--check", "--wait"});
-    nothing_moved();
-}
-
 TEST_F(BesideRelease, one_command_upgrades_all_nodes_and_applies_no_edit) {
     prepare_cluster();
     for (const unsigned n : {1U, 2U})
-        give_package(n, programs_of(kFirstReleaseWithData));
+        give_package(n, programs_of(kOldestPeer));
     start_cluster();
     install_package(2);
     EXPECT_THAT(hactl(2, {"upgrade", "--yes"}, 3), HasSubstr("node1"));
     install_package(1);
-    wait_release(2, 1, "0.2.0", true);
+    wait_release(2, 1, "0.5.0", true);
     for (const unsigned n : {1U, 2U}) {
         in_node(n, "echo 'deadtime never' >>/etc/ha.d/ha.cf");
         hactl(2, {"upgrade", "--yes"}, 6);
@@ -304,9 +261,6 @@ TEST_F(BesideRelease, one_command_upgrades_all_nodes_and_applies_no_edit) {
     }
     in_node(1, "echo 'node1 10.77.0.61/24/eth0' >>/etc/ha.d/haresources");
     hactl(1, {"upgrade", "--yes"}, 3);
-    hactl(2, {"standby", "--stay"});
-    EXPECT_THAT(hactl(2, {"upgrade", "--yes"}, 3), HasSubstr("hactl active"));
-    hactl(2, {"active"});
     hactl(2, {"upgrade", "--dry-run"});
     hactl(2, {"upgrade"}, 3);
     hactl(2, {"upgrade", "--yes"});
@@ -315,111 +269,11 @@ TEST_F(BesideRelease, one_command_upgrades_all_nodes_and_applies_no_edit) {
     cluster().wait_owner(1, "10.77.0.61");
 }
 
-TEST_F(BesideRelease, a_lost_node_that_starts_behind_a_cut_is_named) {
-    ClusterConfig config;
-    config.groups = {{.resources = "clocked"}};
-    prepare_cluster(config);
-    cluster().write_script("/etc/ha.d/resource.d/clocked", kClockedScript);
-    install_release(kFirstReleaseWithData, 2);
-    start_cluster();
-    WitnessHost witness(lab());
-    witness.serve(cluster());
-    WitnessHost::wait_counts(cluster());
-    const auto runs_on = [&](unsigned n) { return node(n).has_file("/run/clocked"); };
-    node(1).power_off();
-    cluster().wait("node2 takes over", [&] { return runs_on(2); });
-    node(2).power_off();
-    cluster().boot(1);
-    wait_problem(1, "node-dead");
-    hactl(1, {"lost", "node2", "--yes"});
-    EXPECT_TRUE(lacks_problem(1, "node-runs-apart"));
-
-    node(2).boot();
-    node(2).block_heartbeats(Direction::kBoth);
-    install_release(kFirstReleaseWithData, 2);
-    cluster().start(2);
-    cluster().wait("node2 starts alone", [&] { return runs_on(2); });
-    wait_problem(1, "node-runs-apart");
-    node(2).power_off();
-    cluster().wait("the remedy has worked", [&] { return lacks_problem(1, "node-runs-apart"); });
-    EXPECT_TRUE(runs_on(1));
-}
-
-TEST_F(BesideRelease, files_travel_both_ways_and_no_new_key_does) {
-    run_with_release(kFirstReleaseWithApply, {2});
-    const std::string old_hactl = file_of(kFirstReleaseWithApply, "/usr/bin/hactl");
-    for (const unsigned n : {1U, 2U}) {
-        in_node(n, fmt::format("echo '# of node{}' >> /etc/ha.d/haresources", n));
-        EXPECT_THAT(hactl(3 - n, {"diff"}, 7), HasSubstr(fmt::format("+# of node{}", n)));
-        hactl(n, {"apply"});
-        for (const unsigned asked : {1U, 2U})
-            in_node(asked, old_hactl + " diff | grep 'are the same'");
-    }
-    const std::string keys = node(1).read_file("/etc/ha.d/authkeys");
-    EXPECT_THAT(hactl(1, {"key", "rotate"}, 3),
-                HasSubstr("node2 runs ha-suite 0.1.0 and must be upgraded"));
-    EXPECT_THAT(hactl(2, {"key", "rotate"}, 3), HasSubstr("hactl upgrade"));
-    EXPECT_THAT(node(1).run({old_hactl, "key", "rotate"}).err,
-                HasSubstr("upgrade all nodes that still run ha-suite 0.1.0 first"));
-    for (const unsigned n : {1U, 2U})
-        EXPECT_EQ(node(n).read_file("/etc/ha.d/authkeys"), keys);
-    nothing_moved();
-}
-
-TEST_F(BesideRelease, what_an_apply_has_stored_is_given_on_after_the_upgrade) {
-    ClusterConfig config;
-    config.more = {"status_page 127.0.0.1:9694",
-                   "health all word=\"a\" user=daemon script /bin/true a|b"};
-    run_with_release(kFirstReleaseWithApply, {1, 2}, config);
-    upgrade(1);
-    EXPECT_THAT(hactl(1, {"status"}),
-                Not(testing::AnyOf(HasSubstr("differs"),
-                                   HasSubstr("does not have the same configuration"))));
-    EXPECT_EQ(cluster().stop(1), 0);
-    in_node(2, "echo '# while node1 was away' >> /etc/ha.d/haresources");
-    cluster().wait("node2 applies alone",
-                   [&] { return cluster().hactl(2, {"apply"}).exit_code == 0; });
-    EXPECT_EQ(cluster().stop(2), 0);
-    in_node(2, "umount /media/libexec");
-    cluster().run();
-    cluster().wait("node1 has the files", [&] {
-        return node(1).read_file("/etc/ha.d/haresources").contains("while node1 was away");
-    });
-    hactl(1, {"key", "rotate"});
-    unsaid({"the installed configuration instead", "has lost its list of incidents"});
-}
-
-TEST_F(BesideRelease, files_are_judged_as_a_whole_until_the_last_node_is_upgraded) {
-    prepare_cluster(
-        {.more = {"files web /etc/web"}, .groups = {{.resources = "web = 10.77.0.100/24/eth0"}}});
-    for (const unsigned n : {1U, 2U})
-        in_node(n, "mkdir /etc/web; cd /etc/web; echo 0 | tee site site~ types");
-    install_release(kFirstReleaseWithOrders, 2);
-    start_cluster();
-    const Argv apply = {"apply", "--files", "web"};
-    for (const unsigned n : {1U, 2U}) {
-        hactl(n, {"status", "--check", "--wait"});
-        in_node(n, fmt::format("cd /etc/web; echo {} | tee site site~", n));
-        hactl(n, apply);
-        EXPECT_EQ(node(3 - n).read_file("/etc/web/site~"), fmt::format("{}\n", n));
-    }
-    in_node(1, "echo 3 >/etc/web/site");
-    in_node(2, "echo 3 >/etc/web/types");
-    for (const unsigned n : {1U, 2U})
-        hactl(n, apply, 6);
-    EXPECT_EQ(cluster().stop(2), 0);
-    cluster().wait("node1 applies alone", [&] { return cluster().hactl(1, apply).exit_code == 0; });
-    node(2).power_off();
-    cluster().boot(2);
-    cluster().wait("node2 catches up", [&] { return node(2).read_file("/etc/web/site") == "3\n"; });
-    EXPECT_EQ(node(2).read_file("/etc/web/types"), "3\n");
-}
-
 TEST_F(BesideRelease, orders_and_files_of_groups_travel_both_ways_and_outlive_the_upgrade) {
     prepare_cluster(
         {.more = {"files web /etc/web"}, .groups = {{.resources = "web = 10.77.0.100/24/eth0"}}});
     cluster().write_script("/etc/web", "0\n");
-    install_release(kFirstReleaseWithOrders, 2);
+    install_release(kOldestPeer, 2);
     start_cluster();
     for (const unsigned n : {1U, 2U}) {
         hactl(n, {"status", "--check", "--wait"});
@@ -442,7 +296,7 @@ TEST_F(BesideRelease, orders_and_files_of_groups_travel_both_ways_and_outlive_th
 
 TEST_F(BesideRelease, either_node_wakes_the_clients_of_the_other) {
     constexpr std::size_t kClients = 10;
-    run_with_release(kFirstReleaseWithOrders, {1}, {.auto_failback = "off"});
+    run_with_release(kOldestPeer, {1}, {.auto_failback = "off"});
     for (const unsigned n : {1U, 2U})
         start_silent_server(node(n));
     const WaitingClients clients(lab().client(), kVip, kClients, kSilentPort);
@@ -455,40 +309,16 @@ TEST_F(BesideRelease, either_node_wakes_the_clients_of_the_other) {
     };
     lose_owner(1);
     node(1).boot();
-    install_release(kFirstReleaseWithOrders, 1);
+    install_release(kOldestPeer, 1);
     start_silent_server(node(1));
     cluster().start(1);
     cluster().wait_all_active();
     lose_owner(2);
 }
 
-TEST_F(BesideRelease, a_group_moves_both_ways_without_a_drain) {
-    run_with_release(kFirstReleaseWithOrders, {2}, {.auto_failback = "off"});
-    node(1).write_file("/etc/ha.d/ha.cf", node(1).read_file("/etc/ha.d/ha.cf") + "drain 5min\n");
-    hactl(1, {"reload"});
-    for (const unsigned n : {1U, 2U})
-        start_silent_server(node(n));
-    const WaitingClients clients(lab().client(), kVip, 1);
-    const auto blames_release = [&] {
-        return cluster().group(1, "10.77.0.100/24/eth0")["reason"].dump().contains("older");
-    };
-    const LabTime since = LabClock::now();
-    hactl(1, {"move", kVip, "node2"});
-    cluster().wait("the client has connected again",
-                   [&] { return !clients.greeted_since(since).empty(); });
-    EXPECT_TRUE(blames_release());
-
-    // The release may let the old client in again between its reset and the removal of the address,
-    // and that client then waits for ever. So only a new client shows that this move has worked.
-    hactl(1, {"move", kVip, "node1"});
-    EXPECT_NO_THROW(WaitingClients(lab().client(), kVip, 1));
-    EXPECT_TRUE(node(1).holds(kVip));
-    EXPECT_FALSE(blames_release());
-}
-
 TEST_F(BesideRelease, either_node_drains_for_the_other) {
     run_with_release(
-        kFirstReleaseWithDrains, {2},
+        kOldestPeer, {2},
         {.deadtime = "3s", .initdead = "3s", .auto_failback = "off", .more = {"drain 5min"}});
     for (const unsigned n : {1U, 2U})
         start_silent_server(node(n));
@@ -504,37 +334,64 @@ TEST_F(BesideRelease, either_node_drains_for_the_other) {
     }
 }
 
-// The released node lacks the line of the new group, as before an upgrade of its files.
-TEST_F(BesideRelease, other_groups_go_on_beside_replicated_data) {
-    if (const auto why = ReplicatedPostgresql::cannot_run(Arbiter::kNone); !why.empty())
-        GTEST_SKIP() << why;
-    const std::string other = "10.77.0.101";
-    ClusterConfig config = ReplicatedPostgresql::config(Arbiter::kNone);
-    config.auto_failback = "on";
-    config.groups.insert(config.groups.begin(), {.preferred = 2, .resources = other + "/24/eth0"});
-    prepare_cluster(config);
-    ReplicatedPostgresql db(cluster(), Arbiter::kNone);
-    db.make_database(1);
-    node(2).write_file("/etc/ha.d/haresources", fmt::format("node2 {}/24/eth0\n", other));
-    install_release(kFirstReleaseWithApply, 2);
-    cluster().start_all();
-    cluster().wait_all_active();
-    cluster().wait_owner(2, other);
+class TooOld : public BesideRelease, public ::testing::WithParamInterface<std::string> {};
 
-    EXPECT_EQ(cluster().stop(2), 0);
-    cluster().wait_owner(1, other);
-    cluster().start(2);
-    cluster().wait_owner(2, other);
+TEST_P(TooOld, a_forgotten_node_takes_part_and_is_reported) {
+    run_with_release(GetParam(), {2}, {.auto_failback = "off"});
+    wait_problem(1, "node-too-old");
+    for (const Argv& refused : {Argv{"apply"}, Argv{"key", "rotate"}, Argv{"node", "add", "node3"},
+                                Argv{"stop", kVip, "--yes"}})
+        hactl(1, refused, 3);
+    hactl(1, {"maintenance", "on"});
+    hactl(1, {"maintenance", "off"});
+    hactl(1, {"move", kVip, "node2"});
+    hactl(1, {"move", kVip, "node1"});
+    hactl(1, {"standby"});
+    cluster().wait_owner(2);
+    unsaid({"is dead"});
     node(2).power_off();
-    cluster().wait_owner(1, other);
+    cluster().wait_owner(1);
+    hactl(1, {"lost", "node2", "--yes"});
+}
 
-    // The boot has ended the mount, so node2 has the programs of this build now.
-    cluster().write_config(2);
-    db.power_on(2);
-    cluster().start(2);
-    db.start_writers();
-    db.judge_whole();
-    cluster().wait_owner(2, other);
+TEST_P(TooOld, a_pair_is_upgraded_while_the_suite_is_stopped) {
+    run_with_release(GetParam(), {1, 2});
+    if (std::ranges::count(releases_since(kFirstReleaseWithApply), GetParam()) > 0)
+        in_node(2, "echo '# stored by the release' >>/etc/ha.d/haresources; " +
+                       file_of(GetParam(), "/usr/bin/hactl") + " apply");
+    begin();
+    upgrade_while_stopped(GetParam());
+    hactl(1, {"status", "--check", "--wait"});
+    in_node(1, "echo '# after the upgrade' >>/etc/ha.d/haresources");
+    hactl(1, {"apply"});
+    EXPECT_THAT(node(2).read_file("/etc/ha.d/haresources"), HasSubstr("after the upgrade"));
+    nothing_moved();
+    node(1).power_off();
+    cluster().wait_owner(2);
+}
+INSTANTIATE_TEST_SUITE_P(From, TooOld, ::testing::ValuesIn(too_old(releases())),
+                         [](const auto& one) { return one.param; });
+
+TEST_F(BesideRelease, a_stored_record_of_group_files_is_converted) {
+    constexpr const char* kReleaseWithFirstRecord = "942283ed";
+    prepare_cluster(
+        {.more = {"files web /etc/web"}, .groups = {{.resources = "web = 10.77.0.100/24/eth0"}}});
+    for (const unsigned n : {1U, 2U}) {
+        in_node(n, "mkdir /etc/web; cd /etc/web; echo 0 | tee site site~ types");
+        install_release(kReleaseWithFirstRecord, n);
+    }
+    start_cluster();
+    in_node(1,
+            fmt::format("{0} status --check --wait; echo 1 >/etc/web/site; {0} apply --files web",
+                        file_of(kReleaseWithFirstRecord, "/usr/bin/hactl")));
+    upgrade_while_stopped(kReleaseWithFirstRecord);
+    hactl(1, {"status", "--check", "--wait"});
+    in_node(1, "echo 2 >/etc/web/site");
+    in_node(2, "echo 2 >/etc/web/types");
+    for (const unsigned n : {1U, 2U})
+        hactl(n, {"apply", "--files", "web"});
+    EXPECT_EQ(node(2).read_file("/etc/web/site"), "2\n");
+    EXPECT_EQ(node(1).read_file("/etc/web/types"), "2\n");
 }
 
 // One node after the other, under a client: from which release, and which node is the first.
@@ -560,9 +417,6 @@ TEST_P(RollingUpgrade, hands_the_address_over_in_order) {
     wait_release(2, 1, kVersion, false);
 }
 
-// No release before 0.3.0 can restart all nodes and keep an admin's maintenance. For those, the
-// test plays systemd: on the first node it restarts the suite for hactl, and on the second one only
-// after hactl has given up.
 TEST_P(RollingUpgrade, by_hactl_keeps_the_groups_and_the_maintenance_of_an_admin) {
     const auto& [release, first] = GetParam();
     const unsigned second = 3 - first;
@@ -575,36 +429,15 @@ TEST_P(RollingUpgrade, by_hactl_keeps_the_groups_and_the_maintenance_of_an_admin
     hactl(1, {"maintenance", "on", "10.77.0.101"});
     for (const unsigned n : {second, first})
         install_package(n);
-    const auto upgrade_with_systemctl = [this](unsigned n, const std::string& script, int code) {
-        cluster().wait("the upgrade is possible",
-                       [&] { return cluster().hactl(n, {"upgrade", "--dry-run"}).exit_code == 0; });
-        node(n).write_file("/run/programs/systemctl",
-                           "#!/bin/sh\n[ $1 = restart ] || exit 1\necho restart wanted\n" + script);
-        const auto command = node(n).spawn(
-            {"sh", "-c",
-             "chmod +x /run/programs/systemctl; mkfifo /run/restarted; PATH=/run/programs:$PATH "
-             "/media/bin/hactl upgrade --yes; echo upgrade ends with $?"},
-            "upgrade");
-        says(n, "restart wanted");
-        EXPECT_EQ(cluster().stop(n), 0);
-        cluster().start(n);
-        if (code == 4) in_node(n, "echo >/run/restarted");
-        says(n, fmt::format("upgrade ends with {}", code));
-    };
-    if (std::ranges::count(releases_since(kFirstReleaseWithOrders), release) == 0) {
-        upgrade_with_systemctl(first, "read line </run/restarted\n", 4);
-        upgrade_with_systemctl(second, "exit 1\n", 5);
-    } else {
-        cluster().wait("the upgrade is possible", [&] {
-            return cluster().hactl(second, {"upgrade", "--dry-run"}).exit_code == 0;
-        });
-    }
+    cluster().wait("the upgrade is possible", [&] {
+        return cluster().hactl(second, {"upgrade", "--dry-run"}).exit_code == 0;
+    });
     cluster().wait_settled();
     hactl(second, {"upgrade", "--yes"});
     expect_upgraded({false, true});
 }
 INSTANTIATE_TEST_SUITE_P(From, RollingUpgrade,
-                         ::testing::Combine(::testing::ValuesIn(releases()),
+                         ::testing::Combine(::testing::ValuesIn(releases_since(kOldestPeer)),
                                             ::testing::Values(1U, 2U)),
                          [](const auto& one) {
                              return fmt::format("{}_node{}_first", std::get<0>(one.param),
@@ -678,11 +511,11 @@ class DatabaseUpgrade
 class DatabaseUpgradeByHactl : public DatabaseUpgrade {};
 
 TEST_F(DatabaseUpgradeByHactl, is_finished_by_the_nodes_if_hactl_dies) {
-    run_database(kFirstReleaseWithData, Arbiter::kWitness);
+    run_database(kOldestPeer, Arbiter::kWitness);
     expect_intact(1);
     for (const unsigned n : {1U, 2U})
         install_package(n);
-    wait_release(2, 1, "0.2.0", true);
+    wait_release(2, 1, "0.5.0", true);
     begin();
     const auto command = node(2).spawn({"/media/bin/hactl", "upgrade", "--yes"}, "upgrade");
     says(2, "is in maintenance");
@@ -692,6 +525,24 @@ TEST_F(DatabaseUpgradeByHactl, is_finished_by_the_nodes_if_hactl_dies) {
     expect_upgraded({false});
     expect_intact(1);
 }
+
+class StoppedDatabaseUpgrade : public DatabaseUpgrade {};
+
+TEST_P(StoppedDatabaseUpgrade, loses_no_commit_and_rebuilds_no_copy) {
+    const auto& [release, arbiter, primary] = GetParam();
+    run_database(release, arbiter);
+    expect_intact(primary);
+    upgrade_while_stopped(release);
+    expect_intact(primary);
+    node(primary).power_off();
+    EXPECT_EQ(db().wait_writes(), 3 - primary);
+    db().judge(3 - primary);
+}
+INSTANTIATE_TEST_SUITE_P(
+    From, StoppedDatabaseUpgrade,
+    ::testing::Combine(::testing::ValuesIn(too_old(releases_since(kFirstReleaseWithData))),
+                       ::testing::Values(Arbiter::kWitness), ::testing::Values(1U)),
+    [](const auto& one) { return std::get<0>(one.param); });
 
 TEST_P(DatabaseUpgrade, loses_no_commit_and_rebuilds_no_copy) {
     const auto& [release, arbiter, first] = GetParam();
@@ -713,16 +564,16 @@ TEST_P(DatabaseUpgrade, loses_no_commit_and_rebuilds_no_copy) {
     EXPECT_EQ(db().wait_writes(), first);
     db().judge(first);
 }
-INSTANTIATE_TEST_SUITE_P(
-    From, DatabaseUpgrade,
-    ::testing::Combine(::testing::ValuesIn(releases_since(kFirstReleaseWithData)),
-                       ::testing::Values(Arbiter::kNone, Arbiter::kWitness),
-                       ::testing::Values(1U, 2U)),
-    [](const auto& one) {
-        return fmt::format("{}_{}_{}_first", std::get<0>(one.param),
-                           std::get<1>(one.param) == Arbiter::kNone ? "alone" : "witness",
-                           std::get<2>(one.param) == 1 ? "primary" : "replica");
-    });
+INSTANTIATE_TEST_SUITE_P(From, DatabaseUpgrade,
+                         ::testing::Combine(::testing::ValuesIn(releases_since(kOldestPeer)),
+                                            ::testing::Values(Arbiter::kNone, Arbiter::kWitness),
+                                            ::testing::Values(1U, 2U)),
+                         [](const auto& one) {
+                             return fmt::format(
+                                 "{}_{}_{}_first", std::get<0>(one.param),
+                                 std::get<1>(one.param) == Arbiter::kNone ? "alone" : "witness",
+                                 std::get<2>(one.param) == 1 ? "primary" : "replica");
+                         });
 
 }  // namespace
 }  // namespace hb::lab

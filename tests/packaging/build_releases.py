@@ -15,6 +15,8 @@ import tempfile
 
 from build_package import TREE, environment
 
+OLDEST_PEER = '010415e6'  # a pair of an older release is upgraded while the suite is stopped
+
 
 def releases():
     lines = (TREE / 'tests/releases.txt').read_text(encoding='utf-8').splitlines()

@@ -13,7 +13,7 @@ import shutil
 import sys
 import time
 
-from build_releases import releases
+from build_releases import OLDEST_PEER, releases
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'systemd'))
 import cases  # noqa: E402
@@ -307,8 +307,31 @@ def keep_leaves_an_admins_maintenance_alone(cluster):
 
 
 @online
+def a_running_release_that_is_too_old_refuses_the_package(cluster):
+    package = f'/srv/test/ha-suite_{NEW}.deb'
+    for release in releases()[:releases().index(OLDEST_PEER)]:
+        for node in cluster.nodes.values():
+            node.run('dpkg', '--no-triggers', '--purge', 'ha-suite')
+            node.run('dpkg', '--no-triggers', '-i', f'/srv/test/{release}.deb')
+        owner = cluster.settle()
+        began = time.monotonic()
+        first = next(iter(cluster.nodes.values()))
+        check(first.call('dpkg', '--no-triggers', '-i', package)[0] != 0, f'{release} has been replaced')
+        first.run('hactl', 'maintenance', 'on')
+        for words in (('systemctl', 'stop', c.UNIT), ('dpkg', '--no-triggers', '-i', package),
+                      ('systemctl', 'start', '--no-block', c.UNIT)):
+            for node in cluster.nodes.values():
+                node.run(*words)
+        for node in cluster.nodes.values():
+            cluster.wait_active(node)
+        first.run('hactl', 'maintenance', 'off')
+        check(cluster.wait_for_owner() == owner, f'after {release}, the group moved')
+        check(not cluster.scripts(began), f'over {release}, the service was told {cluster.scripts(began)}')
+
+
+@online
 def installing_over_each_release_keeps_the_group_running(cluster):
-    for release in releases():
+    for release in releases()[releases().index(OLDEST_PEER):]:
         for node in cluster.nodes.values():
             node.run('dpkg', '--no-triggers', '--purge', 'ha-suite')
             node.run('dpkg', '--no-triggers', '-i', f'/srv/test/{release}.deb')

@@ -16,20 +16,9 @@ from admin_hosts import (AFTERMATH, GATEWAY, OUTSIDE, PACKAGES, REMOTE, SUITE, A
                          give_stack, install, machine, prepare, shell, status)
 from hosts_test import debs_in
 from services_test import STACK
-from year_test import SOURCES, sql
+from year_test import sql
 
 import recipes
-
-COMPOSE_UNIT = '''[Unit]
-Requires=docker.service
-After=docker.service
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-WorkingDirectory=/srv/app
-ExecStart=/usr/bin/docker compose up -d
-ExecStop=/usr/bin/docker compose down
-'''
 
 
 class Pair:
@@ -78,7 +67,7 @@ class Pair:
         self.come_back()
 
     def come_back(self):
-        if '\nauto_failback off' in self.first.run('cat', '/etc/ha.d/ha.cf'):  # as init writes it since 0.4.0
+        if '\nauto_failback off' in self.first.run('cat', '/etc/ha.d/ha.cf'):  # as init writes it for some pairs
             self.stays_on(self.second)
             self.move('--back')
         self.stays_on(self.first)
@@ -104,10 +93,9 @@ class Pair:
 
 class WebPair(Pair):
     def leave_second(self):
-        """A certificate is renewed or a file is edited at some time. 0.2.0 has written no `files` line."""
-        if '\nfiles ' in self.second.run('cat', '/etc/ha.d/ha.cf'):
-            shell(self.second, 'echo "# an edit" >>/etc/nginx/nginx.conf; hactl apply')
-            check(len(set(self.hosts.on_both('cat /etc/nginx/nginx.conf'))) == 1, 'the edit has not travelled')
+        """A certificate is renewed or a file is edited at some time."""
+        shell(self.second, 'echo "# an edit" >>/etc/nginx/nginx.conf; hactl apply')
+        check(len(set(self.hosts.on_both('cat /etc/nginx/nginx.conf'))) == 1, 'the edit has not travelled')
         super().leave_second()
 
 
@@ -166,15 +154,9 @@ def a_router_pair(hosts):
 
 
 def a_stack(hosts):
-    """0.2.0 has no agent for compose, so its users have a unit."""
     pair = Pair(hosts, 'docker inspect --format={{.State.Pid}} app-web-1 app-worker-1')
     at_once(hosts.nodes.values(), lambda node: give_stack(node, STACK.replace('/busybox', 'busybox')))
-    if pair.first.run('dpkg-query', '-Wf', '${Version}', 'ha-suite') == '0.2.0':
-        for node in hosts.nodes.values():
-            node.write('/etc/systemd/system/app.service', COMPOSE_UNIT)
-        hosts.create_pair('app.service')
-    else:
-        hosts.create_pair('Compose::/srv/app')
+    hosts.create_pair('Compose::/srv/app')
     pair.compare()
     check(not pair.second.run('docker', 'ps', '--quiet'), 'a container is left on the standby')
 
@@ -198,8 +180,6 @@ def main():
         print(f'skipped: {reason}')
         return 77
     root = prepare(roots, debs_in(packages))
-    # 0.2.0 needs a library of Debian 12.
-    (root / 'etc/apt/sources.list.d/bookworm.list').write_text(SOURCES)
     prepare(roots, [old])
     machine.enter_namespaces()
     hosts = AdminHosts(root, packages, machine.scratch_directory())

@@ -42,7 +42,7 @@ class Facts(unittest.TestCase):
         self.assertFalse(comparer.complaint('probe', {('exit', '7')}))
         self.assertTrue(comparer.complaint('probe', {('exit', '0')}))
 
-    def test_every_release_has_samples_and_every_difference_has_a_fact(self):
+    def test_the_release_has_samples_and_every_difference_has_a_fact(self):
         names = [name for story in samples.STORIES for _, _, name in samples.recorded(story)]
         for pattern in samples.differences():
             self.assertTrue(any(facts.matches(pattern, name) for name in names), pattern)

@@ -20,7 +20,7 @@ from stories import STORIES
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / 'packaging'))
-from build_releases import releases  # noqa: E402
+from build_releases import OLDEST_PEER, releases  # noqa: E402
 
 RECORDINGS = 2  # a fact has to hold in each of them
 SETTLING = 4  # seconds
@@ -32,7 +32,7 @@ def releases_since(first):
 
 def recorded(story):
     """Yields the probe, the fact and its full name for each fact of each release."""
-    for release in releases_since(STORIES[story][0]):
+    for release in set(releases_since(STORIES[story][0])) & set(releases_since(OLDEST_PEER)):
         text = (HERE / release / f'{story}.txt').read_text(encoding='utf-8')
         for probe, found in facts.from_text(text).items():
             for fact in found:
@@ -48,9 +48,6 @@ class Recorder:
         self.release = release
         self.probes, self.files = {}, {}
         self.settled_scene = None
-
-    def since(self, release):
-        return self.release in releases_since(release)
 
     def result(self, probe, found):
         self.probes[probe] = self.probes.get(probe, found) & found
@@ -74,9 +71,6 @@ class Comparer:
             if not any(facts.matches(pattern, name) for pattern in excused):
                 self.expected.setdefault(probe, {})[name] = fact
         self.unasked = set(self.expected)
-
-    def since(self, _release):
-        return True
 
     def complaint(self, probe, found):
         self.unasked.discard(probe)
@@ -111,7 +105,7 @@ def record(build, release, directory, *stories):
     for story in stories or STORIES:
         recorder = Recorder(release)
         sample = HERE / release / f'{story}.txt'
-        if sample.exists() or not recorder.since(STORIES[story][0]):
+        if sample.exists() or release not in releases_since(STORIES[story][0]):
             continue
         for _ in range(RECORDINGS):
             recorder.settled_scene, recorder.files = None, {}

@@ -53,14 +53,10 @@ def status(see, by_chance=()):
     """The values of the members `by_chance` depend on the order in which timers have run out."""
     see.state(STATUS, lambda: {(place, said) for place, said in see.answer('node1', STATUS)
                                if not said.startswith(by_chance)})
-    if see.since('e360721'):
-        see.ask(CHECK)
+    see.ask(CHECK)
 
 
 def all_well(see):
-    if not see.since('e360721'):
-        time.sleep(2)  # the first release has no verdict to wait for
-        return
     for node in BOTH:
         see.succeeds(CHECK, node)
 
@@ -191,14 +187,12 @@ def witness(hosts, see):
     see.ask('hactl health', 'hactl diff')
     see.metrics()
     see.pages('/', '/healthz', '/healthz/web', '/healthz/nothing', '/nothing')
-    if see.since('aea21af0'):
-        see.ask('hactl health --json', 'hactl rehearse --dry-run --json')
+    see.ask('hactl health --json', 'hactl rehearse --dry-run --json')
 
     see.scene = 'an edited file'
     hosts.shell('node1', 'echo "# edited" >>/etc/ha.d/haresources')
     see.ask('hactl diff')
-    if see.since('aea21af0'):
-        see.ask('hactl diff --json')
+    see.ask('hactl diff --json')
     see.do('hactl apply --json')
 
     see.scene = 'a sick peer'
@@ -300,8 +294,7 @@ def postgresql(hosts, see):
     for node in BOTH:
         see.files(node, f'{STATE}/data', *(f'{directory}.ha-suite/{name}' for name in (
             'settings.conf', 'server', 'pgpass')))
-        if see.since('942283ed'):
-            see.opaque_files(node, f'{STATE}/data-marks', f'{directory}/ha-suite.stamp')
+        see.opaque_files(node, f'{STATE}/data-marks', f'{directory}/ha-suite.stamp')
     see.do('hactl data rebuild db --yes', 'hactl data force nothing --yes', 'hactl move db node2')
     two_copies(see, data, 'node2')
     all_well(see)
@@ -348,15 +341,14 @@ def driver(hosts, see):
     two_copies(see, data, 'node2', yields=True)
     see.ask('hactl data --json', 'grep -q "the first note" /var/lib/notes/journal', node='node2')
     see.state('calls', lambda: driver_calls(hosts))
-    if see.since('5a4d1a58'):
-        see.scene = 'forced'
-        hosts.lab('power-off', 'node2')
-        see.until('.nodes[node2] status="dead"', '.nodes[node2] in_view=false', '.view installed=true')
-        # The file has the choice only until the copy has been promoted.
-        hosts.shell('node1', f'sed -i "1a grep -qs notes {STATE}/chosen-copies && cp {STATE}/chosen-copies /tmp" '
-                             '/etc/ha.d/replication.d/journal')
-        see.do('hactl data force notes --yes')
-        see.opaque_files('node1', '/tmp/chosen-copies')
+    see.scene = 'forced'
+    hosts.lab('power-off', 'node2')
+    see.until('.nodes[node2] status="dead"', '.nodes[node2] in_view=false', '.view installed=true')
+    # The file has the choice only until the copy has been promoted.
+    hosts.shell('node1', f'sed -i "1a grep -qs notes {STATE}/chosen-copies && cp {STATE}/chosen-copies /tmp" '
+                         '/etc/ha.d/replication.d/journal')
+    see.do('hactl data force notes --yes')
+    see.opaque_files('node1', '/tmp/chosen-copies')
 
 
 def change(hosts, see):

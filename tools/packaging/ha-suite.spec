@@ -33,6 +33,10 @@ its vote to one of them when they lose sight of each other.
 %install
 cp -a %{ha_work}/ha-suite/. %{ha_work}/ha-suite-witness/. %{buildroot}
 
+%pre
+set -- upgrade
+%include %{ha_work}/preinst
+
 %post
 systemd-sysusers ha-suite.conf || :
 systemd-tmpfiles --create ha-suite.conf ha-suite-drbd.conf || :

@@ -119,7 +119,7 @@ void play(const Session& session, const config::Settings& settings, Report& repo
 Report rehearse(const Session& session) {
     const ClusterStatus status = session.status();
     const int master = session.suite().master_pid();
-    hactl::expect_upgraded_daemons(status);
+    hactl::expect_no_old_node(status);
     for (const GroupSummary& group : status.groups)
         if (group.is_stopped)
             refuse(fmt::format("an admin has stopped {0}: run 'hactl start {1}' first",

@@ -16,7 +16,7 @@ inline constexpr const char* kScriptPath =
     "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin";
 
 // Whether an address that names no label gets one such as eth0:0. `env address_labels=off` says no.
-// That is a variable and no directive, because every earlier release must accept a new ha.cf.
+// That is a variable and no directive, because stored files have it in this form.
 [[nodiscard]] bool labels_addresses(const Settings& settings);
 
 // HA_<directive> for every directive as it was written, HA_<name> for every `env`.

@@ -270,7 +270,7 @@ void AddressWatch::arp_for_probe(Probe& p, const ArpSeen& arp, MonoTime now,
     if (named) note_answer(p, {now, arp.sender_mac});
     const bool answers = named && !switched_off_.contains(arp.sender_mac);
     // A host that is no node may ask, too: a switch that tracks devices, a monitoring tool. It does
-    // not want the address. A node of the first release does not mark its questions: it gives way.
+    // not want the address.
     const bool rival = arp.asked_by_node && arp.target == p.status.where.address;
     p.answered = (p.answered || answers) && p.phase != Phase::kForgetting;
     if (answers) p.untold = true;  // told with the next step, unless we withdraw: a flood is one

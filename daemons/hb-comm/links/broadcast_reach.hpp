@@ -1,7 +1,7 @@
 // BroadcastReach: decides when a `bcast` link sends each datagram to 255.255.255.255 as well. Pure.
 //
 // The broadcast address of a subnet reaches only peers with the same netmask. The limited broadcast
-// reaches all, but a firewall may not let it in, and 0.1.0 takes a second copy for a replay. So the
+// reaches all, but a firewall may not let it in. So the
 // copy is sent only while no peer is heard, and while a peer needs it.
 #pragma once
 

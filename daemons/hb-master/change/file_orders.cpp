@@ -200,7 +200,7 @@ Result<void> FileOrders::open_sealed() {
     // N7. A node that joins has got the files from `hactl join`, and an upgrade needs none.
     if (offered->files.empty() && !is_joining() && !offered->change)
         return failure(
-            "a peer with ha-suite 0.2.0 has sent a configuration version without its files. Run "
+            "a peer has sent a configuration version without its files. Run "
             "'hactl diff' to compare the files, and copy those that differ from that peer");
     auto on_disk = files_.read_files();
     if (!on_disk) return std::unexpected(on_disk.error());

@@ -90,7 +90,7 @@ Fate fate_of(const SharedFile& file, const FileSet& offered, const OwnFiles& own
                                                                        : Fate::kThereAlready;
     if (here == nullptr || (is_asked && offered.is_forced)) return Fate::kWritten;
     const TextHistory history = own.history.of(file.name);
-    // ha-suite 0.1.0 sends no history. Its number counts, as it always did.
+    // A stored set may lack the history. Then its number counts.
     if (file.history.empty()) return Fate::kWritten;
     switch (age_of(*here, file, history)) {
         case Age::kOlderHere:
@@ -187,7 +187,7 @@ Result<FilesPlan> plan_files(FileSet offered, const OwnFiles& own, bool is_trial
     }
     plan.to_run.change = std::exchange(offered.change, std::nullopt);
     plan.to_run.is_repair = std::exchange(offered.is_repair, false);
-    // N7: a node of 0.2.0 forgets its stored files in a change.
+    // N7: a stored set may have the number of a change, and none of its files.
     for (const SharedFile& file : own.stored.files)
         if (offered.find(file.name) == nullptr) offered.put(file);
     plan.to_store = std::move(offered);
@@ -265,20 +265,6 @@ bool shuts_out_others(const FileSet& offered, const config::AuthKeys& before) {
 
 Result<std::string> seal_files(FileSet set, const config::AuthKeys& keys,
                                const ReaderKeys& readers) {
-    if (wire::has_old_reader(readers)) {
-        if (set.change)
-            return failure(
-                "at least one node still runs ha-suite 0.1.0. Upgrade all nodes, then try again");
-        const SharedFile* const authkeys = set.find(config::kAuthkeysFile);
-        if (authkeys != nullptr && authkeys->text.contains(config::kRotationMark))
-            return failure(
-                "upgrade all nodes that still run ha-suite 0.1.0 first. With that version, an "
-                "eavesdropper who knows the old key could read the new key");
-        // Such a seal opens for ever, so it must not be one that overwrites anything.
-        set.is_forced = set.is_repair = false;
-        std::erase_if(set.files,
-                      [](const SharedFile& file) { return file.name == config::kWitnessKeyFile; });
-    }
     std::string text = to_text(set);
     Result<std::string> sealed = wire::seal_text(text, keys, readers);
     config::wipe(text);

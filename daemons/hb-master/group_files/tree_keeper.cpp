@@ -181,7 +181,7 @@ void TreeKeeper::choose(MonoTime now) {
             owes_reload_ = false;
             return reload(true, [this](const Result<void>&) { finish(); });
         }
-        if (!is_touched_ && change_rules()) return;
+        if (!is_touched_ && convert_record()) return;
         if (state_.digest != 0 && !is_touched_ &&
             (agree(now) || complete_history(now) || catch_up(now) || compare(now)))
             return;
@@ -331,14 +331,10 @@ void TreeKeeper::keep(const TreeRecord& record, Then then) {
     });
 }
 
-// S7. The rules stay as they are while no peer is heard.
-bool TreeKeeper::change_rules() {
-    std::optional<bool> all_can;
-    for (const ipc::PeerFiles& peer : world_.peers)
-        if (const GroupFilesState* const there = peer.report.find(group()))
-            all_can = all_can.value_or(true) && there->can_go_by_file;
-    if (all_can.value_or(state_.is_by_file) == state_.is_by_file) return false;
-    state_.is_by_file = !state_.is_by_file;
+// S7. The digest in a stored record of 0.3.0 includes backups, so the files are looked at both
+// ways.
+bool TreeKeeper::convert_record() {
+    if (std::exchange(state_.is_by_file, true)) return false;
     state_.differences.clear();
     state_.not_copied.clear();
     copying_ = {};
@@ -360,10 +356,10 @@ bool TreeKeeper::change_rules() {
     return true;
 }
 
-// 0.3.0 has kept no history, and an admin may have ended a conflict by hand. Files that only some
-// nodes share are not agreed, but their next edit on one of them is no conflict either.
+// A record of 0.3.0 has no history, and an admin may have ended a conflict by hand. Files that only
+// some nodes share are not agreed, but their next edit on one of them is no conflict either.
 bool TreeKeeper::complete_history(MonoTime now) {
-    const bool is_shared = state_.is_by_file && !record_.history.empty() &&
+    const bool is_shared = !record_.history.empty() &&
                            std::ranges::any_of(world_.peers, [this](const ipc::PeerFiles& peer) {
                                const GroupFilesState* const there = settled_state(peer);
                                return there != nullptr && there->digest == state_.digest;
@@ -391,7 +387,7 @@ bool TreeKeeper::agree(MonoTime now) {
         const GroupFilesState* const there = settled_state(peer);
         if (there == nullptr) continue;
         // That host has joined, and has taken these files beside its own.
-        if (state_.is_by_file && newest.serial == 0 && !record_.is_new &&
+        if (newest.serial == 0 && !record_.is_new &&
             there->agreed == TreeVersion{1, state_.digest} && record_.versions.empty())
             newest = there->agreed;
         if (there->digest != state_.digest) continue;

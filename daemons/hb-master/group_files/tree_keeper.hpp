@@ -108,7 +108,7 @@ class TreeKeeper {
     void look(bool must_test, Step then);
     void note(const TreeResult& found);
     void keep(const TreeRecord& record, Then then);
-    [[nodiscard]] bool change_rules();
+    [[nodiscard]] bool convert_record();
     [[nodiscard]] bool agree(MonoTime now);
     [[nodiscard]] bool complete_history(MonoTime now);
     [[nodiscard]] bool compare(MonoTime now);

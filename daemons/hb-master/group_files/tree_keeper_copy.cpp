@@ -40,8 +40,6 @@ bool TreeKeeper::take_wish() {
 Result<void> TreeKeeper::may_offer(Urge urge) const {
     if (std::string why = why_unfit(found_); !why.empty()) return failure(std::move(why));
     const std::string apply = "hactl apply --files " + shell_word(shown_);
-    if (urge == Urge::kResolving && !state_.is_by_file)
-        return failure("another node runs ha-suite 0.3.0, which does not know --resolve");
     if (const std::string why = why_emptied(record_.roots, found_.roots, urge); !why.empty())
         return failure(fmt::format("{}. If that is intended, run '{}{}'", why, apply,
                                    urge == Urge::kUnasked ? "" : " --force"));
@@ -185,9 +183,7 @@ bool TreeKeeper::catch_up(MonoTime now) {
         best = &peer;
         newest = there;
     }
-    if (best == nullptr || (!state_.is_by_file && !is_new() && !record_.versions.empty() &&
-                            record_.agreed().digest != state_.digest))
-        return false;
+    if (best == nullptr) return false;
     copying_.attempt(now);
     const bool is_applied = newest->digest == newest->agreed.digest;
     trial_ = Trial{.from = best->node,

@@ -226,7 +226,7 @@ DifferingPaths judged_paths(const TwoTrees& both) {
 
 Tree merged_tree(const TwoTrees& both, Urge urge) {
     const bool is_forced = urge == Urge::kForced;
-    if (both.record.is_new ? is_forced : !both.answer.is_by_file) return both.theirs;
+    if (both.record.is_new && is_forced) return both.theirs;
     const DifferingPaths all = judged_paths(both);
     const std::set<std::string> newer = newer_certificates(all, urge);
     std::map<std::string_view, const TreeEntry*> chosen;
@@ -268,7 +268,6 @@ TreeChange compare_trees(const TwoTrees& both) {
                       .to = {0, both.answer.digest},
                       .steps = steps_between(both.own, both.theirs),
                       .record = both.record};
-    if (!both.answer.is_by_file) return change;
     const DifferingPaths all = judged_paths(both);
     for (TreeStep& step : change.steps) {
         const Changed changed = all.at(step.path()).changed;
@@ -325,8 +324,7 @@ Result<TreeChange> merge_trees(const TwoTrees& both, const Taking& taking, const
     TreeVersion version = taking.is_offer ? taking.version : theirs.agreed();
     if (version.digest != both.answer.digest) version = {};
     // Beside the files that it has kept, the nodes would never agree, and `auto=on` never begin.
-    if (both.answer.is_by_file && theirs.versions.empty() && version.serial == 0 &&
-        change.to.digest != both.answer.digest)
+    if (theirs.versions.empty() && version.serial == 0 && change.to.digest != both.answer.digest)
         version = {1, both.answer.digest};
     change.record = with_version(theirs, version, std::move(roots), unix_ns);
     const std::uint64_t serial = change.record.agreed().serial;

@@ -221,7 +221,7 @@ std::string why_not_replaced(const TreeRecord& own, std::uint64_t own_digest,
     if (!taking.is_offer &&
         (theirs.agreed() != taking.version || taking.version.serial <= own.agreed().serial))
         return "the other node has no newer files that were applied";
-    if (answer.is_by_file && !theirs.is_new) return {};
+    if (!theirs.is_new) return {};
     if (own.versions.empty())
         return std::ranges::count(theirs.versions, own_digest, &TreeVersion::digest) > 0
                    ? ""

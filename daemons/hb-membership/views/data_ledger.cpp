@@ -89,7 +89,7 @@ bool DataLedger::is_level() const {
     const auto is_known = [&](const DataEntry& theirs) {
         return find_entry(kept_, theirs.name) != nullptr;
     };
-    // A node of an earlier release has no entries, and no record names it.
+    // A node without an entry is no obstacle while no record names it.
     const auto is_shared = [&](const DataEntry& own) {
         const DataEntry* const theirs = entry_of(other, own.name);
         return theirs == nullptr ? !own.record.names(other) : theirs->record == own.record;

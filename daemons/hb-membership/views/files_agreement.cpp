@@ -29,20 +29,13 @@ FilesNumber offer_of(const Peer& p) {
 
 // The key for which files are sealed for that peer. None: its present one has not arrived yet.
 std::optional<std::string> reader_of(const Peer& p) {
-    if (p.published.files && !p.published.files->value.reader.empty()) {
-        const FilesTopic& topic = p.published.files->value;
-        return topic.reader_with == files_of(p) ? std::optional(topic.reader) : std::nullopt;
-    }
-    return p.published.view && p.head.complete ? std::optional(std::string()) : std::nullopt;
+    if (!p.published.files || p.published.files->value.reader.empty()) return std::nullopt;
+    const FilesTopic& topic = p.published.files->value;
+    return topic.reader_with == files_of(p) ? std::optional(topic.reader) : std::nullopt;
 }
 
-bool has_own_key(const Peer& p) {
-    return p.published.files && !p.published.files->value.reader.empty();
-}
-
-// ha-suite 0.1.0 names no readers: its seals open for all.
 bool is_for(const ReaderKeys& readers, const std::string& reader) {
-    return readers.empty() || std::ranges::find(readers, reader) != readers.end();
+    return std::ranges::find(readers, reader) != readers.end();
 }
 
 bool includes(const ReaderKeys& readers, const ReaderKeys& wanted) {
@@ -85,7 +78,7 @@ Event event(const char* id, Level level, std::string text) {
 
 FilesAgreement::FilesAgreement(const MembershipSettings& settings, const std::vector<Peer>& peers)
     : settings_(settings), peers_(peers), memory_(settings.files) {
-    update_topic();  // a topic without a key is that of a node of 0.1.0
+    update_topic();
 }
 
 MonoTime FilesAgreement::Offer::ends() const {
@@ -349,14 +342,10 @@ ReaderKeys FilesAgreement::readers_that_lack_files() const {
     ReaderKeys readers;
     if (!in_force()) return readers;
     for (const Peer& p : peers_) {
-        if (p.node == settings_.self || !p.connected() || !p.takes_files ||
-            files_of(p) >= in_force())
-            continue;
-        // What a node of 0.1.0 passes on says nothing about which text is the newer one.
+        if (p.node == settings_.self || !p.connected() || files_of(p) >= in_force()) continue;
         const bool is_served = std::ranges::any_of(peers_, [&](const Peer& other) {
             return other.node < settings_.self && other.connected() &&
-                   p.head.hears.contains(other.node) && files_of(other) == in_force() &&
-                   (has_own_key(other) || !has_own_key(p));
+                   p.head.hears.contains(other.node) && files_of(other) == in_force();
         });
         if (auto reader = reader_of(p); reader && !is_served) readers.push_back(std::move(*reader));
     }
@@ -407,11 +396,6 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
     for (const Peer& p : peers_) {
         if (p.node == settings_.self || !p.heard()) continue;
         const std::string& name = settings_.node_names[rank(p.node)];
-        if (!p.takes_files && p.head.received)
-            return refuse(fmt::format("{} runs an older version of ha-suite that does not support "
-                                      "'hactl apply'; upgrade that node first",
-                                      name),
-                          out);
         if (offer_of(p) && !settings_.dropped.f2_one)
             return refuse(fmt::format("'hactl apply' is already running on {}", name), out);
         // Files that this node has refused do not keep it from offering its own.
@@ -546,7 +530,7 @@ void FilesAgreement::look_at_shown(MonoTime now, std::vector<FilesAction>& out) 
     std::vector<ShownFiles> shown;
     bool is_complete = true;
     for (const Peer& p : peers_) {
-        if (p.node == settings_.self || !p.heard() || !p.takes_files) continue;
+        if (p.node == settings_.self || !p.heard()) continue;
         const FilesTopic* topic = p.published.files ? &p.published.files->value : nullptr;
         if (topic != nullptr && !(topic->shown.empty() && topic->not_shown.empty()) &&
             is_for(topic->shown_for, request_->reader))

@@ -183,7 +183,6 @@ bool Judging::read_head(Peer& p, const ipc::FrameSeen& seen, bool& changed) {
         if (h.peer == settings_.self) hears_us = true;
     }
     if (hears_us != p.head.hears_us || hears != p.head.hears) changed = true;
-    p.takes_files = head.later_topics > 0;
     p.head.hears_us = hears_us;
     p.head.hears = hears;
 

@@ -78,7 +78,6 @@ struct Peer {
     MonoTime heard_before_until = kNever;
     bool nonsense_said = false;
     PublishedTopics published;
-    bool takes_files = false;  // it knows that topic
 
     ConfigDifference config_told;  // from ours, as was said last
     Backoff backoff;

@@ -22,7 +22,7 @@ struct DataPeer {
     bool is_silent = false;               // it is not heard either
     std::optional<std::uint64_t> off_in;  // the generation in which it is confirmed to be off
     const DataReport* report = nullptr;   // null while it is absent, or has not reported
-    bool is_older = false;  // it runs the group without these rules, as an earlier release does
+    bool is_older = false;       // it runs the group without these rules, with drbddisk as a script
     bool ran_heartbeat = false;  // it was last heard running Heartbeat itself
 };
 

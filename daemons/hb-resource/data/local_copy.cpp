@@ -137,7 +137,7 @@ std::optional<LocalCopy::Ended> LocalCopy::take(const DriverDone& done, MonoTime
     const Verb verb = call.action.verb;
     Ended ended{
         .action = call.action, .end = done.end, .text = done.text, .took = now - call.began};
-    // For a driver of release 0.2.0, that exit code is a failure like any other.
+    // For a driver without `contract=2`, that exit code is a failure like any other.
     if (ended.end == DriverDone::End::kNeedsAdmin && !status_.stamp)
         ended.end = DriverDone::End::kFailed;
     ended.was_cancelled = call.is_cancelled && !ended.ok();

@@ -14,10 +14,8 @@ Admission PeerEnds::admission(const DataFacts& facts) const {
     Admission admission{.sources = {}, .is_complete = facts.record().exists()};
     for (const DataPeer& peer : facts.peers) {
         const auto ends = said_.find(peer.node);
-        if (ends == said_.end())
+        if (ends == said_.end() || ends->second.hosts.empty())
             admission.is_complete = false;
-        else if (ends->second.hosts.empty())
-            admission.is_open = true;
         else
             admission.sources.insert(ends->second.sources.begin(), ends->second.sources.end());
     }

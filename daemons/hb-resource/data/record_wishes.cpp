@@ -101,8 +101,8 @@ std::optional<ipc::DataWish> wish_after_split(const DataFacts& facts, const OwnS
     return wish.node || is_news ? std::optional(wish) : std::nullopt;
 }
 
-// The preferred node begins, unless its database is empty and another one is not. A node of
-// release 0.2.0 does not say which, and begins if it is preferred.
+// The preferred node begins, unless its database is empty and another one is not. A driver
+// without `contract=2` does not say which, and begins if it is preferred.
 std::string why_not_first(const DataFacts& facts, const OwnStanding& own) {
     const auto full = std::ranges::find_if(
         facts.peers, [](const DataPeer& peer) { return peer.report->is_empty == false; });

@@ -104,7 +104,7 @@ struct PortsTaken {
 
 inline constexpr std::uint32_t kIpv4Bit = 1;
 inline constexpr std::uint32_t kIpv6Bit = 2;
-// Marks a file of routes that names none of a group. Release 0.3.0 ignores this bit.
+// Marks a file of routes that names none of a group.
 inline constexpr std::uint32_t kOnlyOfHost = 4;
 [[nodiscard]] inline std::uint32_t family_bit(const IpAddress& address) {
     return address.is_v4() ? kIpv4Bit : kIpv6Bit;

@@ -11,7 +11,7 @@ namespace hb::resource {
 namespace {
 
 constexpr unsigned kPortBits = 16;
-// Release 0.4.0 would take a unit on all hosts for another program. It finds no family in these.
+// The families of a unit on all hosts have bits of their own.
 constexpr unsigned kShiftOfUnit = 2;
 constexpr std::uint32_t kHeldByHelper = 16;
 
@@ -48,7 +48,7 @@ bool is_in_the_way(const TcpListener& other, const ServicePlan& service) {
     if (other.address && std::ranges::count(service.addresses, *other.address) > 0) return true;
     if (wide != 0) return ((wide | wide >> kShiftOfUnit) & other.families) != 0;
     if (service.checked_ports.contains(other.port)) return false;  // the owner has not told
-    // The service binds the group's addresses, or its owner runs an earlier release.
+    // The service binds the group's addresses, or its owner has not told.
     const auto is_covered = [&](const IpAddress& one) {
         return (family_bit(one) & other.families) != 0;
     };

@@ -22,12 +22,6 @@ std::uint32_t families_of(const Group& g) {
     return families;
 }
 
-// Release 0.3.0 does not say which routes work. It reports `no_route` if it lacks one that any
-// member has lost, and takes a node that does not report that for one with a route.
-bool tells_only_of_losses(const Report* report) {
-    return report != nullptr && report->tests_itself && !report->working_routes;
-}
-
 }  // namespace
 
 void ClientRoutes::routes_are(const DefaultRoutes& routes, MonoTime now) {
@@ -104,15 +98,10 @@ void ClientRoutes::describe(Report& report) const {
 std::uint32_t ClientRoutes::working_on(NodeId node) const {
     if (node == known_.s.self) return had_ & present_;
     const Report* const report = known_.report_of(node);
-    if (report == nullptr) return 0;
-    if (!tells_only_of_losses(report)) return report->working_routes.value_or(0);
-    const bool lacks_one = std::ranges::any_of(report->groups, [](const auto& g) {
-        return g.second.conditions.has(ConditionKind::kNoRoute);
-    });
-    return lacks_one ? 0 : ~report->lost_routes;
+    return report == nullptr ? 0 : report->working_routes.value_or(0);
 }
 
-// Only an owner names its loss, so a node of 0.3.0 takes over no need from a standby.
+// Only an owner names its loss.
 std::uint32_t ClientRoutes::missed_on(NodeId node) const {
     if (node != known_.s.self) {
         const Report* const report = known_.report_of(node);
@@ -130,13 +119,7 @@ bool ClientRoutes::has_lost_route(const Group& g) const {
 }
 
 bool ClientRoutes::lacks_route(const Group& g) const {
-    std::uint32_t lacking = lacking_;
-    // Nothing else keeps a coordinator of 0.3.0 from moving the group to a host without the route.
-    const std::optional<Row>& row = g.row();
-    if (row && known_.view && !known_.i_coordinate() &&
-        tells_only_of_losses(known_.report_of(known_.view->id.coordinator)))
-        lacking |= missed_on(row->owner) & ~present_;
-    return lacking != 0 && !known_.s.dropped.h6_route && (lacking & families_of(g)) != 0;
+    return lacking_ != 0 && !known_.s.dropped.h6_route && (lacking_ & families_of(g)) != 0;
 }
 
 bool ClientRoutes::is_better(NodeId node, NodeId than, const Group& g) const {
@@ -145,14 +128,6 @@ bool ClientRoutes::is_better(NodeId node, NodeId than, const Group& g) const {
     const std::uint32_t other_has = working_on(than) & families;
     const std::uint32_t missed = missed_on(than) & families;
     return (has & (missed != 0 ? missed : families & ~other_has)) != 0 && (other_has & ~has) == 0;
-}
-
-bool ClientRoutes::needs_answer() const {
-    const auto any_peer = [this](const auto& holds) {
-        return std::ranges::any_of(known_.peers, [&](const auto& p) { return holds(p.first); });
-    };
-    return any_peer([this](NodeId n) { return tells_only_of_losses(known_.report_of(n)); }) &&
-           (lacking_ != 0 || any_peer([this](NodeId n) { return missed_on(n) != 0; }));
 }
 
 MonoTime ClientRoutes::next_deadline(MonoTime from) const {

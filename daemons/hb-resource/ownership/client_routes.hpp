@@ -25,8 +25,6 @@ class ClientRoutes {
     [[nodiscard]] bool lacks_route(const Group& g) const;
     // Whether the node has a route for the group that `than` lacks, and all those that it has.
     [[nodiscard]] bool is_better(NodeId node, NodeId than, const Group& g) const;
-    // A node of 0.3.0 tells of a route that it never had only after it has heard of a loss.
-    [[nodiscard]] bool needs_answer() const;
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
 
   private:

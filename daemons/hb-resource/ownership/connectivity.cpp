@@ -146,7 +146,6 @@ Duration Connectivity::owner_keeps(const Group& g, const Connection& owner_has,
 }
 
 Duration Connectivity::carrier_settles(const Group& g) const {
-    if (routes_.needs_answer()) return known_.s.config.deadtime;
     // When a router goes away, each node learns of that only with its next question.
     if (!g.settings.routed.empty()) return 2 * kBetweenBgpQuestions;
     return std::min<Duration>(10ms, known_.s.config.deadtime / 50);

@@ -72,8 +72,7 @@ std::string Drains::why_not_prepared(const Group& g, const Drain& drain, std::op
     if (to) {
         const Report* const report = known_.report_of(*to);
         if (report != nullptr && !report->drains)
-            return fmt::format("{} runs an older version of ha-suite, or has no 'drain' line",
-                               known_.name_of(*to));
+            return fmt::format("{} has no 'drain' line", known_.name_of(*to));
         const DrainReport* const said = said_to_us(*to, g.settings.name);
         if (said != nullptr && said->step == DrainReport::Step::kRefuses) return said->why;
     }

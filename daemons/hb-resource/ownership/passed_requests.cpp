@@ -36,12 +36,6 @@ void PassedRequests::pass(const ipc::AdminRequest& r, NodeId to, MonoTime now) {
     const std::string& name = known_.name_of(to);
     const Report* const report = known_.in_view(to) ? known_.report_of(to) : nullptr;
     if (report == nullptr) return outbox_.answer(r, false, name + " is not available");
-    if (!report->takes_orders)
-        return outbox_.answer(
-            r, false,
-            fmt::format("{0} runs a version that takes no commands from other nodes. Install the "
-                        "new package on {0}, and run 'hactl upgrade'",
-                        name));
     if (open_) return outbox_.answer(r, false, "another command is being passed on; try again");
     open_ = Open{.request = r,
                  .passed = {.to = to,

@@ -180,8 +180,7 @@ bool Sickness::another_is_fit(const Group& g) const {
     for (const Member& m : known_.view->members) {
         if (m.node == known_.s.self) continue;
         const Report* const report = known_.report_of(m.node);
-        // An earlier release may be just as sick. As the coordinator, it would not move the group.
-        if (report == nullptr || !report->tests_itself) return false;
+        if (report == nullptr) return false;
         // A replica that has lost its hanging primary is eligible again once that is gone.
         Conditions found = known_.conditions_of(m.node, g.settings.name);
         found.remove(ConditionKind::kNoData);

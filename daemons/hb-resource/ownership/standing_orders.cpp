@@ -95,11 +95,6 @@ std::string StandingOrders::why_no_stop() const {
                 "{} is not available, and every node must know of a stop. To stop all groups "
                 "anyway, run 'systemctl stop ha-suite' on each node that is up",
                 known_.name_of(id));
-        if (!report->takes_orders)
-            return fmt::format(
-                "{} runs a version that would start the group again. Install the new package "
-                "there, and run 'hactl upgrade'",
-                known_.name_of(id));
     }
     return {};
 }

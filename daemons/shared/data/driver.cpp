@@ -188,7 +188,7 @@ std::vector<std::string> driver_environment(const config::DataSpec& spec, const 
     if (action.needs_tls) all.emplace_back("HA_DATA_TLS=yes");
     if (action.deletes_first) all.emplace_back("HA_DATA_DELETE_FIRST=yes");
     if (action.required) all.push_back("HA_DATA_ACKNOWLEDGED=" + to_string(*action.required));
-    if (!action.admission || action.admission->is_open) return all;
+    if (!action.admission) return all;
     std::string peers;
     for (const IpAddress& source : action.admission->sources)
         peers += (peers.empty() ? "" : " ") + source.to_string();
@@ -220,7 +220,7 @@ std::optional<DataWork> parse_advance(std::string_view line) {
 
 Result<DriverStatus> parse_driver_status(std::string_view text) {
     DriverStatus status;
-    // A driver of release 0.2.0 may print the later keys with another meaning.
+    // A driver without this line may print the later keys with another meaning.
     const bool has_later_lines = has_line(text, "contract=2");
     const bool says_ready = has_later_lines && has_line(text, "ready=yes");
     std::vector<DataTimeline> timelines;

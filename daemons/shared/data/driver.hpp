@@ -48,7 +48,6 @@ HB_VALUES(Verb, kStatus, kAbandon)
 // Who may log in to the primary.
 struct Admission {
     std::set<IpAddress> sources;
-    bool is_open = false;      // a node of release 0.2.0 may come from anywhere
     bool is_complete = false;  // every node with a copy has said its addresses
     bool operator==(const Admission&) const = default;
 };

@@ -75,7 +75,7 @@ class Drafts {
 // The nodes try the files as they are. What an edit may repair is no reason to refuse yet.
 void expect_editable(const Session& session) {
     const ClusterStatus status = session.status();
-    expect_upgraded_daemons(status);
+    expect_no_old_node(status);
     expect_no_change(status);
     config::AuthKeys keys = config::load_authkeys(session.config_dir).keys;
     const std::string weakness = config::why_no_files_travel(keys);

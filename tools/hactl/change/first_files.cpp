@@ -157,11 +157,8 @@ std::string deadtime_advice(const Wanted& wanted) {
 }
 
 std::string service_lines(const Wanted& wanted, const std::string& group) {
-    const DrainWords known = wanted.has_older_host ? DrainWords::kNone
-                             : wanted.lacks_probes ? DrainWords::kDrain
-                                                   : DrainWords::kAll;
     return health_lines(wanted, group) +
-           (wanted.moves_only_address() ? drain_lines(wanted.on_both, known) : "");
+           (wanted.moves_only_address() ? drain_lines(wanted.on_both) : "");
 }
 
 std::string ucast_line(const std::string& interface, const IpAddress& address,

@@ -38,8 +38,6 @@ struct Wanted {
     std::vector<std::string> on_both = {};  // units that run on both hosts
     std::size_t before_address = 0;         // so many resources come before it instead
     std::map<std::string, FirstCheck> ports = {};  // by unit: the check that has passed
-    bool has_older_host = false;  // the other one knows neither `drain` nor `service` checks
-    bool lacks_probes = false;    // it knows no probe=, check of a Unix socket, or drain_reload
 
     [[nodiscard]] bool moves_only_address() const {
         return !on_both.empty() && resources.empty() && replicated.empty();
@@ -56,8 +54,7 @@ struct Wanted {
 
 enum class FirstLinks : std::uint8_t {
     kUnicast,
-    kBroadcast,  // the other host has an earlier release, which can try no other links
-    kGuessed,    // broadcast too: this host's interfaces stand in for those of the other one
+    kGuessed,  // broadcast: this host's interfaces stand in for those of the other one
 };
 
 // The comment lets later commands find the line when that node is removed or replaced.

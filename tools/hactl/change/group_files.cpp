@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/compat/releases.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/shown_names.hpp"
@@ -48,7 +47,7 @@ ClusterStatus status_when(const Session& session, Duration patience, const Sessi
 // A line that has just been applied shows in the reports a moment later.
 bool all_have_reported(const ClusterStatus& status) {
     return std::ranges::all_of(status.nodes, [&](const NodeSummary& node) {
-        return !node.in_view || !keeps_group_files(node.release) ||
+        return !node.in_view ||
                node.record.group_files.groups.size() == own_files(status).groups.size();
     });
 }
@@ -149,6 +148,7 @@ ReloadOutcome send_files(const Session& session, const ClusterStatus& status,
                               : session.resolve     ? kResolving
                                                     : kAsked,
                       .is_dry_run = is_trial};
+    expect_no_old_node(session.status());
     return must(offer_files(session, proposal, {}, is_trial));
 }
 
@@ -158,7 +158,7 @@ void add_what_stays(const Session& session, const GroupName& group, ReloadOutcom
     const auto status = status_when(session, kComparedWithin, all_are_compared);
     const GroupFilesState* const own = own_files(status).find(group);
     const bool overrules = session.resolve || (session.force && !session.group.empty());
-    if (own == nullptr || !own->is_by_file || (session.dry_run && overrules)) return;
+    if (own == nullptr || (session.dry_run && overrules)) return;
     const std::string apply = "hactl apply --files " + shell_word(shown_name(status, group));
     for (const TreeDifference& found : own->differences) {
         const NodeSummary& peer = status.nodes.at(rank(found.node));
@@ -266,8 +266,7 @@ bool group_files_have_changed(const Session& session, const ClusterStatus& befor
     for (const GroupFilesState& own : own_files(now).groups) {
         if (!session.group.empty() && (!named || (*named)->name != own.group)) continue;
         const auto would_travel = [&](const TreeDifference& found) {
-            return !own.is_by_file || found.own_changes > 0 ||
-                   (session.force && !session.group.empty()) ||
+            return found.own_changes > 0 || (session.force && !session.group.empty()) ||
                    (session.resolve && found.conflicts > 0);
         };
         if (session.dry_run && std::ranges::any_of(own.differences, would_travel)) return true;

@@ -15,7 +15,6 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/compat/releases.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
@@ -62,23 +61,16 @@ std::uint8_t free_index(const config::AuthKeys& keys) {
 // Why the nodes cannot change their key now; empty if they can.
 std::string why_nodes_are_not_ready(const ClusterStatus& status, const std::string& leaver) {
     std::vector<std::string_view> away;
-    std::vector<std::string_view> old;
     for (std::size_t r = 0; r < status.nodes.size(); ++r) {
         const NodeSummary& node = status.nodes[r];
         if (node.name == leaver) continue;
         if (node_id(r) != status.self && !node.in_view) away.push_back(node.name);
-        if (!follows_changes(node.release)) old.push_back(node.name);
     }
     if (!away.empty())
         return fmt::format(
             "{} is unreachable, so it would miss the new key and be locked out of the cluster. "
             "Rotate the key when all nodes are up",
             fmt::join(away, " and "));
-    if (!old.empty())
-        return fmt::format(
-            "{} runs ha-suite 0.1.0 and must be upgraded first. With that version, an eavesdropper "
-            "who knows the old key could read the new key",
-            fmt::join(old, " and "));
     return {};
 }
 
@@ -106,7 +98,7 @@ class Rotation {
         for (const config::Diagnostic& d : loaded.diagnostics)
             if (d.severity == config::Severity::kError) fail(ExitCode::kBadConfig, to_string(d));
         refuse_if(config::why_no_files_travel(keys_));
-        expect_upgraded_daemons(status);
+        expect_no_old_node(status);
         refuse_if(why_nodes_are_not_ready(status, leaver_));
         std::string text = must(text_of_file(session_.config_dir + "/authkeys"));
         comments_ = comments_in(text, keys_);

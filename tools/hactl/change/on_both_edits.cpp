@@ -113,7 +113,7 @@ void add_drain(CompletedFiles& files, const config::Settings& settings,
     if (places.directives.contains("drain_reload") ||
         (places.directives.contains("drain") && settings.drain == Duration{}))
         return;
-    const std::string lines = lacking_lines(drain_lines(units, DrainWords::kAll), places);
+    const std::string lines = lacking_lines(drain_lines(units), places);
     const auto other = std::ranges::find_if(settings.groups, [&](const config::Group& group) {
         return keeps_only_addresses(group, {}) && config::services_of(settings, group).empty() &&
                std::ranges::count(groups, group.name, &config::Group::name) == 0;

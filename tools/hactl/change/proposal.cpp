@@ -21,6 +21,7 @@
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/status/remedies.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/host/data_advice.hpp"
@@ -60,45 +61,11 @@ std::string why_no_change(const ClusterStatus& status, const config::ChangeNotic
         if (is_open(node.record.change_phase))
             return fmt::format("an earlier configuration change is still in progress on {}",
                                node.name);
-        if (!follows_changes(node.release))
-            return fmt::format("{} runs ha-suite 0.1.0 and must be upgraded first", node.name);
-        if (node.standby && node.name != notice.leaving && forgets_orders_in_change(node.release))
-            return fmt::format(
-                "{0} is on standby, and this change would end the standby by restarting ha-suite. "
-                "Run 'hactl active' on {0} first",
-                node.name);
     }
     for (const GroupSummary& group : status.groups)
         if (group.maintenance && (has_files || !group.maintenance_by_admin))
             return fmt::format("{} is in maintenance: run 'hactl maintenance off' first",
                                group.shown());
-    return {};
-}
-
-std::string why_no_files_lines(const config::Settings& settings, const ClusterStatus& status) {
-    for (const NodeSummary& node : status.nodes)
-        if (!settings.files.empty() && !keeps_group_files(node.release))
-            return fmt::format(
-                "{} runs ha-suite {}, which does not know the files line at {}. Upgrade and "
-                "restart ha-suite on that node first, or remove the line",
-                node.name, node.release.version, to_string(settings.files.front().position));
-    return {};
-}
-
-std::string why_no_restarts(const std::vector<ReloadChange>& changes, const ClusterStatus& status) {
-    for (const ReloadChange& change : changes) {
-        const auto group = std::ranges::find(status.groups, change.stops, &GroupSummary::name);
-        if (change.restarts.empty() || group == status.groups.end() || !group->owner ||
-            group->state == GroupState::kStopped)
-            continue;
-        const NodeSummary& owner = status.nodes.at(rank(*group->owner));
-        if (!restarts_for_changes(owner.release))
-            return fmt::format(
-                "this change has to restart {}, which ha-suite {} on {} would not do. Upgrade that "
-                "node first, or run 'hactl stop {}'",
-                fmt::join(change.restarts, ", "), owner.release.version, owner.name,
-                shell_word(group->shown()));
-    }
     return {};
 }
 
@@ -206,11 +173,11 @@ Proposal::Proposal(const Session& session, Proposed proposed)
 
 Plan Proposal::try_out() {
     before_ = session_.status();
+    expect_no_old_node(before_);
     if (sends("haresources") && ::geteuid() == 0) guard_data();
     offer_ = proposed_.texts;
     const config::Settings fresh =
         config::load_directory(session_.config_dir, own_node(before_).name, {&offer_}).settings;
-    if (sends("ha.cf")) refuse_if(why_no_files_lines(fresh, before_));
     const auto try_on_nodes = [&] {
         if (offer_.change && sends("haresources"))
             refuse_if(config::why_copies_must_stay(before_, fresh));
@@ -227,7 +194,6 @@ Plan Proposal::try_out() {
             "editor on a node whose address is unchanged, and run 'hactl reload' and 'hactl apply' "
             "there";
     expect_accepted(outcome_, proposed_.if_wrong);
-    refuse_if(why_no_restarts(outcome_.changes, before_));
     if (offer_.change)
         outcome_.text =
             "all nodes would accept these files, but ha-suite would have to be restarted";
@@ -281,7 +247,6 @@ ReloadOutcome Proposal::send(bool is_trial) {
         offer_.change->id = random_id();
         offer_.change->author = own_node(now).name;
     }
-    expect_upgraded_daemons(now);
     auto answer = offer_files(session_, offer_, proposed_.names, is_trial);
     // The restart can come sooner than the answer. finish() finds out whether it was that.
     if (offer_.change && !is_trial && !answer && answer.error().passing) return {.ok = true};
@@ -396,15 +361,7 @@ bool Proposal::choose_restart() {
 
 std::string Proposal::consequences(const config::Settings& fresh) const {
     std::string text;
-    const bool changes_checks =
-        std::ranges::count(outcome_.changes, "health", &ReloadChange::what) > 0 &&
-        std::ranges::any_of(fresh.health, &config::HealthCheck::on_owner);
     for (const NodeSummary& node : before_.nodes) {
-        if (changes_checks && obeys_untried_checks(node.release))
-            text += fmt::format(
-                "{} runs ha-suite 0.2.0, which restarts a service also for an on=owner check that "
-                "has never passed.\n",
-                node.name);
         if (offer_.is_repair && node.config_differs.any())
             text += fmt::format("ha-suite has to restart on {}, which stops the groups there.\n",
                                 node.name);
@@ -421,11 +378,10 @@ std::string Proposal::consequences(const config::Settings& fresh) const {
     return text + stops_of_running_units(outcome_.changes, fresh, before_);
 }
 
-void expect_upgraded_daemons(const ClusterStatus& status) {
-    if (!follows_changes(own_node(status).release))
-        refuse(
-            "this node is still running the daemons of ha-suite 0.1.0. Run 'hactl upgrade' to "
-            "finish the upgrade");
+void expect_no_old_node(const ClusterStatus& status) {
+    for (const NodeSummary& node : status.nodes)
+        if (const std::string why = why_too_old(node); !why.empty())
+            refuse(fmt::format("{}. To upgrade, {}", why, kHowToUpgradeOldNodes));
 }
 
 control::Outcome<ReloadOutcome> offer_files(const Session& session, const config::FileSet& offer,

@@ -15,7 +15,7 @@
 namespace hb::hactl {
 
 // No file has this name. A change of only this "file" restarts each node with the texts that it has
-// in effect, also with the daemons of release 0.2.0.
+// in effect.
 inline constexpr const char* kNoFile = "none";
 
 struct Proposed {
@@ -66,8 +66,8 @@ class Proposal {
 
 // ---- single steps, for keys and for the files of groups
 
-// Refuses while the daemons of this host are those of 0.1.0: they know nothing of proposals.
-void expect_upgraded_daemons(const ClusterStatus& status);
+// No file, key or node is changed while a node is too old.
+void expect_no_old_node(const ClusterStatus& status);
 // hb-master reads the offer from a file, which only root can write (common/config/file_set.hpp).
 [[nodiscard]] control::Outcome<ReloadOutcome> offer_files(const Session& session,
                                                           const config::FileSet& offer,

@@ -6,11 +6,11 @@
 #include <cstdio>
 
 #include "common/base/text.hpp"
-#include "common/compat/releases.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/group_down.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/control/names.hpp"
+#include "tools/hactl/change/proposal.hpp"
 #include "tools/hactl/data/data.hpp"
 #include "tools/hactl/data/restore_rival.hpp"
 #include "tools/hactl/frame/errand.hpp"
@@ -27,12 +27,7 @@ void expect_place_for_restore(const ClusterStatus& status, const DataName& name)
         primary != nullptr && primary->node != status.self)
         refuse(fmt::format("run this command on the primary, which is {}",
                            name_of(status, primary->node)));
-    for (const CopySummary& copy : data->copies)
-        if (copy.report && !keeps_group_files(status.nodes.at(rank(copy.node)).release))
-            refuse(fmt::format(
-                "{0} runs an older version of ha-suite, which would overwrite its newer data. "
-                "Upgrade {0} first",
-                name_of(status, copy.node)));
+    expect_no_old_node(status);
     expect_no_change(status);
 }
 

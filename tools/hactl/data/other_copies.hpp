@@ -3,7 +3,6 @@
 
 #include <string>
 
-#include "common/compat/releases.hpp"
 #include "common/model/cluster_status.hpp"
 
 namespace hb::hactl {
@@ -23,9 +22,7 @@ namespace hb::hactl {
         const NodeSummary& node = status.nodes.at(rank(copy.node));
         if (copy.node == status.self) continue;
         if (copy.report && !copy.report->weakness.empty()) return copy.report->weakness;
-        // The releases without the files of groups never name their server.
-        if (node.in_view && keeps_group_files(node.release) &&
-            !(copy.report && is_examined_replica(*copy.report)))
+        if (node.in_view && !(copy.report && is_examined_replica(*copy.report)))
             return node.name + " has not reported yet whether all of its WAL is archived";
     }
     return {};

@@ -15,13 +15,9 @@
 
 namespace hb::hactl {
 
-// The words that all hosts accept.
-enum class DrainWords : std::uint8_t { kNone, kDrain, kAll };
-
-// For a group of addresses whose services are these units. A line that would harm, or that a host
-// would refuse, is a comment. It is inline because the fuzzers link no code of this folder.
-[[nodiscard]] inline std::string drain_lines(const std::vector<std::string>& units,
-                                             DrainWords known) {
+// For a group of addresses whose services are these units. A line that would harm is a comment.
+// It is inline because the fuzzers link no code of this folder.
+[[nodiscard]] inline std::string drain_lines(const std::vector<std::string>& units) {
     std::string lines =
         "\n# In a planned move, open connections get this long to finish on the old host.\n";
     if (std::ranges::none_of(units, config::suits_a_drain))
@@ -29,14 +25,13 @@ enum class DrainWords : std::uint8_t { kNone, kDrain, kAll };
                "# That suits web servers and proxies, but a broker's subscribers would miss "
                "messages.\n# If it suits your service, add the name of its group to this line.\n"
                "#drain 30s\n";
-    lines += known == DrainWords::kNone ? "#drain 30s\n" : "drain 30s\n";
+    lines += "drain 30s\n";
     if (std::ranges::none_of(units, config::can_let_clients_go)) return lines;
-    return lines + fmt::format(
-                       "# The old host reloads the server, so that its clients leave between two "
-                       "requests.\n{0}drain_reload on\n"
-                       "# After 'hactl move', what remains then, such as a download, gets this "
-                       "long.\n{0}drain_move 10min\n",
-                       known == DrainWords::kAll ? "" : "#");
+    return lines +
+           "# The old host reloads the server, so that its clients leave between two requests.\n"
+           "drain_reload on\n"
+           "# After 'hactl move', what remains then, such as a download, gets this long.\n"
+           "drain_move 10min\n";
 }
 
 // Suggests the reload where it would help, and warns of lines that have no effect.

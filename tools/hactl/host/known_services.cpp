@@ -248,14 +248,10 @@ void name_absent_paths(const config::Settings& settings, config::Diagnostics& to
                                     config::printable(path)));
 }
 
-FirstFilesLines first_files_lines(const config::Settings& settings, const ServicePlaces& places,
-                                  const std::string& older_host) {
+FirstFilesLines first_files_lines(const config::Settings& settings, const ServicePlaces& places) {
     FirstFilesLines made;
     for (const config::FilesLine& line : missing_files_lines(settings, places)) {
-        const std::string why =
-            older_host.empty()
-                ? why_files_are_refused(line)
-                : fmt::format("{0} runs an older version of ha-suite. Upgrade {0}", older_host);
+        const std::string why = why_files_are_refused(line);
         if (made.ha_cf.empty()) made.ha_cf = fmt::format("\n{}", kFilesLineComment);
         made.ha_cf += fmt::format("{}files {}\n", why.empty() ? "" : "#", config::line_of(line));
         const std::string paths = fmt::format("{}", fmt::join(line.paths, " and "));

@@ -36,10 +36,8 @@ struct FirstFilesLines {
     std::string ha_cf;  // to append to that file
     std::string said;   // to the admin
 };
-// For `hactl init`. A line that would not work is commented out. `older_host` names the other host
-// if its release does not know the directive.
+// For `hactl init`. A line that would not work is commented out.
 [[nodiscard]] FirstFilesLines first_files_lines(const config::Settings& settings,
-                                                const ServicePlaces& places,
-                                                const std::string& older_host);
+                                                const ServicePlaces& places);
 
 }  // namespace hb::hactl

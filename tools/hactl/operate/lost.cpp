@@ -265,8 +265,7 @@ class LostCommand {
                 await(std::min(patience(), 2s + 2 * loaded_.settings.deadtime), is_barred);
         if (is_barred())
             return fmt::print(
-                "The witness keeps {0} from starting alone, provided that {0} can reach it and "
-                "runs ha-suite 0.3.0 or later.\n",
+                "The witness keeps {0} from starting alone, provided that {0} can reach it.\n",
                 names());
         if (status_.witness)
             fmt::print("The witness has not recorded the loss; {}.\n",

@@ -21,13 +21,9 @@ bool lacks_new_package(const Release& release, const ClusterStatus& status,
 }
 
 std::string why_no_common_restart(const ClusterStatus& status) {
-    if (!std::ranges::all_of(status.nodes, follows_changes, &NodeSummary::release))
-        return "ha-suite 0.1.0 cannot be restarted from another node";
     // N9: a change ends all maintenance that is not known to be an admin's.
     for (const GroupSummary& group : status.groups)
-        if (group.maintenance &&
-            (!group.maintenance_by_admin ||
-             std::ranges::any_of(status.nodes, forgets_orders_in_change, &NodeSummary::release)))
+        if (group.maintenance && !group.maintenance_by_admin)
             return fmt::format("a restart of all nodes would end the maintenance of {}",
                                group.shown());
     return {};

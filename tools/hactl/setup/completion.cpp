@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <optional>
 
-#include "common/compat/releases.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/resolved.hpp"
@@ -77,15 +76,10 @@ class Completion {
     }
 
     static void expect_able_nodes(const ClusterStatus& status) {
-        for (const NodeSummary& node : status.nodes) {
+        expect_no_old_node(status);
+        for (const NodeSummary& node : status.nodes)
             if (!node.in_view)
                 refuse(node.name + " is not up, and this change has to prepare all nodes");
-            if (!prepares_units(node.release))
-                refuse(
-                    fmt::format("{} runs ha-suite {}, which cannot prepare the service. Upgrade "
-                                "that node first",
-                                node.name, node.release.version));
-        }
     }
 
     // The suite would stop a unit of a group that is started on another node than its owner.
@@ -113,7 +107,7 @@ class Completion {
                           {"haresources", {fresh.haresources, true}}};
         config::Settings after = check_files(files, session_.config_dir).settings;
         const FirstFilesLines more =
-            first_files_lines(after, {config::agent_directories(session_.config_dir)}, "");
+            first_files_lines(after, {config::agent_directories(session_.config_dir)});
         // A line that would not work is a comment, which a second run must not add again.
         if (!fresh.ha_cf.contains(more.ha_cf)) fresh.ha_cf += more.ha_cf;
         fresh.said += more.said;

@@ -75,8 +75,7 @@ class FirstHost {
             add_problems(all, missing_units(wanted_.on_both, session_.config_dir));
         if (session_.peer.empty() && !wanted_.on_both.empty() && !has_systemd())
             all.emplace_back("--on-both needs systemd, which is not running on this host");
-        if (session_.peer.empty())
-            add_problems(all, LinkTrial(settings_, /*with_unicast=*/true).problems());
+        if (session_.peer.empty()) add_problems(all, LinkTrial(settings_).problems());
         if (!all.empty()) fail(ExitCode::kBadConfig, fmt::to_string(fmt::join(all, "\n")));
         warn_of_containers(settings_, here_.name, session_.config_dir, "init");
         if (session_.peer.empty())
@@ -129,15 +128,11 @@ class FirstHost {
                     return std::unexpected(fits.error());
                 if (!local_data_.empty() && !other.knows_local_data)
                     return failure(lacks_local_data(other));
-                wanted_.has_older_host = !other.knows_web_pairs;
-                wanted_.lacks_probes = !other.knows_probes;
-                if (is_new()) plan_files_lines(other.keeps_group_files ? "" : other.facts.name);
-                return files_for(other.facts, other.tries_unicast ? FirstLinks::kUnicast
-                                                                  : FirstLinks::kBroadcast);
+                if (is_new()) plan_files_lines();
+                return files_for(other.facts, FirstLinks::kUnicast);
             },
             [this](control::PrivateLine& line, const Joiner& other, const Files& files) {
                 if (auto kept = keep(files, other.facts.name); !kept) return kept;
-                if (!other.keeps_closed) warn_of_open_copies(other.facts.name);
                 return line.send(start_message(), runtime::now() + kTalk);
             });
         if (!has_come)
@@ -152,7 +147,7 @@ class FirstHost {
             fail(ExitCode::kUsage,
                  fmt::format("--peer '{}' must be the name of one host, as 'uname -n' prints it",
                              session_.peer));
-        if (is_new()) plan_files_lines("");
+        if (is_new()) plan_files_lines();
         const auto files =
             files_for({config::to_lower(session_.peer), here_.interfaces}, FirstLinks::kGuessed);
         if (!files) fail(ExitCode::kBadConfig, files.error().text);
@@ -214,16 +209,15 @@ class FirstHost {
         if (is_new())
             settings.files =
                 config::parse_ha_cf(
-                    first_files_lines(settings_, {config::agent_directories(session_.config_dir)},
-                                      "")
+                    first_files_lines(settings_, {config::agent_directories(session_.config_dir)})
                         .ha_cf)
                     .settings.files;
         return settings;
     }
 
-    void plan_files_lines(const std::string& older_host) {
-        files_lines_ = first_files_lines(
-            settings_, {config::agent_directories(session_.config_dir)}, older_host);
+    void plan_files_lines() {
+        files_lines_ =
+            first_files_lines(settings_, {config::agent_directories(session_.config_dir)});
     }
 
     // An earlier `hactl join` may have marked this host's files as the ones to be replaced.
@@ -384,8 +378,7 @@ class FirstHost {
             !why.empty())
             fmt::print("Warning: {}.\n", why);
         if (is_made && is_for_this_host()) turn_on_tls(settings_);
-        if (is_made) say_how_services_are_checked(other);
-        if (is_made && wanted_.has_older_host) warn_of_older_host(other);
+        if (is_made) say_how_services_are_checked();
         if (is_made) fmt::print("{}", deadtime_advice(wanted_));
         if (is_made) fmt::print("{}", files_lines_.said);
         if (session_.peer.empty()) fmt::print("{} has joined\n", other);
@@ -399,38 +392,12 @@ class FirstHost {
         return {};
     }
 
-    void say_how_services_are_checked(const std::string& other) const {
+    void say_how_services_are_checked() const {
         config::Parsed made = config::parse_ha_cf(files_.at("ha.cf").text);
         config::parse_haresources(files_.at("haresources").text, made.settings, made.diagnostics);
         for (const ServiceRemark& remark :
              service_remarks(made.settings, session_.config_dir, UnitPorts::kTried))
             fmt::print("{}", remark.text());
-        if (!wanted_.has_older_host && has_check_for_later(wanted_))
-            fmt::print(
-                "Warning: {} runs an older version of ha-suite, which does not know the check that "
-                "would find a hang. After its upgrade, uncomment that 'health' line in ha.cf.\n",
-                other);
-    }
-
-    void warn_of_older_host(const std::string& host) const {
-        if (!wanted_.on_both.empty() || !wanted_.ports.empty())
-            fmt::print(
-                "Warning: {} runs an older version of ha-suite, so nothing notices a hung service, "
-                "and a move ends open connections. After its upgrade, see "
-                "docs/guide/web-pair.md.\n",
-                host);
-        for (const std::string& unit : wanted_.on_both)
-            fmt::print("Run this on {}: systemctl enable --now {}\n", host, unit);
-    }
-
-    void warn_of_open_copies(const std::string& host) const {
-        for (const auto& [name, file] : files_)
-            if (!file.is_open && !holds_keys(name))
-                fmt::print(
-                    stderr,
-                    "hactl init: {0} runs an older version of ha-suite, which leaves the file {1} "
-                    "readable by all users. To fix this, run 'chmod 600 {2}/{1}*' on {0}\n",
-                    host, name, session_.config_dir);
     }
 
     const Session& session_;

@@ -132,10 +132,7 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
     if (!said) return std::unexpected(said.error());
     const auto other = parse_joiner(*said);
     auto files = other ? files_for(*other) : std::unexpected(other.error());
-    Trial trial;
-    if (other && other->tries_links)
-        trial = {control::PrivateLine::new_secret(), other->tries_unicast,
-                 other->tries_unicast && drops_silent_};
+    const Trial trial{control::PrivateLine::new_secret(), drops_silent_};
     if (!files) return refuse(files.error());
     const Files on_disk = read_files(config_dir_);
     const auto offer =
@@ -149,9 +146,8 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
     if (!problems->empty())
         return failure(fmt::format("{} cannot use the configuration. It reports: {}",
                                    other->facts.name, problems->front()));
-    if (!trial.word.empty())
-        if (auto tried = try_links(line, files->first, trial, other->facts.name); !tried)
-            return refuse(tried.error());
+    if (auto tried = try_links(line, files->first, trial, other->facts.name); !tried)
+        return refuse(tried.error());
     if (read_files(config_dir_) != on_disk)
         return refuse(failure("the configuration of the cluster has changed meanwhile").error());
     const Result<void> done = agreed(line, *other, files->first);
@@ -162,8 +158,7 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
 Result<void> Invitation::try_links(control::PrivateLine& line, Files& files, const Trial& trial,
                                    const std::string& other) const {
     const config::Settings settings = check_files(files, config_dir_).settings;
-    const auto heard =
-        LinkTrial(settings, trial.tries_unicast).run(line, control::LineEnd::kListens, trial.word);
+    const auto heard = LinkTrial(settings).run(line, control::LineEnd::kListens, trial.word);
     if (!heard) return std::unexpected(heard.error());
     const LinkVerdict verdict = judge_links(settings, *heard, here_.name, other);
     if (verdict.is_hopeless)

@@ -20,6 +20,7 @@
 #include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
 #include "common/change/cluster_change.hpp"
+#include "common/compat/releases.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/files_lines.hpp"
@@ -113,7 +114,10 @@ Result<Offer> ask_for_files(control::PrivateLine& line, const HostFacts& here) {
     if (!answer) return std::unexpected(answer.error());
     auto files = parse_files(*answer);
     if (!files) return std::unexpected(files.error());
-    return Offer{std::move(*files), parse_trial(*answer), parse_group_files(*answer)};
+    const Trial trial = parse_trial(*answer);
+    if (trial.word.empty())
+        return failure(fmt::format("the first host needs ha-suite {} or later", kOldestRelease));
+    return Offer{std::move(*files), trial, parse_group_files(*answer)};
 }
 
 Checked check_offer(const Offer& offer, const Session& session) {
@@ -121,7 +125,7 @@ Checked check_offer(const Offer& offer, const Session& session) {
     for (const std::vector<std::string>& more :
          {write_problems(offer.files, session.config_dir, session.run_dir),
           missing_units(config::units_on_all_hosts(checked.settings), session.config_dir),
-          LinkTrial(checked.settings, offer.trial.tries_unicast).problems()})
+          LinkTrial(checked.settings).problems()})
         checked.problems.insert(checked.problems.end(), more.begin(), more.end());
     if (const auto status = control::present_status(session.run_dir);
         status && is_open(status->nodes.at(rank(status->self)).record.change_phase))
@@ -138,13 +142,9 @@ Checked check_offer(const Offer& offer, const Session& session) {
 // by which this host joins, or 0.
 std::uint64_t agree_to_start(control::PrivateLine& line, Offer& offer,
                              const config::Settings& settings, const HostFacts& here) {
-    LinkVerdict verdict;
-    if (const Trial& trial = offer.trial; !trial.word.empty()) {
-        const auto heard = LinkTrial(settings, trial.tries_unicast)
-                               .run(line, control::LineEnd::kConnects, trial.word);
-        if (!heard) fail(ExitCode::kLost, heard.error().text);
-        verdict = judge_links(settings, *heard, here.name, "the first host");
-    }
+    const auto heard = LinkTrial(settings).run(line, control::LineEnd::kConnects, offer.trial.word);
+    if (!heard) fail(ExitCode::kLost, heard.error().text);
+    const LinkVerdict verdict = judge_links(settings, *heard, here.name, "the first host");
     const auto said = line.receive(runtime::now() + kTalk);
     if (!said) fail(ExitCode::kLost, said.error().text);
     const auto start = parse_start(*said);

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/text.hpp"
+#include "common/compat/releases.hpp"
 #include "common/config/check_target.hpp"
 
 namespace hb::hactl {
@@ -62,6 +63,7 @@ std::string joiner_message(const HostFacts& facts) {
                               {"can_arp", one.can_arp},
                               {"addresses", addresses}});
     }
+    // Without these flags, 0.5.0 would take this host for an older one.
     return message_of({{"name", facts.name},
                        {"interfaces", interfaces},
                        {"keeps_closed", true},
@@ -76,15 +78,10 @@ std::string joiner_message(const HostFacts& facts) {
 
 Result<Joiner> parse_joiner(std::string_view message) try {
     const Talk talk = Talk::parse(message);
-    Joiner joiner{{talk.at("name"), {}},
-                  talk.value("keeps_closed", false),
-                  talk.value("tries_links", false),
-                  talk.value("follows_changes", false),
-                  talk.value("tries_unicast", false),
-                  talk.value("keeps_group_files", false),
-                  talk.value("knows_web_pairs", false),
-                  talk.value("knows_probes", false),
-                  talk.value("knows_local_data", false)};
+    if (!talk.value("knows_probes", false))
+        return failure(std::string("the joining host needs ha-suite ") + kOldestRelease +
+                       " or later");
+    Joiner joiner{{talk.at("name"), {}}, talk.value("knows_local_data", false)};
     if (!is_one_word(joiner.facts.name))
         return failure(
             "the name of the joining host must be a single word. Check it with 'uname -n'");
@@ -107,25 +104,7 @@ std::string lacks_local_data(const Joiner& joiner) {
 Result<void> check_release(const Joiner& joiner, const config::Settings& settings) {
     if (!joiner.knows_local_data && !(settings.local_data.empty() && settings.drained.empty()))
         return failure(lacks_local_data(joiner));
-    if (!joiner.knows_web_pairs && std::ranges::count(settings.health, config::CheckKind::kService,
-                                                      &config::HealthCheck::kind) > 0)
-        return failure(
-            joiner.facts.name +
-            " runs an older version of ha-suite, which does not know the 'service' checks "
-            "in ha.cf. Upgrade ha-suite on that host");
-    if (!joiner.knows_probes && std::ranges::any_of(settings.health, config::needs_probes))
-        return failure(joiner.facts.name +
-                       " runs an older version of ha-suite, which does not know the 'health' lines "
-                       "with probe= or with a socket in ha.cf. Upgrade ha-suite on that host");
-    if (!joiner.knows_probes &&
-        (settings.raw.contains("drain_reload") || settings.raw.contains("drain_move")))
-        return failure(joiner.facts.name +
-                       " runs an older version of ha-suite, which knows neither 'drain_reload' nor "
-                       "'drain_move' in ha.cf. Upgrade ha-suite on that host");
-    if (joiner.keeps_group_files || settings.files.empty()) return {};
-    return failure(joiner.facts.name +
-                   " runs an older version of ha-suite, which does not know the 'files' lines in "
-                   "ha.cf. Upgrade ha-suite on that host, or remove those lines");
+    return {};
 }
 
 Result<std::string> files_message(const Files& files, const Trial& trial,
@@ -143,7 +122,7 @@ Result<std::string> files_message(const Files& files, const Trial& trial,
                        {"open", open},
                        {"group_files", group_files},
                        {"trial", trial.word},
-                       {"tries_unicast", trial.tries_unicast},
+                       {"tries_unicast", true},
                        {"drops_silent", trial.drops_silent}});
 }
 
@@ -171,8 +150,9 @@ Result<Files> parse_files(std::string_view message) try {
 Trial parse_trial(std::string_view message) try {
     constexpr std::size_t kMostWordBytes = 64;
     const Talk talk = Talk::parse(message);
+    if (!talk.value("tries_unicast", false)) return {};
     return {talk.value("trial", std::string()).substr(0, kMostWordBytes),
-            talk.value("tries_unicast", false), talk.value("drops_silent", false)};
+            talk.value("drops_silent", false)};
 } catch (const Talk::exception&) {
     return {};
 }

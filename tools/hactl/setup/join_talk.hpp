@@ -1,18 +1,12 @@
 // What `hactl init` and `hactl join` say to each other over a PrivateLine. It is JSON, one message
 // each way in turn:
-//   second  {"name", "interfaces": [...], "keeps_closed": true, "tries_links": true}
+//   second  {"name", "interfaces": [...], "knows_local_data": true}
 //   first   {"files": {"ha.cf": text, ...}, "open": [names], "trial": word}, or {"refused": why}
 //   second  {"problems": [...]}: the errors of these files on its own host; none: it takes them
 //   both    {"heard": [true, false, ...]}, after a LinkTrial with that word
 //   first   {"start": true, "change": number}, or {"refused": why}
-// Only `hactl node add` names a change, and only to a host that has said "follows_changes": true.
-// Version 0.1.0 says none of "keeps_closed", "tries_links", "open" and "trial". With it there is no
-// trial. Only to a host that has said "tries_unicast": true does the first one answer with
-// "tries_unicast" and "drops_silent" (see Trial). Version 0.2.0 knows neither.
-// It does not say "keeps_group_files": true either, and would refuse a `files` line in ha.cf.
-// With its files, the first host sends "group_files" (own_files.hpp), which 0.3.0 does not know.
-// Nor does 0.3.0 say "knows_web_pairs": true, and it would refuse `drain` and a `service` check.
-// 0.4.0 does not say "knows_probes": true, and would refuse probe= and a check of a Unix socket.
+// Only `hactl node add` names a change. With its files, the first host also sends "drops_silent"
+// (see Trial) and "group_files" (own_files.hpp).
 //
 // Pure. A message of another form is an error, and what is printed of one is plain text.
 #pragma once
@@ -44,13 +38,6 @@ using Files = std::map<std::string, GivenFile>;  // by name
 
 struct Joiner {
     HostFacts facts;
-    bool keeps_closed = true;  // false: it lets every user read all files but the keys
-    bool tries_links = true;
-    bool follows_changes = true;
-    bool tries_unicast = true;
-    bool keeps_group_files = true;
-    bool knows_web_pairs = true;
-    bool knows_probes = true;
     bool knows_local_data = true;  // and the groups of a `drain` line
 };
 [[nodiscard]] std::string lacks_local_data(const Joiner& joiner);
@@ -60,8 +47,7 @@ struct Joiner {
 [[nodiscard]] Result<void> check_release(const Joiner& joiner, const config::Settings& settings);
 
 struct Trial {
-    std::string word = {};  // empty: there is no trial
-    bool tries_unicast = false;
+    std::string word = {};      // empty: the first host is too old
     bool drops_silent = false;  // both hosts take the unicast links that fail out of ha.cf
 };
 

@@ -65,9 +65,8 @@ std::expected<runtime::UniqueFd, int> broadcast_socket(const config::Medium& med
 
 }  // namespace
 
-LinkTrial::LinkTrial(const config::Settings& settings, bool with_unicast)
-    : with_unicast_(with_unicast) {
-    for (const auto& [medium, peers] : tried_links(settings, with_unicast)) {
+LinkTrial::LinkTrial(const config::Settings& settings) {
+    for (const auto& [medium, peers] : tried_links(settings)) {
         auto socket = broadcast_socket(medium);
         if (!socket && socket.error() == EADDRINUSE)
             problems_.push_back(
@@ -119,8 +118,7 @@ Result<HeardLinks> LinkTrial::run(control::PrivateLine& line, control::LineEnd e
     const std::string theirs = (joins ? "hactl init " : "hactl join ") + word;
     const MonoTime silent_at = runtime::now() + kSilentAfter;
     const MonoTime by = runtime::now() + kTalk;
-    HeardLinks heard{
-        .here = std::vector<bool>(links_.size()), .there = {}, .with_unicast = with_unicast_};
+    HeardLinks heard{.here = std::vector<bool>(links_.size()), .there = {}};
     bool has_said = false;
     bool was_told = false;
     while (!has_said || !was_told) {

@@ -20,7 +20,7 @@ namespace hb::hactl {
 class LinkTrial {
   public:
     // A link whose socket cannot be opened is one on which nothing is heard.
-    explicit LinkTrial(const config::Settings& settings, bool with_unicast);
+    explicit LinkTrial(const config::Settings& settings);
 
     // Of ports that another program has, and of a missing privilege.
     [[nodiscard]] const std::vector<std::string>& problems() const { return problems_; }
@@ -41,7 +41,6 @@ class LinkTrial {
     void call(const std::string& datagram) const;
     void listen(const std::string& datagram, std::vector<bool>& heard) const;
 
-    bool with_unicast_;
     std::vector<Link> links_;
     std::vector<std::string> problems_;
 };

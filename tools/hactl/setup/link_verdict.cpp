@@ -15,11 +15,11 @@ std::string port_of_link(const config::Medium& medium) {
 
 }  // namespace
 
-std::vector<TriedLink> tried_links(const config::Settings& settings, bool with_unicast) {
+std::vector<TriedLink> tried_links(const config::Settings& settings) {
     std::vector<TriedLink> links;
     for (const config::Medium& medium : settings.media) {
         if (medium.kind == config::MediumKind::kBcast) links.push_back({medium, {}});
-        if (medium.kind != config::MediumKind::kUcast || !with_unicast) continue;
+        if (medium.kind != config::MediumKind::kUcast) continue;
         const auto is_same_link = [&](const config::Medium& other) {
             return other.kind == medium.kind && other.interface == medium.interface &&
                    other.port == medium.port;
@@ -40,7 +40,7 @@ LinkVerdict judge_links(const config::Settings& settings, const HeardLinks& hear
     LinkVerdict verdict;
     std::size_t tried = 0;
     std::size_t lines = 0;
-    for (const auto& [medium, peers] : tried_links(settings, heard.with_unicast)) {
+    for (const auto& [medium, peers] : tried_links(settings)) {
         lines += std::max<std::size_t>(peers.size(), 1);
         const bool comes = heard.here.at(tried);
         const bool goes = heard.there.at(tried++);

@@ -14,14 +14,12 @@ struct TriedLink {
     std::vector<IpAddress> peers;  // none: it is a `bcast` link
 };
 // The `bcast` links, and if wanted the `ucast` links without host names, in the order of ha.cf.
-[[nodiscard]] std::vector<TriedLink> tried_links(const config::Settings& settings,
-                                                 bool with_unicast);
+[[nodiscard]] std::vector<TriedLink> tried_links(const config::Settings& settings);
 
 // For each of those links: whether the other host was heard on it.
 struct HeardLinks {
     std::vector<bool> here;
     std::vector<bool> there;
-    bool with_unicast = false;
 };
 
 struct LinkVerdict {

@@ -116,7 +116,7 @@ class NodeCommand {
             name_);
         const auto plan_removal = [&] {
             Plan planned = plan(files, notice, notice.is_leaver_away ? risk : "");
-            if (own_node(status_).takes_orders) move_groups_off(*node, /*is_trial=*/true);
+            move_groups_off(*node, /*is_trial=*/true);
             return planned;
         };
         if (!session_.decide(plan_removal)) return;
@@ -166,7 +166,6 @@ class NodeCommand {
             if (other.facts.name != name)
                 return failure(fmt::format("this 'hactl join' command is for {}, but was run on {}",
                                            name, other.facts.name));
-            if (!other.follows_changes) return failure(name + " needs a newer ha-suite");
             if (const auto fits = check_release(other, settings_); !fits)
                 return std::unexpected(fits.error());
             const Files files = files_with(other.facts);

@@ -231,7 +231,8 @@ Result<std::vector<std::string>> files_to_keep(const config::Settings& settings,
     FilesByPath all = files_of_groups(settings);
     drop_settings_of_empty_databases(all, settings, options);
     FilesByPath own;
-    std::vector<std::string> leftovers;  // the files of a 0.3.0 would replace them too
+    std::vector<std::string>
+        leftovers;  // backups and the like, which the first host never replaces
     for (const auto& [path, file] : all)
         if (file.is_leftover)
             leftovers.push_back(path);

@@ -37,7 +37,7 @@ std::vector<std::string> not_configured(const Wanted& wanted, const config::Sett
                 return std::ranges::count(group.resources, word, &config::Resource::word) > 0;
             }))
             missing.push_back(word);
-    // For a host of an older release, init has written a check of the kind `unit`.
+    // A stored ha.cf may have a check of the kind `unit` in its place.
     config::Settings upgraded = settings;
     for (config::HealthCheck& check : upgraded.health)
         if (check.kind == config::CheckKind::kUnit) check.kind = config::CheckKind::kService;

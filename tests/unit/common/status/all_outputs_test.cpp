@@ -181,6 +181,7 @@ std::map<std::string, Scene> all_scenes() {
     s["link-loses"].peer().links[0].quality.lost = 12;
     s["files-differ"].peer().config_differs.ha_cf = true;
     s["change-open"].peer().record.change_phase = ChangePhase::kPrepared;
+    s["node-too-old"].peer().release.version = "0.4.0";
     s["leftover"].peer().leftover = "old";
     s["health-stale"].peer().checks = {{.check = "web", .stale = "it hangs"}};
     s["health-port-gone"].peer().checks = {
@@ -358,14 +359,12 @@ class AlertRules : public testing::Test {
     struct Target {
         std::string cluster;
         std::string instance;
-        bool is_old = false;  // it lacks the metrics of 0.4.0
-        bool fails = false;   // after its first answer
+        bool fails = false;  // after its first answer
     };
-    void scrape(ClusterStatus status, const Target& target) {
-        status.knows_passing = true;  // so that each finding has lasted
+    void scrape(const ClusterStatus& status, const Target& target) {
         const std::string all = web::metrics(status, {}) + "up 1";
         for (const std::string_view line : split(all, '\n')) {
-            if (line.starts_with('#') || (target.is_old && line.contains("nodes=\""))) continue;
+            if (line.starts_with('#')) continue;
             const std::size_t name = line.find_first_of("{ "), value = line.rfind(' ');
             series_ += fmt::format(
                 "  - {{series: '{}{{job=\"ha-suite\",instance=\"{}\",cluster=\"{}\",{}', values: "
@@ -406,7 +405,6 @@ TEST_F(AlertRules, FireForEveryRow) {
     time_ = "12h";
     for (auto [id, scene] : all_scenes()) {
         const ProblemRow& row = problem_row(id);
-        scene.knows_passing = true;
         const Problems problems = judge(scene).problems;
         const auto problem = std::ranges::find(problems, id, &Problem::id);
         ASSERT_TRUE(problem != problems.end()) << id;
@@ -415,15 +413,7 @@ TEST_F(AlertRules, FireForEveryRow) {
         scrape(scene, {id, id});
         expect(1, fmt::format(R"({},cluster="{}",nodes="node1+node2",group="{}")", alert, id,
                               problem->about == scene.web().name ? "web" : ""));
-        if (!is_critical(row))
-            expect(0, fmt::format(R"(severity="critical",cluster=~"(old-)?{}")", id));
-        // An old node that starts cannot be told from a reboot, and none has the other ids.
-        if (id == "starting" || id == "service-fails" || id == "disk-unreadable" ||
-            id == "fence-false" || id == "fence-slow" || id == "no-proof" || id == "port-taken" ||
-            id == "no-provider")
-            continue;
-        scrape(scene, {"old-" + id, "old-" + id, true});
-        expect(1, fmt::format(R"({},cluster="old-{}")", alert, id));
+        if (!is_critical(row)) expect(0, fmt::format(R"(severity="critical",cluster="{}")", id));
     }
     scrape(Scene(), {"well", "well"});
     expect(0, R"(cluster="well")");
@@ -436,8 +426,6 @@ TEST_F(AlertRules, ARebootIsNoOutageUnlessTheHandoverFails) {
     scrape(scenes.at("starting"), {.instance = "booting"});
     scrape(scenes.at("group-down"), {.instance = "joining"});
     scrape(scenes.at("node-stopped"), {.instance = "serving"});
-    scrape(Scene(), {.cluster = "mixed", .instance = "new", .fails = true});
-    scrape(scenes.at("node-stopped"), {"mixed", "old", true});
     Scene failed = scenes.at("group-failed");
     failed.peer().name = "other";  // the group of the same name that is served must not hide it
     scrape(failed, {.instance = "failed"});
@@ -447,16 +435,13 @@ TEST_F(AlertRules, ARebootIsNoOutageUnlessTheHandoverFails) {
 }
 
 TEST_F(AlertRules, AreCriticalWhenNoNodeAnswers) {
-    for (const std::string node : {"1", "2"}) {
+    for (const std::string node : {"1", "2"})
         scrape(Scene(), {.instance = node, .fails = true});
-        scrape(Scene(), {"old", "old" + node, true, true});
-    }
     Scene neighbour;
     neighbour.peer().name = "other";
     scrape(neighbour, {.instance = "neighbour"});
-    expect(2, R"(severity="critical")");
+    expect(1, R"(severity="critical")");
     expect(1, R"(alertname="HaSuiteNoAnswer",nodes="node1+node2")");
-    expect(1, R"(alertname="HaSuiteNoAnswer",cluster="old")");
     run();
 }
 

@@ -29,8 +29,7 @@ class GroupDown : public testing::Test {
         status_.pings.clear();
         status_.nodes[1].links.clear();
         for (NodeSummary& node : status_.nodes)
-            node.takes_orders = true;
-        group().label = "web";
+            group().label = "web";
         group().reason = "THE LONG REASON";
     }
     GroupSummary& group() { return status_.groups[0]; }
@@ -122,7 +121,6 @@ TEST_F(GroupDown, ACheckOnTheOwnerIsBlamedOnlyForItsOwnFailure) {
 
 TEST_F(GroupDown, AStoppedGroupIsAProblemOnlyWhileItRuns) {
     group().is_stopped = true;
-    status_.nodes[0].takes_orders = false;
     EXPECT_EQ(first().id, "group-not-stopped");
     stop();
     group().owner.reset();
@@ -130,13 +128,10 @@ TEST_F(GroupDown, AStoppedGroupIsAProblemOnlyWhileItRuns) {
     EXPECT_FALSE(judge(status_).of(group()).is_down());
 }
 
-TEST_F(GroupDown, NoRemedyGivesAnEarlierReleaseAnOptionThatItLacks) {
-    for (NodeSummary& node : status_.nodes) {
-        node.takes_orders = false;
-        EXPECT_EQ(command_for(status_, kB, "active"), "'hactl active' on node2");
-        node.takes_orders = true;
-    }
-    EXPECT_EQ(command_for(status_, kB, "active"), "'hactl active --node node2'");
+TEST_F(GroupDown, NoRemedyPassesACommandToANodeThatIsTooOld) {
+    EXPECT_THAT(command_for(status_, kB, "active"), HasSubstr("--node node2"));
+    status_.nodes[1].release.version = "0.2.0";
+    EXPECT_THAT(command_for(status_, kB, "active"), testing::Not(HasSubstr("--node")));
 }
 
 TEST_F(GroupDown, APeerIsGivenUpOnlyWhereThatHelps) {

@@ -110,12 +110,6 @@ TEST_F(VerdictOverTime, AGroupThatIsDownAfterAFaultHasNoGrace) {
     EXPECT_THAT(at(1s), HasSubstr("is down"));
 }
 
-TEST(Verdict, TheDaemonsOfTheLastReleaseCannotTellASlowStart) {
-    ClusterStatus status = healthy();
-    status.groups[1].state = GroupState::kStarting;
-    EXPECT_THAT(ids(status), ElementsAre());
-}
-
 TEST(Verdict, EachSilenceOfTheWitnessHasItsOwnSentence) {
     std::set<std::string> texts;
     using enum WitnessSilence;

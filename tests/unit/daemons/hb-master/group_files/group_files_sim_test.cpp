@@ -39,11 +39,7 @@ enum class Without : std::uint8_t { kNothing, kS3, kS4, kS5, kS6 };
 class FilesHistory {
   public:
     FilesHistory(std::uint64_t seed, Without without, bool is_told = false)
-        : prng_(seed),
-          without_(without),
-          is_told_(is_told),
-          nodes_(2 + (seed % 2)),
-          is_as_released_(seed % 5 == 0) {
+        : prng_(seed), without_(without), is_told_(is_told), nodes_(2 + (seed % 2)) {
         for (std::size_t n = 0; n < nodes_.size(); ++n)
             config_.nodes.push_back(fmt::format("node{}", n));
         config_.groups.push_back({.name = kWeb, .resources = {}, .position = {}});
@@ -291,7 +287,7 @@ class FilesHistory {
     }
 
     void repair() {
-        is_stormy_ = is_as_released_ = false;
+        is_stormy_ = false;
         for (std::size_t n = 0; n < nodes_.size(); ++n) {
             nodes_[n].fails_test = nodes_[n].fails_reload = nodes_[n].is_cut_off = false;
             if (!nodes_[n].master) boot(n);
@@ -403,7 +399,6 @@ class FilesHistory {
                 check_report(n);
                 queue(n, kToMembership, [this, n, report = nodes_[n].master->report()] {
                     nodes_[n].report = report;
-                    nodes_[n].report.groups.at(0).can_go_by_file = !is_as_released_;
                     nodes_[n].agreement->group_files_are(report);
                     step(n);
                 });
@@ -454,7 +449,7 @@ class FilesHistory {
                 membership::Peer& peer = nodes_[to].peers[from];
                 peer.hearing = is_heard ? ipc::Hearing::kHeard : ipc::Hearing::kSilent;
                 if (is_heard) {
-                    peer.head.complete = peer.head.hears_us = peer.takes_files = true;
+                    peer.head.complete = peer.head.hears_us = true;
                     peer.published.view = membership::Versioned<ViewTopic>{};
                     peer.published.files = {{}, topics.first};
                     peer.published.checks = membership::Versioned<ChecksTopic>{};
@@ -722,7 +717,6 @@ class FilesHistory {
     const std::uint64_t key_ = config::files_key(kWeb);
     config::Settings config_;
     std::vector<SimNode> nodes_;
-    bool is_as_released_;  // until the repair, each node takes its peers for 0.3.0 (S7)
     std::size_t owner_ = 0;
     bool is_stormy_ = false;
     std::size_t largest_parcel_ = limits::kParcelBytes;

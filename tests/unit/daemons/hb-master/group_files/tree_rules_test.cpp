@@ -118,8 +118,9 @@ TEST(TreeRules, ADirectoryIsEmptiedAndRemovedBeforeALinkTakesItsPlace) {
     EXPECT_EQ(order(one, one), "");
 }
 
-TEST(TreeRules, BesideAnEarlierReleaseOnlyFilesThatTheSenderHasHadAreReplaced) {
-    const TreeLetter answer{.digest = 20, .record = {{{1, 10}, {2, 20}}}};
+TEST(TreeRules, ANewHostReplacesOnlyFilesThatItHasHad) {
+    const TreeLetter answer{.digest = 20,
+                            .record = {.versions = {{1, 10}, {2, 20}}, .is_new = true}};
     const auto may = [&](const TreeRecord& own, std::uint64_t digest, Urge urge = Urge::kAsked) {
         return why_not_replaced(own, digest, answer, {urge, {2, 20}, true}).empty();
     };
@@ -129,7 +130,6 @@ TEST(TreeRules, BesideAnEarlierReleaseOnlyFilesThatTheSenderHasHadAreReplaced) {
     EXPECT_TRUE(may({{{1, 10}}}, 11, Urge::kForced));
     EXPECT_TRUE(may({}, 10)) << "a lost record";
     EXPECT_FALSE(may({}, 11));
-    EXPECT_TRUE(may({.versions = {}, .is_new = true}, 11));
     EXPECT_NE(why_not_replaced({}, 10, answer, {Urge::kForced, {2, 21}, true}), "");
 }
 

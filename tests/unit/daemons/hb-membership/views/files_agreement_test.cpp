@@ -163,7 +163,7 @@ class History {
         if (!peer.heard()) peer.published.files.reset();
         peer.hearing = ipc::Hearing::kHeard;
         peer.head.complete = whole;
-        peer.head.hears_us = peer.takes_files = true;
+        peer.head.hears_us = true;
         peer.published.view.emplace();
         peer.published.view->value.files = nodes_[from].agreement->in_force();
         if (whole)

@@ -14,7 +14,7 @@ class GroupOffers : public testing::Test {
         settings.node_names = {"a", "b"};
         peers[1].node = node_id(1);
         peers[1].hearing = ipc::Hearing::kHeard;
-        peers[1].head.complete = peers[1].head.hears_us = peers[1].takes_files = true;
+        peers[1].head.complete = peers[1].head.hears_us = true;
         peers[1].published.view = Versioned<ViewTopic>{};
         peers[1].published.files = Versioned<FilesTopic>{};
         peers[1].published.checks = Versioned<ChecksTopic>{};

@@ -46,7 +46,7 @@ TEST(StartNeeds, AUnitOnAllHostsMindsAnotherProgramUnlessAHelperHasItsPort) {
     EXPECT_TRUE(is_in_the_way(other, owner_has(PortHolder::kUnitOnAllHosts)));
     EXPECT_FALSE(is_in_the_way(listener_for(kIpv6Bit), owner_has(PortHolder::kUnitOnAllHosts)));
     EXPECT_FALSE(is_in_the_way(other, owner_has(PortHolder::kHelper)));
-    // This is how release 0.4.0 reads the families.
+    // These bits are part of the format.
     for (const PortHolder holder : {PortHolder::kUnitOnAllHosts, PortHolder::kHelper}) {
         EXPECT_NE(wide_port(other, holder) >> 16U, 0U);
         EXPECT_EQ(wide_port(other, holder) >> 16U & (kIpv4Bit | kIpv6Bit), 0U);

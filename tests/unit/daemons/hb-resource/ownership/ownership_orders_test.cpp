@@ -9,10 +9,6 @@ namespace {
 using namespace test;
 using ipc::RequestKind;
 
-void takes_orders(Report& report) {
-    report.takes_orders = true;
-}
-
 // Node b asks a for something, in a report of the given view.
 void peer_asks(Scene& a, std::uint32_t kind, const ViewId& view, Incarnation of_a = {7, 1}) {
     Report report{.incarnation = {7, 1}, .view = view};
@@ -32,7 +28,7 @@ TEST(OwnershipOrders, AStopNeedsAPeerThatKnowsItAndCountsWhenItIsOnDisk) {
     a.runs();
     EXPECT_FALSE(a.ask(RequestKind::kStop, ipc::Scope::kGroup).ok);
     EXPECT_EQ(a.mine().state, GroupState::kRunning);
-    a.peer_reports(GroupState::kStopped, 1, takes_orders);
+    a.peer_reports(GroupState::kStopped, 1);
     EXPECT_TRUE(a.ask(RequestKind::kStop, ipc::Scope::kGroup).ok);
     EXPECT_EQ(a.mine().state, GroupState::kStopping);
     a.tell(ipc::Stored{StateFile::kOrders, "ha-suite orders 1\n"});
@@ -103,8 +99,7 @@ TEST(OwnershipOrders, ARequestThatGetsNoAnswerIsWithdrawn) {
     Scene a(kA);
     a.runs();
     const ipc::AdminRequest request{.id = 3, .kind = RequestKind::kCleanup, .node = kB};
-    EXPECT_FALSE(a.ask(request).ok);  // an earlier release would never answer
-    a.peer_reports(GroupState::kStopped, 1, takes_orders);
+    a.peer_reports(GroupState::kStopped, 1);
     a.forget();
     a.tell(request);
     EXPECT_TRUE(a.core().report().asks);

@@ -141,23 +141,6 @@ TEST_F(Past, NoNeedForARouteIsInherited) {
     EXPECT_FALSE(a_.mine().conditions.has(ConditionKind::kNoRoute));
 }
 
-TEST_F(Past, AnOlderPeerHasTimeToSayThatItLacksTheRouteToo) {
-    const auto silent = [](Report& r) { r.tests_itself = true; };
-    run_with_routes(kIpv4Bit, silent);
-    a_.tell(DefaultRoutes{0});
-    pass(10500ms);
-    EXPECT_EQ(a_.core().report().lost_routes, kIpv4Bit);
-    a_.peer_reports(GroupState::kStopped, 1, [](Report& r) {
-        r.tests_itself = true;
-        r.groups["g"].conditions.add({ConditionKind::kNoRoute});
-    });
-    pass(20s);
-    EXPECT_EQ(owner(), kA);
-    a_.peer_reports(GroupState::kStopped, 1, silent);
-    pass(2s);
-    EXPECT_EQ(owner(), kB);
-}
-
 TEST_F(Past, AGroupWhoseStatusGivesNoAnswerIsStoppedButNotSaidToRun) {
     for (const bool is_unconfirmed : {false, true}) {
         Scene b(kB);

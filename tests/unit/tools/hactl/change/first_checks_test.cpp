@@ -78,26 +78,6 @@ TEST(FirstChecks, AnUnknownProgramGetsTimeToStartAndToWork) {
     EXPECT_EQ(checks_in("health " + config::line_of(known)).at(0).probe, PortProbe::kQueue);
 }
 
-TEST(FirstChecks, AHostOfTheLastReleaseGetsOnlyLinesThatItKnows) {
-    Wanted wanted{.on_both = {"a.service", "b.service", "c.service", "d.service"},
-                  .ports = {{"a.service", {"127.0.0.1:80", PortProbe::kQueue}},
-                            {"b.service", {"10.0.0.5:80", PortProbe::kQueue}},
-                            {"c.service", {"/run/c.sock"}},
-                            {"d.service", {"127.0.0.1:53", PortProbe::kDns}},
-                            {"e.service", {"127.0.0.1:25", PortProbe::kQueue}}}};
-    EXPECT_EQ(std::ranges::count_if(checks_in(health_lines(wanted, "g")), config::needs_probes), 5);
-    EXPECT_FALSE(has_check_for_later(wanted));
-    wanted.lacks_probes = true;
-    std::vector<std::string> targets;
-    for (const config::HealthCheck& check : checks_in(health_lines(wanted, "g"))) {
-        EXPECT_FALSE(config::needs_probes(check));
-        targets.push_back(check.target);
-    }
-    EXPECT_THAT(targets, testing::ElementsAre("a.service 127.0.0.1:80", "b.service", "c.service",
-                                              "d.service"));
-    EXPECT_TRUE(has_check_for_later(wanted));
-}
-
 TEST(FirstChecks, TheLineAgainstAHangSuitsTheFormOfTheService) {
     config::Service service{.name = "mariadb.service", .unit = "mariadb.service"};
     EXPECT_FALSE(checks_in(line_against_hang("g", service)).at(0).on_owner);

@@ -77,8 +77,8 @@ TEST(FirstFiles, ABridgeIsJudgedByItsAddressesIfBothHostsAreKnown) {
                           interface("virbr1", "10.1.0.1")}};
     HostFacts there = kThere;
     there.interfaces.push_back(here.interfaces[0]);
-    EXPECT_THAT(first_files({}, here, there, FirstLinks::kBroadcast).value().ha_cf,
-                HasSubstr("\nbcast br-mgmt virbr1\n"));
+    EXPECT_THAT(first_files({}, here, there, FirstLinks::kUnicast).value().ha_cf,
+                testing::AllOf(HasSubstr("\nucast virbr1 "), testing::Not(HasSubstr("podman0"))));
     EXPECT_THAT(first_files({}, here, here, FirstLinks::kGuessed).value().ha_cf,
                 HasSubstr("\nbcast br-mgmt\n"));
 }
@@ -116,8 +116,6 @@ TEST(FirstFiles, AWebServerComesBeforeItsAddressAndIsCheckedOnTheOwner) {
                 testing::ElementsAre("10.0.0.5"));
     EXPECT_EQ(made.groups[0].resources.back().word, "app.service");
     EXPECT_TRUE(made.health.at(0).on_owner);
-    wanted.has_older_host = true;
-    EXPECT_TRUE(first_settings(wanted).health.empty());
 }
 
 TEST(FirstFiles, OnlyTheAddressMovesIfTheServiceRunsOnBothHosts) {
@@ -131,10 +129,6 @@ TEST(FirstFiles, OnlyTheAddressMovesIfTheServiceRunsOnBothHosts) {
     EXPECT_EQ(config::units_on_all_hosts(made), wanted.on_both);
     EXPECT_EQ(made.health.at(0).target, "nginx.service [::1]:443");
     EXPECT_THAT(first_files(wanted, kHere, kThere).value().ha_cf, HasSubstr("\ndrain 30s\n"));
-
-    wanted.has_older_host = true;
-    EXPECT_EQ(first_settings(wanted).health.at(0).kind, config::CheckKind::kUnit);
-    EXPECT_THAT(first_files(wanted, kHere, kThere).value().ha_cf, HasSubstr("\n#drain 30s\n"));
 
     wanted.resources = {"other.service"};
     EXPECT_EQ(first_settings(wanted).deadtime, 5s);

@@ -7,9 +7,8 @@
 namespace hb::hactl {
 namespace {
 
-config::Settings first_drain(const std::vector<std::string>& units,
-                             DrainWords known = DrainWords::kAll) {
-    return config::parse_ha_cf(drain_lines(units, known)).settings;
+config::Settings first_drain(const std::vector<std::string>& units) {
+    return config::parse_ha_cf(drain_lines(units)).settings;
 }
 
 TEST(DrainAdvice, OnlyWebServersAreDrainedAndOnlyTwoAreReloaded) {
@@ -22,12 +21,6 @@ TEST(DrainAdvice, OnlyWebServersAreDrainedAndOnlyTwoAreReloaded) {
         EXPECT_TRUE(first_drain({"app.service", unit}).drain_reload);
         EXPECT_EQ(first_drain({unit}).drain_move, 10min);
     }
-}
-
-TEST(DrainAdvice, AnOlderHostGetsNoWordThatItWouldRefuse) {
-    const config::Settings made = first_drain({"nginx.service"}, DrainWords::kDrain);
-    EXPECT_THAT(made.raw, testing::ElementsAre(testing::Key("drain")));
-    EXPECT_TRUE(first_drain({"nginx.service"}, DrainWords::kNone).raw.empty());
 }
 
 TEST(DrainAdvice, CheckSuggestsTheReloadAndWarnsOfIdleLines) {

@@ -50,8 +50,8 @@ class KnownServices : public testing::Test {
             text.erase(text.find(root_), root_.size());
         return text;
     }
-    [[nodiscard]] std::size_t first_lines_in_effect(const std::string& older_host) const {
-        const FirstFilesLines made = first_files_lines(settings_of("nginx"), places_, older_host);
+    [[nodiscard]] std::size_t first_lines_in_effect() const {
+        const FirstFilesLines made = first_files_lines(settings_of("nginx"), places_);
         EXPECT_NE(made.said, "");
         return settings_of("nginx", made.ha_cf).files.size();
     }
@@ -109,11 +109,10 @@ TEST_F(KnownServices, CheckNotesOnlyWhatIsNotCovered) {
 }
 
 TEST_F(KnownServices, InitLeavesOutALineThatWouldNotWork) {
-    EXPECT_EQ(first_lines_in_effect(""), 1U);
-    EXPECT_EQ(first_lines_in_effect("b"), 0U);
+    EXPECT_EQ(first_lines_in_effect(), 1U);
     put("nginx/sites/open.conf", 0666);
-    EXPECT_EQ(first_lines_in_effect(""), 0U);
-    EXPECT_THAT(first_files_lines(settings_of("nginx"), places_, "").said,
+    EXPECT_EQ(first_lines_in_effect(), 0U);
+    EXPECT_THAT(first_files_lines(settings_of("nginx"), places_).said,
                 testing::HasSubstr("chmod o-w " + root_ + "/nginx/sites/open.conf"));
 }
 

@@ -46,15 +46,6 @@ TEST(PlanUpgrade, NamesAWitnessOnlyIfItIsKnownToBeOlder) {
     EXPECT_FALSE(is_named("0.3.0", 0)) << "such a node passes no version on";
 }
 
-TEST(PlanUpgrade, TheFirstReleaseIsRestartedNodeByNode) {
-    ClusterStatus status = pair_of_releases({"0.3.0", false}, {kUntoldVersion, std::nullopt});
-    EXPECT_THAT(plan_upgrade(status, "0.3.0").to_restart, ElementsAre("peer"));
-    EXPECT_NE(plan_upgrade(status, "0.3.0").why_one_by_one, "");
-    status.nodes[1].in_view = false;
-    EXPECT_THAT(plan_upgrade(status, "0.3.0").away, ElementsAre("peer"));
-    EXPECT_THAT(plan_upgrade(status, "0.3.0").to_restart, IsEmpty());
-}
-
 TEST(PlanUpgrade, NoChangeIsUsedThatWouldEndMaintenance) {
     const auto is_together = [](const char* peer, bool maintenance, bool by_admin) {
         ClusterStatus status = pair_of_releases({"0.3.0", true}, {peer, true});

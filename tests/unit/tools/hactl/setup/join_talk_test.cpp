@@ -12,12 +12,6 @@ TEST(JoinTalk, CarriesWhichFilesAreOpenAndNeverOpensKeys) {
     EXPECT_EQ(keys, (Files{{"authkeys", {"k", false}}}));
 }
 
-TEST(JoinTalk, KeepsTheFilesOfAnOlderHostClosed) {
-    EXPECT_EQ(parse_files(R"({"files":{"ha.cf":"a"}})"), (Files{{"ha.cf", {"a", false}}}));
-    EXPECT_FALSE(parse_joiner(R"({"name":"b","interfaces":[]})").value().keeps_closed);
-    EXPECT_TRUE(parse_joiner(joiner_message({"b", {}})).value().keeps_closed);
-}
-
 TEST(JoinTalk, TakesNoOtherFileAndNoNameThatAddsALine) {
     EXPECT_FALSE(parse_files(R"({"files":{"../passwd":""}})"));
     EXPECT_FALSE(parse_joiner(joiner_message({"b\nrespawn", {}})));
@@ -34,25 +28,18 @@ TEST(JoinTalk, RefusesMessagesOfAnotherForm) {
     EXPECT_EQ(parse_files(refusal_message("no\x1b[2J")).error().text, "no [2J");
 }
 
-TEST(JoinTalk, GivesNoFilesLineToAnOlderHost) {
-    const Joiner older = parse_joiner(R"({"name":"b","interfaces":[]})").value();
-    config::Settings settings;
-    EXPECT_TRUE(check_release(older, settings));
-    settings.files.push_back({.group = "web", .paths = {"/etc/nginx"}});
-    EXPECT_FALSE(check_release(older, settings));
-    EXPECT_TRUE(check_release(parse_joiner(joiner_message({"b", {}})).value(), settings));
-}
-
 TEST(JoinTalk, NamesAFileThatIsNotInUtf8) {
     EXPECT_THAT(files_message({{"ha.cf", {"# M\xfcller\n"}}}).error().text,
                 testing::StartsWith("ha.cf must be in UTF-8"));
 }
 
-TEST(JoinTalk, HasNoTrialWithAnOlderHost) {
-    EXPECT_FALSE(parse_joiner(R"({"name":"b","interfaces":[]})").value().tries_links);
-    EXPECT_EQ(parse_trial(R"({"files":{"ha.cf":"a"}})").word, "");
-    EXPECT_FALSE(parse_trial(R"({"trial":"word"})").tries_unicast);
-    EXPECT_TRUE(parse_joiner(joiner_message({"b", {}})).value().tries_links);
+TEST(JoinTalk, RefusesAHostThatIsTooOld) {
+    EXPECT_FALSE(parse_joiner(R"({"name":"b","interfaces":[],"knows_web_pairs":true})"));
+    EXPECT_TRUE(parse_joiner(R"({"name":"b","interfaces":[],"knows_probes":true})"));
+    EXPECT_EQ(parse_trial(R"({"trial":"word"})").word, "");
+}
+
+TEST(JoinTalk, CarriesTheTrialOfTheLinks) {
     EXPECT_EQ(parse_trial(files_message({}, {"word"}).value()).word, "word");
     EXPECT_EQ(parse_heard(heard_message({true, false})), (std::vector{true, false}));
     EXPECT_FALSE(parse_heard(R"({"heard":["yes"]})"));

@@ -11,6 +11,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/check_target.hpp"
 #include "common/config/command_words.hpp"
+#include "common/config/known_programs.hpp"
 #include "common/config/resolved.hpp"
 #include "common/config/services.hpp"
 #include "common/config/suggest.hpp"
@@ -19,27 +20,6 @@
 namespace hb::config {
 
 namespace {
-
-struct UsualPort {
-    std::uint16_t port;
-    std::string_view services;  // as haresources or an OCF agent calls them
-};
-constexpr std::string_view kWebServers =
-    "nginx apache apache2 httpd haproxy lighttpd caddy varnish";
-constexpr auto kUsualPorts = std::to_array<UsualPort>({
-    {25, "postfix exim4 sendmail"},
-    {53, "bind9 named unbound dnsmasq pdns knot nsd"},
-    {80, kWebServers},
-    {143, "dovecot"},
-    {389, "slapd"},
-    {443, kWebServers},
-    {445, "smbd samba"},
-    {2049, "nfs-server nfs-kernel-server nfsserver"},
-    {3128, "squid Squid"},
-    {3306, "mysql mysqld mariadb"},
-    {5432, "postgresql pgsql"},
-    {6379, "redis redis-server"},
-});
 
 bool is_on_file_system(std::string_view path, const Resource& resource) {
     const std::optional<Mount> mount = mount_of(resource);
@@ -75,10 +55,7 @@ bool is_command_about(const std::string& command, const std::string& service) {
 bool is_usual_port_of(const HealthCheck& check, const std::string& service) {
     const auto server = server_of(check);
     if (!server || !server->is_loopback()) return false;
-    return std::ranges::any_of(kUsualPorts, [&](const UsualPort& usual) {
-        const std::vector<std::string_view> names = split(usual.services, ' ');
-        return usual.port == server->port && std::ranges::find(names, service) != names.end();
-    });
+    return std::ranges::count(known_program(service).usual_ports, server->port) > 0;
 }
 
 bool asks_resource(const HealthCheck& check, const Resource& resource) {

@@ -126,7 +126,8 @@ Coverage coverage_of(const Settings& settings, const Group& group, const Service
     if (has_backends) coverage.blind_spots.push_back(BlindSpot::kBackends);
     coverage.text += has_backends ? " Its answers and its backends are not checked."
                                   : " The content of its answers is not checked.";
-    if (coverage.how == CheckedBy::kConnection && service.unit == "haproxy.service")
+    if (coverage.how == CheckedBy::kConnection &&
+        known_program(service.unit).minds_empty_connections)
         coverage.text += " With the option probe=queue, it would not count each check as a client.";
     if (has_other_checks) coverage.text += " The group's other health checks may make up for that.";
     return coverage;

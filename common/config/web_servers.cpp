@@ -71,19 +71,15 @@ bool statement_binds(const std::string& text, const IpAddress& address) {
 
 }  // namespace
 
-const WebServer* web_server_named(std::string_view word) {
+const KnownProgram* web_server_named(std::string_view word) {
     if (word.ends_with(".service")) word = word.substr(0, word.rfind('.'));
-    for (const WebServer& server : kKnownWebServers)
+    for (const KnownProgram& server : kKnownWebServers)
         if (word == server.name) return &server;
     return nullptr;
 }
 
 bool suits_a_drain(std::string_view unit) {
-    constexpr auto kOthers = std::to_array<std::string_view>(
-        {"angie", "caddy", "envoy", "h2o", "hitch", "lighttpd", "openresty", "pound", "squid",
-         "trafficserver", "traefik", "varnish"});
-    const std::string_view name = unit.substr(0, unit.find_first_of("@."));
-    return web_server_named(name) != nullptr || std::ranges::count(kOthers, name) > 0;
+    return known_program(unit).suits_a_drain;
 }
 
 bool is_named_for_drain(const std::string& word, const Group& group) {
@@ -102,7 +98,7 @@ std::vector<Service> services_against_drain(const Settings& settings, const Grou
 }
 
 bool can_let_clients_go(std::string_view unit) {
-    const WebServer* const server = web_server_named(unit);
+    const KnownProgram* const server = web_server_named(unit);
     return server != nullptr && server->reload != nullptr;
 }
 
@@ -122,7 +118,7 @@ std::vector<std::string> units_to_reload(const Settings& settings, const Group& 
 }
 
 std::vector<FilesLine> files_of_server(const std::vector<FilesLine>& lines,
-                                       const WebServer& server) {
+                                       const KnownProgram& server) {
     const auto is_its_directory = [&](const std::string& path) {
         return web_server_named(path.substr(path.rfind('/') + 1)) == &server;
     };

@@ -1,53 +1,21 @@
-// The web servers that the suite knows by name, the floating addresses without which they have to
-// start, and how they let their clients go in a drain. Pure.
+// The files of the known web servers, the floating addresses without which they have to start, and
+// how they let their clients go in a drain. Pure.
 #pragma once
 
-#include <array>
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "common/base/ip_address.hpp"
+#include "common/config/known_programs.hpp"
 #include "common/config/services.hpp"
 #include "common/config/settings.hpp"
 
 namespace hb::config {
 
-// After a reload, the old workers finish the open requests, and then close their connections. A
-// signal can kill Apache, and a reload makes Caddy cut its WebSockets, so they have no such row.
-struct GentleReload {
-    enum class Signal : std::uint8_t { kHangUp, kUser2 };
-    Signal signal;
-    const char* stop_timeout;  // the directive after whose time the old workers cut their clients
-    Duration bare_unit;        // of that time
-    bool replaces_workers;     // after a crash, without reading its files
-    bool has_server_states;    // which an admin sets at run time, and a reload forgets
-};
-inline constexpr GentleReload kNginxReload{GentleReload::Signal::kHangUp, "worker_shutdown_timeout",
-                                           1s, true, false};
-inline constexpr GentleReload kHaproxyReload{GentleReload::Signal::kUser2, "hard-stop-after", 1ms,
-                                             false, true};
-
-struct WebServer {
-    const char* name;    // of its unit, its init script, its process and its directory in /etc
-    const char* test;    // of its files
-    const char* ending;  // of the files that it reads
-    bool test_binds;     // so the test fails on a host that lacks an address
-    const GentleReload* reload = nullptr;
-};
-inline constexpr auto kKnownWebServers = std::to_array<WebServer>({
-    {"nginx", "nginx -t", "", true, &kNginxReload},
-    {"haproxy", "haproxy -c -f /etc/haproxy/haproxy.cfg", ".cfg", false, &kHaproxyReload},
-    {"apache2", "apache2ctl configtest", ".conf", false},
-    {"httpd", "httpd -t", ".conf", false},
-});
-
 // By the name of its unit or init script; null for any other word.
-[[nodiscard]] const WebServer* web_server_named(std::string_view word);
+[[nodiscard]] const KnownProgram* web_server_named(std::string_view word);
 
-// Whether that unit is a known web server or proxy. Its clients lose nothing if some of them stay
-// on the old host, unlike the subscribers of a broker.
 [[nodiscard]] bool suits_a_drain(std::string_view unit);
 // The services of the group that forbid a drain if clients can reach them.
 [[nodiscard]] std::vector<Service> services_against_drain(const Settings& settings,
@@ -59,7 +27,7 @@ inline constexpr auto kKnownWebServers = std::to_array<WebServer>({
                                                        const Group& group);
 // The lines of any group, because several groups may share the server.
 [[nodiscard]] std::vector<FilesLine> files_of_server(const std::vector<FilesLine>& lines,
-                                                     const WebServer& server);
+                                                     const KnownProgram& server);
 // The shortest one in the text, or Duration::max(). A time that cannot be read counts as zero.
 [[nodiscard]] Duration stop_timeout_in(std::string_view text, const GentleReload& reload);
 

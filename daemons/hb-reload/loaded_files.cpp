@@ -28,7 +28,7 @@ bool is_never_loaded(const std::string& path) {
 
 // Each function that returns a text says what speaks against the reload, if anything does.
 struct FilesWalk {
-    const config::WebServer& server;
+    const config::KnownProgram& server;
     Duration loaded;
     Directories directories;
     Duration stop_timeout = Duration::max();
@@ -81,7 +81,7 @@ struct FilesWalk {
 }  // namespace
 
 Result<Duration> examine_files(const std::vector<config::FilesLine>& lines,
-                               const config::WebServer& server, Duration loaded,
+                               const config::KnownProgram& server, Duration loaded,
                                Directories directories) {
     FilesWalk walk{server, loaded, directories};
     for (const config::FilesLine& line : lines)

@@ -18,7 +18,7 @@ enum class Directories : std::uint8_t { kIgnored, kCounted };
 // fails if root would run a test on files that another user can change. Otherwise it returns the
 // server's stop timeout, as stop_timeout_in() does.
 [[nodiscard]] Result<Duration> examine_files(const std::vector<config::FilesLine>& lines,
-                                             const config::WebServer& server, Duration loaded,
+                                             const config::KnownProgram& server, Duration loaded,
                                              Directories directories);
 
 }  // namespace hb::reload

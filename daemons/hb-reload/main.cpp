@@ -24,7 +24,7 @@ namespace hb::reload {
 namespace {
 
 struct Server {
-    const config::WebServer& row;
+    const config::KnownProgram& row;
     std::vector<config::FilesLine> lines;
     ServerProcess process;
     Directories directories;
@@ -57,7 +57,7 @@ struct Server {
 Result<Server> find_server(const std::string& unit, const std::vector<config::FilesLine>& all,
                            Directories directories) {
     if (!config::can_let_clients_go(unit)) return failure(unit + " is neither nginx nor HAProxy");
-    const config::WebServer& row = *config::web_server_named(unit);
+    const config::KnownProgram& row = *config::web_server_named(unit);
     std::vector<config::FilesLine> lines = config::files_of_server(all, row);
     if (std::ranges::all_of(lines, &std::string::empty, &config::FilesLine::test))
         return failure(fmt::format("ha.cf has no 'files' line with a test for {}", row.name));

@@ -26,7 +26,7 @@ std::string proc_text(pid_t pid, const std::string& file) {
         .value_or("");
 }
 
-bool runs_program(pid_t pid, const config::WebServer& server) {
+bool runs_program(pid_t pid, const config::KnownProgram& server) {
     return proc_text(pid, "comm") == fmt::format("{}\n", server.name);
 }
 
@@ -56,7 +56,7 @@ bool catches(pid_t pid, int signal) {
 }  // namespace
 
 Result<ServerProcess> ServerProcess::find(const std::string& unit,
-                                          const config::WebServer& server) {
+                                          const config::KnownProgram& server) {
     std::string said;
     runtime::run_program({"systemctl", "show", "--value", "--property=MainPID", "--", unit}, &said);
     const pid_t pid = whole_number<pid_t>(said.substr(0, said.find('\n'))).value_or(0);

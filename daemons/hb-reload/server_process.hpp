@@ -20,7 +20,7 @@ class ServerProcess {
     // Fails unless the unit's main process is that server itself. The signal could end any other
     // program, such as a shell or the client of a container engine.
     [[nodiscard]] static Result<ServerProcess> find(const std::string& unit,
-                                                    const config::WebServer& server);
+                                                    const config::KnownProgram& server);
 
     using Workers = std::set<std::pair<MonoTime, pid_t>>;  // by the time of their start
     [[nodiscard]] Workers workers() const;
@@ -33,10 +33,10 @@ class ServerProcess {
     [[nodiscard]] Result<void> replace(const Workers& old) const;
 
   private:
-    ServerProcess(const config::WebServer& server, pid_t pid, runtime::UniqueFd handle)
+    ServerProcess(const config::KnownProgram& server, pid_t pid, runtime::UniqueFd handle)
         : server_(&server), pid_(pid), handle_(std::move(handle)) {}
 
-    const config::WebServer* server_;
+    const config::KnownProgram* server_;
     pid_t pid_;
     runtime::UniqueFd handle_;  // the number may be given to another process
 };

@@ -21,7 +21,7 @@ const char* sysctl_family(const IpAddress& address) {
 
 }  // namespace
 
-std::string file_that_binds(const WebServer& server, const std::string& directory,
+std::string file_that_binds(const KnownProgram& server, const std::string& directory,
                             const IpAddress& address, const FilesLine& line) {
     const FilesLine narrow = without_leftovers(line);
     std::error_code error;
@@ -45,7 +45,7 @@ bool allows_absent_address(const IpAddress& address) {
         .starts_with('1');
 }
 
-std::string why_it_cannot_start(const WebServer& server, const std::string& file,
+std::string why_it_cannot_start(const KnownProgram& server, const std::string& file,
                                 const IpAddress& address) {
     return fmt::format(
         "{} has to start without {}, but binds it{}. Listen on all addresses, or set the sysctl "

@@ -52,7 +52,7 @@ std::string reload_unit(const std::string& unit, bool may_be_stopped) {
 std::string harmful_binding(const TreeJob& job, const config::FilesLine& line,
                             const std::string& said) {
     for (const std::string& path : line.paths) {
-        const config::WebServer* const server =
+        const config::KnownProgram* const server =
             config::web_server_named(path.substr(path.rfind('/') + 1));
         if (server == nullptr || !line.user.empty()) continue;
         for (const std::string& text :

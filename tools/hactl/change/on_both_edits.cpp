@@ -131,7 +131,7 @@ void add_drain(CompletedFiles& files, const config::Settings& settings,
 
 std::vector<std::string> web_servers_in_checks(const config::Settings& settings) {
     std::vector<std::string> units;
-    for (const config::WebServer& server : config::kKnownWebServers) {
+    for (const config::KnownProgram& server : config::kKnownWebServers) {
         const std::string unit = fmt::format("{}.service", server.name);
         if (std::ranges::any_of(groups_with_an_address(settings), [&](const config::Group& group) {
                 return has_check_that_mentions(settings, group, unit);

@@ -13,22 +13,17 @@
 namespace hb::hactl {
 namespace {
 
+using config::known_program;
 using config::PortProbe;
 
-bool is_unit_like(std::string_view unit, std::initializer_list<std::string_view> beginnings) {
-    return std::ranges::any_of(beginnings,
-                               [&](std::string_view one) { return unit.starts_with(one); });
-}
-
-// It blocks a host after a hundred connections that end before the login.
-bool is_mysql(std::string_view unit) {
-    return is_unit_like(unit, {"mariadb", "mysql"});
+bool blocks_hosts(std::string_view unit) {
+    return known_program(unit).ping != nullptr;
 }
 
 PortProbe probe_for(const std::string& unit, const UnitSockets& sockets, std::uint16_t port) {
     constexpr std::uint16_t kNamePort = 53, kMysqlPort = 3306;
     const bool is_proxy = config::web_server_named(unit) != nullptr;
-    if (sockets.is_container || is_mysql(unit) || (port == kMysqlPort && !is_proxy))
+    if (sockets.is_container || blocks_hosts(unit) || (port == kMysqlPort && !is_proxy))
         return PortProbe::kListen;
     return port == kNamePort && !is_proxy ? PortProbe::kDns : PortProbe::kQueue;
 }
@@ -45,16 +40,9 @@ std::vector<IpAddress> shared_addresses(const IpAddress& bound,
     return {};
 }
 
-// Any other program may be too busy to accept for many seconds, and yet be healthy.
 bool accepts_at_once(const std::string& unit, const FirstCheck& check) {
-    return config::web_server_named(unit) != nullptr || is_unit_like(unit, {"dnsmasq"}) ||
-           check.probe == PortProbe::kListen ||
+    return known_program(unit).accepts_at_once || check.probe == PortProbe::kListen ||
            (check.probe == PortProbe::kConnect && !check.at.starts_with('/'));
-}
-
-// Any other program may open its port long before it has finished its start, as Tomcat does.
-bool listens_when_ready(const std::string& unit) {
-    return is_unit_like(unit, {"postfix", "exim", "postgresql", "mosquitto", "php"});
 }
 
 // A service on both hosts gets 1.5 s or 3 s for a restart, and 8 s or 32 s if it is only slow. A
@@ -64,7 +52,7 @@ std::string pace_of(const std::string& unit, const FirstCheck& check, bool on_ow
     if (on_owner && is_prompt) return "on=owner interval=2s fall=5";
     if (on_owner)
         return fmt::format("on=owner interval=2s timeout=8s fall=4{}",
-                           listens_when_ready(unit) ? "" : " delay=10min");
+                           known_program(unit).listens_when_ready ? "" : " delay=10min");
     if (check.probe == PortProbe::kDns) return "interval=1s timeout=2s fall=4";
     return is_prompt ? "interval=500ms timeout=2s fall=4" : "interval=1s timeout=8s fall=4";
 }
@@ -94,7 +82,7 @@ std::vector<FirstCheck> possible_checks(const std::string& unit, const UnitSocke
             std::ranges::count(checks, one) == 0)
             checks.push_back(std::move(one));
     // Beside a port, a socket is usually for control. Other names may contain a process's number.
-    if (sockets.listeners.empty() && !sockets.is_container && !is_mysql(unit))
+    if (sockets.listeners.empty() && !sockets.is_container && !blocks_hosts(unit))
         for (const std::string& path : sockets.paths)
             if (config::is_socket_path(path) &&
                 (path.ends_with(".sock") || path.ends_with(".socket")))
@@ -102,11 +90,10 @@ std::vector<FirstCheck> possible_checks(const std::string& unit, const UnitSocke
     return checks;
 }
 
-// HAProxy counts one as a bad request, or passes it on to a backend.
 bool may_take_empty_connections(const std::string& unit, const FirstCheck& check) {
     const auto server = config::parse_server(check.at);
     return server && server->is_loopback() && check.probe == PortProbe::kQueue &&
-           !is_unit_like(unit, {"haproxy"}) &&
+           !known_program(unit).minds_empty_connections &&
            (config::is_http_port(server->port) || config::web_server_named(unit) != nullptr);
 }
 
@@ -121,9 +108,8 @@ std::string health_line(const std::string& group, const std::string& unit, const
 
 std::string line_against_hang(const std::string& group, const config::Service& service) {
     const std::string test =
-        is_mysql(service.unit)
-            ? fmt::format("user=mysql script /usr/bin/{} ping",
-                          service.unit.starts_with("mariadb") ? "mariadb-admin" : "mysqladmin")
+        blocks_hosts(service.unit)
+            ? fmt::format("user=mysql script {}", known_program(service.unit).ping)
         : service.ports.contains(80) ? "status=200-499 http http://127.0.0.1/"
                                      : "script /PATH/OF/YOUR/TEST";
     return fmt::format("health {} {}interval=10s {}", group,

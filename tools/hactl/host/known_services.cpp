@@ -27,16 +27,16 @@ namespace hb::hactl {
 namespace {
 
 using config::kKnownWebServers;
-using config::WebServer;
+using config::KnownProgram;
 
 constexpr const char* kFilesLineComment =
     "# All nodes compare and test these files of the service. 'hactl apply' copies them.\n";
 
-bool names_service(std::string_view word, const WebServer& service) {
+bool names_service(std::string_view word, const KnownProgram& service) {
     return config::web_server_named(word) == &service;
 }
 
-std::string directory_of(const WebServer& service, const ServicePlaces& places) {
+std::string directory_of(const KnownProgram& service, const ServicePlaces& places) {
     return fmt::format("{}/{}", places.etc, service.name);
 }
 
@@ -69,19 +69,21 @@ std::string reload_of(const config::Resource& resource, const ServicePlaces& pla
     return config::is_init_script(*agent, places.agents) ? agent->path + " reload" : "";
 }
 
-bool is_started_at_boot(const WebServer& service, const ServicePlaces& places) {
+bool is_started_at_boot(const KnownProgram& service, const ServicePlaces& places) {
     const auto unit = config::find_unit(service.name, places.agents);
     return unit && !config::enabling_links(*unit, places.agents).empty();
 }
 
 // A port does not say who listens there, so it counts only if there is one candidate.
-bool is_checked_everywhere(const WebServer& service, const config::HealthCheck& check,
+bool is_checked_everywhere(const KnownProgram& service, const config::HealthCheck& check,
                            const ServicePlaces& places) {
     if (check.on_owner) return false;
     if (const std::string unit = config::checked_unit(check); !unit.empty())
         return names_service(unit, service);
     if (check.kind == config::CheckKind::kProcess) return names_service(check.target, service);
-    const auto is_enabled = [&](const WebServer& one) { return is_started_at_boot(one, places); };
+    const auto is_enabled = [&](const KnownProgram& one) {
+        return is_started_at_boot(one, places);
+    };
     if (!check.asks_http()) return false;
     const auto server = config::server_of(check);
     return server && server->is_loopback() && is_enabled(service) &&
@@ -89,7 +91,8 @@ bool is_checked_everywhere(const WebServer& service, const config::HealthCheck& 
 }
 
 // Returns a line without paths and test if a group depends on the service.
-std::optional<config::FilesLine> use_of(const WebServer& service, const config::Settings& settings,
+std::optional<config::FilesLine> use_of(const KnownProgram& service,
+                                        const config::Settings& settings,
                                         const ServicePlaces& places) {
     const auto unit = config::find_unit(service.name, places.agents);
     for (const config::Group& group : settings.groups)
@@ -127,7 +130,7 @@ void suggest_certificates(const config::Settings& settings, const ServicePlaces&
                           config::Diagnostics& to) {
     for (std::size_t i = 0; i < settings.files.size(); i++) {
         const config::FilesLine& line = settings.files[i];
-        const auto service = std::ranges::find_if(kKnownWebServers, [&](const WebServer& one) {
+        const auto service = std::ranges::find_if(kKnownWebServers, [&](const KnownProgram& one) {
             return std::ranges::count(line.paths, directory_of(one, places)) > 0;
         });
         if (service == kKnownWebServers.end() || !line.user.empty()) continue;
@@ -175,7 +178,7 @@ std::vector<config::FilesLine> missing_files_lines(const config::Settings& setti
                                                    const ServicePlaces& places) {
     std::vector<config::FilesLine> missing;
     config::Settings wider = settings;
-    for (const WebServer& service : kKnownWebServers) {
+    for (const KnownProgram& service : kKnownWebServers) {
         std::optional<config::FilesLine> line = use_of(service, settings, places);
         if (!line || line->reload.empty()) continue;
         line->paths = {directory_of(service, places)};

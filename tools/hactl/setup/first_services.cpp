@@ -26,12 +26,12 @@ namespace {
 
 constexpr Duration kListensWithin = 3s;  // after systemd has called the unit started
 
-std::string binding_file(const config::WebServer& server, const IpAddress& address) {
+std::string binding_file(const config::KnownProgram& server, const IpAddress& address) {
     return config::file_that_binds(server, fmt::format("/etc/{}", server.name), address);
 }
 
 // The test also knows the addresses behind host names.
-bool test_misses_address(const config::WebServer& server, const IpAddress& address) {
+bool test_misses_address(const config::KnownProgram& server, const IpAddress& address) {
     std::string said;
     return server.test_binds && runtime::run_program({"/bin/sh", "-c", server.test}, &said) != 0 &&
            said.contains(config::CheckedServer{address}.host() + ":");
@@ -120,7 +120,7 @@ std::size_t resources_before_address(const Wanted& wanted, const IpAddress& addr
     std::size_t count = 0;
     for (std::size_t i = 0; i < wanted.resources.size(); i++) {
         if (never_needs_address(wanted.resources[i])) continue;
-        const config::WebServer* const server = config::web_server_named(wanted.resources[i]);
+        const config::KnownProgram* const server = config::web_server_named(wanted.resources[i]);
         if (server == nullptr || !binding_file(*server, address).empty() ||
             test_misses_address(*server, address))
             break;
@@ -132,7 +132,7 @@ std::size_t resources_before_address(const Wanted& wanted, const IpAddress& addr
 std::vector<std::string> binding_problems(const Wanted& wanted, const IpAddress& address) {
     std::vector<std::string> problems;
     for (const std::string& unit : wanted.on_both) {
-        const config::WebServer* const server = config::web_server_named(unit);
+        const config::KnownProgram* const server = config::web_server_named(unit);
         if (server == nullptr || config::allows_absent_address(address)) continue;
         const std::string file = binding_file(*server, address);
         if (server->test_binds ? test_misses_address(*server, address) : !file.empty())
@@ -146,7 +146,7 @@ Result<void> try_services(Wanted& wanted, const IpAddress& address, bool may_sta
         const auto check = try_service(unit, address, may_start);
         if (!check) return std::unexpected(check.error());
         if (*check) wanted.ports[unit] = **check;
-        const config::WebServer* const server = config::web_server_named(unit);
+        const config::KnownProgram* const server = config::web_server_named(unit);
         if (server != nullptr && config::allows_absent_address(address) &&
             !binding_file(*server, address).empty())
             fmt::print("{} binds {}, so the other host needs the sysctl ip_nonlocal_bind too.\n",
@@ -157,7 +157,7 @@ Result<void> try_services(Wanted& wanted, const IpAddress& address, bool may_sta
     for (std::size_t i = 0; i < wanted.resources.size(); i++) {
         const std::string& word = wanted.resources[i];
         may_start = may_start && i < wanted.before_address && !is_file_system_word(word);
-        const config::WebServer* const server = config::web_server_named(word);
+        const config::KnownProgram* const server = config::web_server_named(word);
         const std::string unit = server != nullptr ? fmt::format("{}.service", server->name)
                                                    : service_unit_of(word, kConfigDir);
         if (unit.empty()) continue;

@@ -27,6 +27,6 @@ install_data('docker.conf', rename: 'ha-suite-policies.conf', install_dir: unit_
 install_data('ha-suite-containers.service', install_dir: unit_dir)
 install_symlink('ha-suite-containers.service', pointing_to: '../ha-suite-containers.service',
   install_dir: unit_dir / 'sysinit.target.wants')
-install_data('hold-docker', 'load-watchdog', 'pace-restarts', 'reload-databases',
+install_data('convert-to-utf8', 'hold-docker', 'load-watchdog', 'pace-restarts', 'reload-databases',
   'restart-after-upgrade', 'write-drop-in',
   install_dir: libexec_dir, install_mode: 'rwxr-xr-x')

@@ -8,7 +8,6 @@
 #include <optional>
 
 #include "common/base/limits.hpp"
-#include "common/config/encoding.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/look_alikes.hpp"
 #include "common/config/parser.hpp"
@@ -243,10 +242,7 @@ void AuthkeysParser::take_key(const std::vector<Word>& words, std::uint8_t id) {
 
 ParsedKeys parse_authkeys(std::string_view text, std::string_view file) {
     ParsedKeys result;
-    std::optional<std::string> decoded =
-        decode(text, file, Comments::kWholeLine, result.diagnostics);
-    AuthkeysParser(result).parse(decoded ? *decoded : text, file);
-    if (decoded) wipe(*decoded);
+    AuthkeysParser(result).parse(text, file);
     return result;
 }
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/config/encoding.hpp"
 #include "common/config/ha_cf_parser.hpp"
 #include "common/config/look_alikes.hpp"
 #include "common/config/suggest.hpp"
@@ -43,10 +42,8 @@ HaCfParser::HaCfParser(std::string_view file) {
 }
 
 Parsed HaCfParser::parse(std::string_view bytes) {
-    const std::optional<std::string> decoded =
-        decode(bytes, out_.places.file, Comments::kAnywhere, diagnostics_);
-    const std::vector<Line> lines = split_lines(decoded ? *decoded : bytes, out_.places.file,
-                                                Comments::kAnywhere, diagnostics_);
+    const std::vector<Line> lines =
+        split_lines(bytes, out_.places.file, Comments::kAnywhere, diagnostics_);
     for (const Line& line : lines)
         take_line(line);
     fill_in_defaults();

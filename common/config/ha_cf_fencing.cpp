@@ -6,7 +6,6 @@
 #include <set>
 
 #include "common/base/limits.hpp"
-#include "common/config/encoding.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/ha_cf_parser.hpp"
 #include "common/config/secrets.hpp"
@@ -278,15 +277,12 @@ bool FenceReader::finish(const FenceType* known) {
 void parse_fence_file(std::string_view text, std::string_view file, const Places::FenceFile& line,
                       Settings& settings, Diagnostics& diagnostics) {
     std::size_t devices = 0;
-    std::optional<std::string> decoded = decode(text, file, Comments::kWholeLine, diagnostics);
-    for (const Line& one :
-         split_lines(decoded ? *decoded : text, file, Comments::kWholeLine, diagnostics)) {
+    for (const Line& one : split_lines(text, file, Comments::kWholeLine, diagnostics)) {
         devices++;
         const std::vector<Word> words = split_words(one, kBlanks);
         const Word here{line.type, one.at};
         FenceReader(settings, diagnostics).read(here, std::nullopt, words);
     }
-    if (decoded) wipe(*decoded);
     if (devices > 0) return;
     // meatware without words: all nodes.
     const FenceType* known = find_fence_type(line.type);

@@ -13,7 +13,6 @@
 #include "common/config/check_health.hpp"
 #include "common/config/check_resources.hpp"
 #include "common/config/data_spec.hpp"
-#include "common/config/encoding.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/config/instance_names.hpp"
 #include "common/config/lexer.hpp"
@@ -569,8 +568,7 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
 
 void parse_haresources(std::string_view text, Settings& settings, Diagnostics& diagnostics,
                        std::string_view file, const ChooseDrbd& choose_drbd) {
-    const std::optional<std::string> decoded = decode(text, file, Comments::kAnywhere, diagnostics);
-    HaresourcesParser(settings, diagnostics).parse(decoded ? *decoded : text, file, choose_drbd);
+    HaresourcesParser(settings, diagnostics).parse(text, file, choose_drbd);
 }
 
 }  // namespace hb::config

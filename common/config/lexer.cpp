@@ -20,38 +20,63 @@ bool is_control(char c) {
     return (byte < 0x20 && kBlanks.find(c) == std::string_view::npos) || byte == 0x7f;
 }
 
-// Reports the first byte that has no place in a configuration. Names travel between nodes and into
-// logs, so they have to be text; a key may be of any bytes, and goes nowhere.
-bool is_text(std::string_view line, const Position& at, Comments comments,
-             Diagnostics& diagnostics) {
+std::string_view without_comment(std::string_view line, Comments comments) {
+    if (comments == Comments::kAnywhere) return line.substr(0, line.find('#'));
+    const std::size_t first = line.find_first_not_of(kBlanks);
+    const bool is_comment = first != std::string_view::npos && line[first] == '#';
+    return is_comment ? std::string_view() : line;
+}
+
+bool is_text(std::string_view line, const Position& at, Diagnostics& diagnostics) {
     const auto place = [&at](std::size_t offset) {
         Position p = at;
         p.column += static_cast<unsigned>(offset);
         return p;
     };
-    for (std::size_t i = 0; i < line.size();) {
+    for (std::size_t i = 0; i < line.size(); i++) {
         if (is_control(line[i])) {
             diagnostics.error(place(i),
                               fmt::format("this line contains a control character (0x{:02x})",
                                           static_cast<unsigned char>(line[i])));
             return false;
         }
-        const std::size_t length =
-            comments == Comments::kWholeLine ? 1 : character_at(line, i).bytes;
-        if (length == 0) {
-            diagnostics.error(place(i), "this line is not valid UTF-8 text");
-            return false;
-        }
-        i += length;
     }
     return true;
 }
 
-std::string_view without_comment(std::string_view line, Comments comments) {
-    if (comments == Comments::kAnywhere) return line.substr(0, line.find('#'));
-    const std::size_t first = line.find_first_not_of(kBlanks);
-    const bool is_comment = first != std::string_view::npos && line[first] == '#';
-    return is_comment ? std::string_view() : line;
+// Names travel between nodes and into logs, so they have to be text. A key may be of any bytes.
+// A file that was saved in the wrong way gets one message, and not one for each line.
+bool is_saved_as_text(std::string_view text, std::string_view file, Comments comments,
+                      Diagnostics& diagnostics) {
+    const bool has_wide_characters = text.substr(0, 4).contains('\0');
+    for (unsigned number = 1; !text.empty(); number++) {
+        std::string_view line = take_until(text, '\n');
+        if (line.ends_with('\r')) line.remove_suffix(1);
+        const auto refuse = [&](std::size_t offset, const std::string& why) {
+            diagnostics.error({std::string(file), number, static_cast<unsigned>(offset) + 1}, why);
+            return false;
+        };
+        const auto convert = [&](const char* from) {
+            return fmt::format(
+                "convert the file with 'iconv -f {0} -t UTF-8 {1} -o {1}.new', and "
+                "use the new one",
+                from, file);
+        };
+        if (has_wide_characters)
+            return refuse(
+                0, "this file seems to be in UTF-16, but must be in UTF-8; " + convert("UTF-16"));
+        if (number == 1 && text.empty() && line.contains('\r'))
+            return refuse(line.find('\r'),
+                          "the lines of this file end with a bare carriage return (CR). Save it "
+                          "with the line ends of Unix or Windows");
+        const std::size_t bad = comments == Comments::kWholeLine
+                                    ? std::string_view::npos
+                                    : first_not_utf8(without_comment(line, comments));
+        if (bad != std::string_view::npos)
+            return refuse(bad, "this text is not in UTF-8. If it is in Latin-1 or Windows-1252, " +
+                                   convert("WINDOWS-1252"));
+    }
+    return true;
 }
 
 Line cut_front(const Line& line, std::size_t count) {
@@ -96,6 +121,7 @@ std::vector<Line> split_lines(std::string_view text, std::string_view file, Comm
                               Diagnostics& diagnostics) {
     std::vector<Line> lines;
     if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+    if (!is_saved_as_text(text, file, comments, diagnostics)) return lines;
     for (unsigned number = 1; !text.empty(); number++) {
         std::string_view line = take_until(text, '\n');
         if (line.ends_with('\r')) line.remove_suffix(1);
@@ -109,7 +135,7 @@ std::vector<Line> split_lines(std::string_view text, std::string_view file, Comm
                 at, fmt::format("this line is longer than the limit of {} KiB", kLineBytes / 1024));
             continue;
         }
-        if (!is_text(line, at, comments, diagnostics)) continue;
+        if (!is_text(line, at, diagnostics)) continue;
         lines.push_back({line, at, line.size() != whole});
     }
     return lines;

@@ -17,7 +17,6 @@ common_sources += files(
   'data_spec.cpp',
   'diagnostic.cpp',
   'directives.cpp',
-  'encoding.cpp',
   'fence_types.cpp',
   'file_set.cpp',
   'files_lines.cpp',

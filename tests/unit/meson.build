@@ -17,7 +17,7 @@ pure_tests = files(
   'common/config/data_guards_test.cpp',
   'common/config/data_spec_test.cpp',
   'common/config/digest_test.cpp',
-  'common/config/encoding_test.cpp',
+  'common/config/text_of_files_test.cpp',
   'common/config/lexer_test.cpp',
   'common/config/ocf_call_test.cpp',
   'common/config/ocf_times_test.cpp',

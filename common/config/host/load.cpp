@@ -14,7 +14,6 @@
 #include "common/base/text.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/data_spec.hpp"
-#include "common/config/encoding.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/host/drbd_words.hpp"
 #include "common/config/host/find_agent.hpp"
@@ -85,9 +84,7 @@ Result<std::string> read_file(const std::string& path, Links links = Links::kAny
 
 std::string find_own_node(const std::string& dir) {
     if (const Result<std::string> nodeinfo = read_file(dir + "/nodeinfo")) {
-        Diagnostics unsaid;
-        const auto decoded = decode(*nodeinfo, "nodeinfo", Comments::kWholeLine, unsaid);
-        std::string_view text = decoded ? *decoded : *nodeinfo;
+        std::string_view text = *nodeinfo;
         if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
         Line line{text.substr(0, text.find_first_of("\r\n")), {}};
         const Word word = take_word(line, kBlanks);

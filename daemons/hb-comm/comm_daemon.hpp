@@ -6,7 +6,7 @@
 #include "common/model/gap_looks.hpp"
 #include "daemons/hb-comm/core/comm_core.hpp"
 #include "daemons/hb-comm/network.hpp"
-#include "daemons/skeleton/shell.hpp"
+#include "daemons/lib/skeleton/shell.hpp"
 
 namespace hb::comm {
 

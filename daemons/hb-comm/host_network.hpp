@@ -19,8 +19,8 @@
 #include "daemons/hb-comm/media/witness_socket.hpp"
 #include "daemons/hb-comm/network.hpp"
 #include "daemons/hb-comm/probes/probe_sockets.hpp"
-#include "daemons/shared/network/ping_hosts.hpp"
-#include "daemons/skeleton/daemon_main.hpp"
+#include "daemons/lib/shared/network/ping_hosts.hpp"
+#include "daemons/lib/skeleton/daemon_main.hpp"
 
 namespace hb::comm {
 

@@ -1,8 +1,8 @@
 // hb-comm: media, authentication, links, address probes. The one process that reads the network.
 #include "daemons/hb-comm/comm_daemon.hpp"
 #include "daemons/hb-comm/host_network.hpp"
+#include "daemons/lib/skeleton/daemon_main.hpp"
 #include "daemons/programs.hpp"
-#include "daemons/skeleton/daemon_main.hpp"
 
 int hb::comm_main(int argc, char** argv) {
     return skeleton::daemon_main(argc, argv,

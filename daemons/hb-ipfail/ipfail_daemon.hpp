@@ -2,7 +2,7 @@
 #pragma once
 
 #include "daemons/hb-ipfail/ipfail_core.hpp"
-#include "daemons/skeleton/shell.hpp"
+#include "daemons/lib/skeleton/shell.hpp"
 
 namespace hb::ipfail {
 

@@ -1,7 +1,7 @@
 // hb-ipfail: is this node or a peer better connected to the ping nodes?
 #include "daemons/hb-ipfail/ipfail_daemon.hpp"
+#include "daemons/lib/skeleton/daemon_main.hpp"
 #include "daemons/programs.hpp"
-#include "daemons/skeleton/daemon_main.hpp"
 
 int hb::ipfail_main(int argc, char** argv) {
     return skeleton::daemon_main(argc, argv,

@@ -12,8 +12,8 @@
 #include <utility>
 
 #include "common/config/files_lines.hpp"
-#include "daemons/hb-master/trees/tree_work.hpp"
-#include "daemons/shared/tree_access.hpp"
+#include "daemons/hb-master/hb-files/tree_work.hpp"
+#include "daemons/lib/shared/tree_access.hpp"
 #include "proto/codec.hpp"
 
 namespace hb::master {

@@ -27,8 +27,8 @@
 #include "daemons/hb-master/public_files.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/hb-master/trap_watch.hpp"
+#include "daemons/lib/shared/scsi_disk.hpp"
 #include "daemons/programs.hpp"
-#include "daemons/shared/scsi_disk.hpp"
 
 namespace hb::master {
 namespace {

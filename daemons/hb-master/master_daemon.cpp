@@ -23,7 +23,7 @@
 #include "daemons/hb-master/client_output.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
 #include "daemons/hb-master/serial_device.hpp"
-#include "daemons/skeleton/arguments.hpp"
+#include "daemons/lib/skeleton/arguments.hpp"
 
 namespace hb::master {
 

@@ -9,7 +9,7 @@
 
 #include "common/base/overloaded.hpp"
 #include "common/base/text.hpp"
-#include "daemons/shared/data/data_file.hpp"
+#include "daemons/lib/shared/data/data_file.hpp"
 
 namespace hb::master {
 namespace {

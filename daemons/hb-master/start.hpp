@@ -15,8 +15,8 @@
 #include "daemons/hb-master/log_files.hpp"
 #include "daemons/hb-master/run_lock.hpp"
 #include "daemons/hb-master/state/generation_store.hpp"
-#include "daemons/shared/clients.hpp"
-#include "daemons/shared/program_files.hpp"
+#include "daemons/lib/shared/clients.hpp"
+#include "daemons/lib/shared/program_files.hpp"
 
 namespace hb::master {
 

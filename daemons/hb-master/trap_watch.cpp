@@ -17,7 +17,7 @@
 #include "common/config/secrets.hpp"
 #include "common/runtime/state_file.hpp"
 #include "daemons/hb-master/files_watch.hpp"
-#include "daemons/shared/local_data.hpp"
+#include "daemons/lib/shared/local_data.hpp"
 
 namespace hb::master {
 namespace {

@@ -14,7 +14,7 @@
 #include "daemons/hb-master/files_watch.hpp"
 #include "daemons/hb-master/suite.hpp"
 #include "daemons/hb-master/trap_watch.hpp"
-#include "daemons/skeleton/supervisor_link.hpp"
+#include "daemons/lib/skeleton/supervisor_link.hpp"
 
 namespace hb::master {
 

@@ -14,7 +14,7 @@
 #include "common/runtime/channel.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-membership/control/clients.hpp"
-#include "daemons/skeleton/daemon_main.hpp"
+#include "daemons/lib/skeleton/daemon_main.hpp"
 
 namespace hb::membership {
 

@@ -3,8 +3,8 @@
 
 #include "daemons/hb-membership/control_socket.hpp"
 #include "daemons/hb-membership/membership_daemon.hpp"
+#include "daemons/lib/skeleton/daemon_main.hpp"
 #include "daemons/programs.hpp"
-#include "daemons/skeleton/daemon_main.hpp"
 
 int hb::membership_main(int argc, char** argv) {
     return skeleton::daemon_main(

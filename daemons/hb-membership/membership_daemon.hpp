@@ -21,7 +21,7 @@
 #include "daemons/hb-membership/views/ipfail_news.hpp"
 #include "daemons/hb-membership/views/membership_core.hpp"
 #include "daemons/hb-membership/views/ping_nodes.hpp"
-#include "daemons/skeleton/shell.hpp"
+#include "daemons/lib/skeleton/shell.hpp"
 
 namespace hb::membership {
 

@@ -5,8 +5,8 @@
 #include "common/runtime/command_line.hpp"
 #include "daemons/hb-resource/make_daemon.hpp"
 #include "daemons/hb-resource/release_all.hpp"
+#include "daemons/lib/skeleton/daemon_main.hpp"
 #include "daemons/programs.hpp"
-#include "daemons/skeleton/daemon_main.hpp"
 
 namespace hb::resource {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "daemons/skeleton/daemon_main.hpp"
+#include "daemons/lib/skeleton/daemon_main.hpp"
 
 namespace hb::resource {
 

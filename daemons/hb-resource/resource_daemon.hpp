@@ -12,7 +12,7 @@
 #include "daemons/hb-resource/group_agents.hpp"
 #include "daemons/hb-resource/known_groups.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
-#include "daemons/skeleton/shell.hpp"
+#include "daemons/lib/skeleton/shell.hpp"
 
 namespace hb::resource {
 

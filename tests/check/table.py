@@ -7,7 +7,7 @@ from runs import PROCESSORS
 SIM = f'{BUILD}/tests/sim/ha-sim --jobs {PROCESSORS}'
 # Stories and histories mostly wait, so several of them share a processor.
 STORIES = '--num-processes 8'
-CHAOS = f'{BUILD}/tools/ha-lab/ha-lab chaos --jobs {min(3 * PROCESSORS, 64)} --logs {BUILD}/check/chaos'
+CHAOS = f'{BUILD}/tests/ha-lab/ha-lab chaos --jobs {min(3 * PROCESSORS, 64)} --logs {BUILD}/check/chaos'
 SLOWER = '--timeout-multiplier 5'
 LAB = [b.programs, b.packages]
 HOSTS = [*LAB, b.debs]

@@ -1,6 +1,6 @@
 // The answers of BIRD and FRR, in part of which a neighbour has a say.
 #include "common/base/assert.hpp"
-#include "daemons/hb-bgp/dialect.hpp"
+#include "daemons/helpers/hb-bgp/dialect.hpp"
 #include "proto/codec.hpp"
 
 int fuzz_bgp(const std::uint8_t* data, std::size_t size) {

@@ -2,7 +2,7 @@
 // the clients of an address that this node holds are sent a packet.
 #include "common/base/assert.hpp"
 #include "common/wire/page_seal.hpp"
-#include "daemons/hb-connections/connections_core.hpp"
+#include "daemons/helpers/hb-connections/connections_core.hpp"
 #include "tests/fuzz/input.hpp"
 
 int fuzz_connections(const std::uint8_t* data, std::size_t size) {

@@ -1,8 +1,8 @@
 // The status of a driver, which repeats what a database says, and the files of records and marks.
 #include "common/base/assert.hpp"
 #include "daemons/hb-resource/data/marks_file.hpp"
-#include "daemons/shared/data/data_file.hpp"
-#include "daemons/shared/data/driver.hpp"
+#include "daemons/lib/shared/data/data_file.hpp"
+#include "daemons/lib/shared/data/driver.hpp"
 
 int fuzz_data(const std::uint8_t* data, std::size_t size) {
     const std::string_view text(reinterpret_cast<const char*>(data), size);

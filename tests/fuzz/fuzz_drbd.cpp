@@ -1,9 +1,9 @@
 // The output of drbdsetup and drbdadm, in part of which the peer has a say.
 #include "common/base/assert.hpp"
-#include "daemons/hb-drbd/events.hpp"
-#include "daemons/hb-drbd/options.hpp"
-#include "daemons/hb-drbd/orders.hpp"
-#include "daemons/shared/data/driver.hpp"
+#include "daemons/agents/hb-drbd/events.hpp"
+#include "daemons/agents/hb-drbd/options.hpp"
+#include "daemons/agents/hb-drbd/orders.hpp"
+#include "daemons/lib/shared/data/driver.hpp"
 
 int fuzz_drbd(const std::uint8_t* data, std::size_t size) {
     namespace drbd = hb::drbd;

@@ -5,9 +5,9 @@
 
 #include "common/base/assert.hpp"
 #include "common/base/text.hpp"
-#include "daemons/hb-health/answers.hpp"
-#include "daemons/hb-health/dns_verdict.hpp"
-#include "daemons/hb-health/process_name.hpp"
+#include "daemons/guards/hb-health/answers.hpp"
+#include "daemons/guards/hb-health/dns_verdict.hpp"
+#include "daemons/guards/hb-health/process_name.hpp"
 
 int fuzz_health_answers(const std::uint8_t* data, std::size_t size) {
     using namespace hb::health;

@@ -8,7 +8,7 @@
 #include "common/base/assert.hpp"
 #include "common/base/text.hpp"
 #include "common/status/incident.hpp"
-#include "daemons/hb-web/page.hpp"
+#include "daemons/reporters/hb-web/page.hpp"
 #include "tests/unit/tools/control/scene.hpp"
 #include "tools/hactl/diagnose/log_file.hpp"
 #include "tools/hactl/diagnose/timeline.hpp"

@@ -1,7 +1,7 @@
 // What a raw ICMP socket delivers: whatever it is, it is nobody's answer, as nobody knows the
 // secret.
 #include "common/base/assert.hpp"
-#include "daemons/shared/network/ping_packet.hpp"
+#include "daemons/lib/shared/network/ping_packet.hpp"
 
 int fuzz_ping(const std::uint8_t* data, std::size_t size) {
     static const hb::comm::PingSecret secret;

@@ -1,9 +1,9 @@
 // The files that come from the peer's database: its history, and with a copy its control data and
 // its configuration.
 #include "common/base/assert.hpp"
-#include "daemons/hb-postgresql/config_text.hpp"
-#include "daemons/hb-postgresql/history.hpp"
-#include "daemons/hb-postgresql/server_files.hpp"
+#include "daemons/agents/hb-postgresql/config_text.hpp"
+#include "daemons/agents/hb-postgresql/history.hpp"
+#include "daemons/agents/hb-postgresql/server_files.hpp"
 
 int fuzz_postgresql(const std::uint8_t* data, std::size_t size) {
     namespace pg = hb::postgresql;

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "common/base/assert.hpp"
-#include "daemons/hb-web/content_policy.hpp"
-#include "daemons/hb-web/http_reply.hpp"
+#include "daemons/reporters/hb-web/content_policy.hpp"
+#include "daemons/reporters/hb-web/http_reply.hpp"
 
 int fuzz_web_request(const std::uint8_t* data, std::size_t size) {
     using namespace hb::web;

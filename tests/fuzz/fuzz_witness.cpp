@@ -10,7 +10,7 @@
 #include <variant>
 
 #include "common/base/assert.hpp"
-#include "daemons/hb-witness/witness_core.hpp"
+#include "daemons/guards/hb-witness/witness_core.hpp"
 #include "proto/codec.hpp"
 #include "tests/fuzz/input.hpp"
 

@@ -22,11 +22,11 @@ endforeach
 readers = []
 foreach folder, names : {
   'common': ['log/format', 'status/downtime', 'status/incident', 'status/incident_html'],
-  'daemons/hb-drbd': ['events', 'options', 'orders'],
-  'daemons/hb-health': ['answers', 'dns_verdict'],
-  'daemons/hb-postgresql': ['config_text', 'history', 'server_files'],
-  'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page', 'page_cards', 'page_history'],
-  'daemons/hb-witness': ['witness_core'],
+  'daemons/agents/hb-drbd': ['events', 'options', 'orders'],
+  'daemons/guards/hb-health': ['answers', 'dns_verdict'],
+  'daemons/agents/hb-postgresql': ['config_text', 'history', 'server_files'],
+  'daemons/reporters/hb-web': ['content_policy', 'http_reply', 'incidents', 'page', 'page_cards', 'page_history'],
+  'daemons/guards/hb-witness': ['witness_core'],
   'tools/control': ['line_cipher'],
   'tools/hactl': ['change/first_checks', 'change/first_files', 'setup/join_talk', 'diagnose/log_file',
     'diagnose/net_packets', 'diagnose/timeline', 'host/fitting_checks'],

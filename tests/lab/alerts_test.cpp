@@ -6,8 +6,8 @@
 #include <iterator>
 #include <sstream>
 
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 namespace {

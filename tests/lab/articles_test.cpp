@@ -6,9 +6,9 @@
 #include <fstream>
 #include <sstream>
 
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/serial_cable.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 namespace {

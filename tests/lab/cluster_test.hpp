@@ -10,10 +10,10 @@
 #include <cstdlib>
 #include <memory>
 
-#include "tools/ha-lab/lab/arp_watch.hpp"
-#include "tools/ha-lab/lab/cluster.hpp"
-#include "tools/ha-lab/lab/probe.hpp"
-#include "tools/ha-lab/lab/watchdog_stand_in.hpp"
+#include "tests/ha-lab/lab/arp_watch.hpp"
+#include "tests/ha-lab/lab/cluster.hpp"
+#include "tests/ha-lab/lab/probe.hpp"
+#include "tests/ha-lab/lab/watchdog_stand_in.hpp"
 
 namespace hb::lab {
 

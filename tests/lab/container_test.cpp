@@ -4,8 +4,8 @@
 #include <regex>
 
 #include "common/config/values.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <filesystem>
 
-#include "tools/ha-lab/lab/replicated_postgresql.hpp"
-#include "tools/ha-lab/lab/sql_session.hpp"
+#include "tests/ha-lab/lab/replicated_postgresql.hpp"
+#include "tests/ha-lab/lab/sql_session.hpp"
 
 namespace hb::lab {
 namespace {

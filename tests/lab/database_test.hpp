@@ -9,9 +9,9 @@
 #include <memory>
 #include <string>
 
+#include "tests/ha-lab/lab/commit_writers.hpp"
+#include "tests/ha-lab/lab/shared_disk.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/commit_writers.hpp"
-#include "tools/ha-lab/lab/shared_disk.hpp"
 
 namespace hb::lab {
 

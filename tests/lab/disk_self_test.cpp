@@ -11,8 +11,8 @@
 #include <iterator>
 #include <sstream>
 
-#include "tools/ha-lab/lab/cluster.hpp"
-#include "tools/ha-lab/lab/lab.hpp"
+#include "tests/ha-lab/lab/cluster.hpp"
+#include "tests/ha-lab/lab/lab.hpp"
 
 namespace hb::lab {
 namespace {

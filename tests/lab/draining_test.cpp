@@ -5,9 +5,9 @@
 #include <future>
 
 #include "common/runtime/socket_address.hpp"
+#include "tests/ha-lab/lab/naming_server.hpp"
+#include "tests/ha-lab/lab/waiting_clients.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/naming_server.hpp"
-#include "tools/ha-lab/lab/waiting_clients.hpp"
 
 namespace hb::lab {
 namespace {

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "tools/ha-lab/lab/replicated_postgresql.hpp"
+#include "tests/ha-lab/lab/replicated_postgresql.hpp"
 
 namespace hb::lab {
 

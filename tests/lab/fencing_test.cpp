@@ -1,9 +1,9 @@
 // Nodes that switch each other off: Debian's fence agents against simulated BMCs, and humans.
 #include <fmt/format.h>
 
+#include "tests/ha-lab/lab/bmc.hpp"
+#include "tests/ha-lab/lab/witness_host.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/bmc.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

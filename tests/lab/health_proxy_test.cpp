@@ -1,7 +1,7 @@
 // The address is never on a node whose proxy does not answer while it answers on the other one, in
 // whichever order they fail, come back and boot.
+#include "tests/ha-lab/lab/web_service.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/web_service.hpp"
 
 namespace hb::lab {
 namespace {

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "tools/ha-lab/lab/paths.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 namespace {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "tools/ha-lab/lab/lab.hpp"
+#include "tests/ha-lab/lab/lab.hpp"
 
 namespace hb::lab {
 

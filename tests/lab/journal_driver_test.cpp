@@ -5,9 +5,9 @@
 #include <fstream>
 #include <sstream>
 
+#include "tests/ha-lab/lab/paths.hpp"
+#include "tests/ha-lab/lab/witness_host.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

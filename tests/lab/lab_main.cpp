@@ -3,7 +3,7 @@
 
 #include <cstdio>
 
-#include "tools/ha-lab/lab/lab.hpp"
+#include "tests/ha-lab/lab/lab.hpp"
 
 int main(int argc, char** argv) {
     ::testing::InitGoogleTest(&argc, argv);

@@ -8,10 +8,10 @@
 #include <fstream>
 #include <sstream>
 
+#include "tests/ha-lab/keepalived.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
+#include "tests/ha-lab/lab/web_service.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/keepalived.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
-#include "tools/ha-lab/lab/web_service.hpp"
 
 namespace hb::lab {
 namespace {

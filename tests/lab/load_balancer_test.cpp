@@ -2,9 +2,9 @@
 // host is no member of the cluster: it runs HAProxy.
 #include <fmt/format.h>
 
+#include "tests/ha-lab/lab/witness_host.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/recipe.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

@@ -124,7 +124,7 @@ endforeach
 equipment_lib = static_library('lab_equipment', 'heartbeat_3.cpp', 'serial_cable.cpp', 'stranger.cpp',
   dependencies: lab_dep)
 fixtures_lib = static_library('lab_fixtures', 'lab_main.cpp', 'data_faults.cpp', 'database_test.cpp',
-  'fault_play.cpp', 'nats_client.cpp', 'recipe.cpp', '../../tools/ha-lab/keepalived.cpp',
+  'fault_play.cpp', 'nats_client.cpp', 'recipe.cpp', '../ha-lab/keepalived.cpp',
   dependencies: [lab_dep, gtest_dep, gmock_dep, core_dep])
 lab_test = executable('lab_test', get_option('unity') == 'on' ? joined_stories : lab_files,
   override_options: 'unity=off', link_whole: [fixtures_lib, equipment_lib],

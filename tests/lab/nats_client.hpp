@@ -10,7 +10,7 @@
 #include <string>
 #include <thread>
 
-#include "tools/ha-lab/lab/lab.hpp"
+#include "tests/ha-lab/lab/lab.hpp"
 
 namespace hb::lab {
 

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "common/change/cluster_change.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
+#include "tests/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

@@ -1,9 +1,9 @@
 // An admin stops, starts and restarts a group, commands the other node, and goes on without it.
 #include "common/base/text.hpp"
 #include "common/change/cluster_change.hpp"
+#include "tests/ha-lab/lab/witness_host.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/service_forms.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

@@ -6,7 +6,7 @@
 
 #include <sstream>
 
-#include "tools/ha-lab/lab/replicated_postgresql.hpp"
+#include "tests/ha-lab/lab/replicated_postgresql.hpp"
 
 namespace hb::lab {
 namespace {

@@ -8,9 +8,9 @@
 #include <sstream>
 
 #include "common/runtime/sanitized.hpp"
-#include "daemons/skeleton/program_table.hpp"
+#include "daemons/lib/skeleton/program_table.hpp"
+#include "tests/ha-lab/lab/waiting_clients.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/waiting_clients.hpp"
 
 namespace hb::lab {
 namespace {

@@ -2,9 +2,9 @@
 // and named; of a healthy cluster there are none.
 #include <fmt/format.h>
 
+#include "tests/ha-lab/lab/bmc.hpp"
+#include "tests/ha-lab/lab/witness_host.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/bmc.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <fstream>
 
-#include "tools/ha-lab/lab/os.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
+#include "tests/ha-lab/lab/os.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 

@@ -1,8 +1,8 @@
 // docs/guide/recipes.md, as it stands there, with the lab's addresses in place of its own. The
 // recipes that need systemd are played by tests/systemd/recipes.py.
+#include "tests/ha-lab/lab/replicated_postgresql.hpp"
 #include "tests/lab/database_test.hpp"
 #include "tests/lab/recipe.hpp"
-#include "tools/ha-lab/lab/replicated_postgresql.hpp"
 
 namespace hb::lab {
 namespace {

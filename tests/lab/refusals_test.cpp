@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <map>
 
+#include "tests/ha-lab/lab/witness_host.hpp"
 #include "tests/lab/node_change.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 #include "tools/hactl/command_table.hpp"
 
 namespace hb::lab {

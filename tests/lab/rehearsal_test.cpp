@@ -3,10 +3,10 @@
 
 #include <random>
 
+#include "tests/ha-lab/lab/bmc.hpp"
+#include "tests/ha-lab/lab/witness_host.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/service_forms.hpp"
-#include "tools/ha-lab/lab/bmc.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

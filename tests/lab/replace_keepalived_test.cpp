@@ -1,6 +1,6 @@
 // A running pair of keepalived is changed over, as docs/guide/coming-from-keepalived.md says.
+#include "tests/ha-lab/keepalived.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/keepalived.hpp"
 
 namespace hb::lab {
 namespace {

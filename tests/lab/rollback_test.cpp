@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "tools/ha-lab/lab/replicated_postgresql.hpp"
+#include "tests/ha-lab/lab/replicated_postgresql.hpp"
 
 namespace hb::lab {
 namespace {

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "tests/ha-lab/lab/bgp_network.hpp"
+#include "tests/ha-lab/lab/waiting_clients.hpp"
+#include "tests/ha-lab/lab/witness_host.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/recipe.hpp"
-#include "tools/ha-lab/lab/bgp_network.hpp"
-#include "tools/ha-lab/lab/waiting_clients.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

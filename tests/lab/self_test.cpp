@@ -11,11 +11,11 @@
 #include <fstream>
 #include <sstream>
 
-#include "tools/ha-lab/lab/arp_packet.hpp"
-#include "tools/ha-lab/lab/arp_watch.hpp"
-#include "tools/ha-lab/lab/cluster.hpp"
-#include "tools/ha-lab/lab/lab.hpp"
-#include "tools/ha-lab/lab/probe.hpp"
+#include "tests/ha-lab/lab/arp_packet.hpp"
+#include "tests/ha-lab/lab/arp_watch.hpp"
+#include "tests/ha-lab/lab/cluster.hpp"
+#include "tests/ha-lab/lab/lab.hpp"
+#include "tests/ha-lab/lab/probe.hpp"
 
 namespace hb::lab {
 namespace {

@@ -12,7 +12,7 @@
 #include <mutex>
 #include <thread>
 
-#include "tools/ha-lab/lab/lab.hpp"
+#include "tests/ha-lab/lab/lab.hpp"
 
 namespace hb::lab {
 

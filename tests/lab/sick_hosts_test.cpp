@@ -6,10 +6,10 @@
 #include <numeric>
 #include <random>
 
+#include "tests/ha-lab/lab/replicated_postgresql.hpp"
+#include "tests/ha-lab/lab/shared_disk.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/service_forms.hpp"
-#include "tools/ha-lab/lab/replicated_postgresql.hpp"
-#include "tools/ha-lab/lab/shared_disk.hpp"
 
 namespace hb::lab {
 namespace {

@@ -1,8 +1,8 @@
 // A pair with a witness, and a service that takes longer to stop than the peer waits (L11, L12).
 #include <algorithm>
 
+#include "tests/ha-lab/lab/witness_host.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

@@ -1,6 +1,6 @@
 // People and programs that are on no node see the cluster over HTTP (docs/guide/monitoring.md).
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::lab {
 namespace {

@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "tools/ha-lab/lab/lab.hpp"
+#include "tests/ha-lab/lab/lab.hpp"
 
 namespace hb::lab {
 

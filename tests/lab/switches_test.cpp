@@ -5,8 +5,8 @@
 
 #include <thread>
 
+#include "tests/ha-lab/lab/arp_packet.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/arp_packet.hpp"
 
 namespace hb::lab {
 namespace {

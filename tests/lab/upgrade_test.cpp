@@ -8,10 +8,10 @@
 #include <tuple>
 
 #include "common/base/version.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
+#include "tests/ha-lab/lab/replicated_postgresql.hpp"
+#include "tests/ha-lab/lab/waiting_clients.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
-#include "tools/ha-lab/lab/replicated_postgresql.hpp"
-#include "tools/ha-lab/lab/waiting_clients.hpp"
 
 namespace hb::lab {
 namespace {

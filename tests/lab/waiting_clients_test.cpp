@@ -1,5 +1,5 @@
 // K1 to K3: clients that wait for an answer learn of a failover.
-#include "tools/ha-lab/lab/waiting_clients.hpp"
+#include "tests/ha-lab/lab/waiting_clients.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 // The watchdog, with a stand-in for its device: it resets a host whose suite dies or hangs, or that
 // cannot stop what it has to; it never resets one that works or that was stopped in order.
+#include "tests/ha-lab/lab/witness_host.hpp"
 #include "tests/lab/cluster_test.hpp"
-#include "tools/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {

@@ -1,5 +1,5 @@
 // The address service against a real kernel.
-#include "daemons/shared/network/address_service.hpp"
+#include "daemons/lib/shared/network/address_service.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // Connections and their reset, against a real kernel in a network namespace of its own.
-#include "daemons/shared/network/client_reset.hpp"
+#include "daemons/lib/shared/network/client_reset.hpp"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>

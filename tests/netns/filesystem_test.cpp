@@ -17,9 +17,9 @@
 #include <filesystem>
 #include <map>
 
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/netns/netns_test.hpp"
 #include "tests/test_directory.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::netns {
 namespace {

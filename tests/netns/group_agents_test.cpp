@@ -12,10 +12,10 @@
 
 #include "daemons/hb-resource/host_agents.hpp"
 #include "daemons/hb-resource/release_all.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/netns/groups_in_test.hpp"
 #include "tests/netns/netns_test.hpp"
 #include "tests/test_directory.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::resource {
 namespace {

@@ -7,9 +7,9 @@
 #include <filesystem>
 #include <fstream>
 
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/netns/groups_in_test.hpp"
 #include "tests/test_directory.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::resource {
 namespace {

@@ -1,5 +1,5 @@
 // The kernel's answers to requests for addresses.
-#include "daemons/shared/network/netlink_socket.hpp"
+#include "daemons/lib/shared/network/netlink_socket.hpp"
 
 #include <gtest/gtest.h>
 #include <net/if.h>

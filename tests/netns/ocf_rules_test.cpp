@@ -12,11 +12,11 @@
 #include <set>
 
 #include "common/config/built_in.hpp"
-#include "daemons/hb-agent/agent.hpp"
+#include "daemons/agents/hb-agent/agent.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/lab/engine_stand_in.hpp"
 #include "tests/netns/netns_test.hpp"
 #include "tests/test_directory.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::agent {
 namespace {

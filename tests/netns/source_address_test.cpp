@@ -6,9 +6,9 @@
 #include <filesystem>
 
 #include "common/runtime/system_clock.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/netns/groups_in_test.hpp"
 #include "tests/netns/netns_test.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::resource {
 namespace {

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "daemons/hb-witness/disk_share.hpp"
+#include "daemons/guards/hb-witness/disk_share.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/netns/netns_test.hpp"
 #include "tests/test_directory.hpp"
 #include "tests/witness_client.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::witness {
 namespace {

@@ -35,10 +35,10 @@ class Hosts(contextlib.ExitStack):
     def __init__(self, build, release=None):
         super().__init__()
         self.release = release
-        self.command = [build / 'tools/ha-lab/ha-lab', '--name', f'samples-{os.getpid()}']
+        self.command = [build / 'tests/ha-lab/ha-lab', '--name', f'samples-{os.getpid()}']
         self.directory = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
         self.witness_state = self.directory / 'witness'
-        self.witness = [release / 'usr/sbin/hb-witness' if release else build / 'daemons/hb-witness/hb-witness',
+        self.witness = [release / 'usr/sbin/hb-witness' if release else build / 'daemons/guards/hb-witness/hb-witness',
                         '--state-dir', self.witness_state]
         self.nodes = []
 

@@ -8,7 +8,7 @@ endforeach
 test('facts of samples', find_program('python3'), args: files('facts_test.py'), suite: 'unit')
 
 stored_files_test = executable('stored_files_test',
-  'stored_files_test.cpp', '../../daemons/hb-witness/witness_store.cpp',
+  'stored_files_test.cpp', '../../daemons/guards/hb-witness/witness_store.cpp',
   build_by_default: false,
   dependencies: [tool_dep, postgresql_dep, nlohmann_dep, paths_dep, gtest_main_dep])
 test('files of releases', stored_files_test, suite: 'golden', protocol: 'gtest')

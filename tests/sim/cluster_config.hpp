@@ -13,12 +13,12 @@
 #include "common/config/settings.hpp"
 #include "common/model/ids.hpp"
 #include "common/model/probe_window.hpp"
+#include "daemons/guards/hb-witness/witness_core.hpp"
 #include "daemons/hb-membership/views/membership_core.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
-#include "daemons/hb-witness/witness_core.hpp"
+#include "tests/ha-lab/lab/prng.hpp"
 #include "tests/sim/service_net.hpp"
 #include "tests/sim/sim_network.hpp"
-#include "tools/ha-lab/lab/prng.hpp"
 
 namespace hb::sim {
 

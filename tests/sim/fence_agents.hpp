@@ -5,7 +5,7 @@
 #include <map>
 #include <memory>
 
-#include "daemons/hb-fence/agents.hpp"
+#include "daemons/guards/hb-fence/agents.hpp"
 #include "tests/sim/fence_device.hpp"
 
 namespace hb::sim {

@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "common/model/ids.hpp"
-#include "daemons/hb-fence/fence_core.hpp"
+#include "daemons/guards/hb-fence/fence_core.hpp"
 #include "tests/sim/world.hpp"
 
 namespace hb::sim {

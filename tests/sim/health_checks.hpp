@@ -2,7 +2,7 @@
 // moment, or hang.
 #pragma once
 
-#include "daemons/shared/checks.hpp"
+#include "daemons/lib/shared/checks.hpp"
 
 namespace hb::sim {
 

@@ -7,7 +7,7 @@
 #include "common/config/compare.hpp"
 #include "common/config/reload_plan.hpp"
 #include "common/model/watchdog_times.hpp"
-#include "daemons/shared/data/data_file.hpp"
+#include "daemons/lib/shared/data/data_file.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/resource_process.hpp"
 

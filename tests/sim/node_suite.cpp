@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "common/model/watchdog_times.hpp"
-#include "daemons/hb-fence/fence_daemon.hpp"
-#include "daemons/hb-health/health_daemon.hpp"
+#include "daemons/guards/hb-fence/fence_daemon.hpp"
+#include "daemons/guards/hb-health/health_daemon.hpp"
 #include "daemons/hb-ipfail/ipfail_daemon.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/comm_process.hpp"

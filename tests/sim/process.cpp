@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "common/base/overloaded.hpp"
-#include "daemons/skeleton/messages.hpp"
+#include "daemons/lib/skeleton/messages.hpp"
 #include "tests/sim/cluster.hpp"
 
 namespace hb::sim {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "common/runtime/gap_watch.hpp"
-#include "daemons/skeleton/gap_limit.hpp"
-#include "daemons/skeleton/host.hpp"
+#include "daemons/lib/skeleton/gap_limit.hpp"
+#include "daemons/lib/skeleton/host.hpp"
 #include "tests/sim/kind.hpp"
 
 namespace hb::sim {

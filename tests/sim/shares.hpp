@@ -2,7 +2,7 @@
 // tools/check plays. docs/internals/simulator.md says how to record them anew.
 #pragma once
 
-#include "tools/ha-lab/lab/ceiling.hpp"
+#include "tests/ha-lab/lab/ceiling.hpp"
 
 namespace hb::sim {
 

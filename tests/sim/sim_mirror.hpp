@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-#include "daemons/hb-drbd/events.hpp"
+#include "daemons/agents/hb-drbd/events.hpp"
 #include "tests/sim/sim_store.hpp"
 
 namespace hb::sim {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "daemons/shared/data/driver.hpp"
+#include "daemons/lib/shared/data/driver.hpp"
 #include "tests/sim/world.hpp"
 
 namespace hb::sim {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "daemons/hb-witness/witness_core.hpp"
+#include "daemons/guards/hb-witness/witness_core.hpp"
 #include "tests/sim/clock.hpp"
 #include "tests/sim/world.hpp"
 

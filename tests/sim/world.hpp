@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "common/base/time.hpp"
-#include "tools/ha-lab/lab/prng.hpp"
+#include "tests/ha-lab/lab/prng.hpp"
 
 namespace hb::sim {
 

@@ -11,36 +11,37 @@ import re
 import sys
 
 PURE, SYSTEM = True, False
+PLACES = '(?:guards|reporters|helpers|agents)'  # of the smaller programs, below daemons/
 
 # A file may include its own folder and those before it. Folders that are joined by + count as one.
 ORDER = [
     ('common', PURE, 'fmt base model compat config+config/agents+config/drivers wire ipc status change'),
     ('common', SYSTEM, 'runtime log net config/host config/checks'),
     ('proto', PURE, '.'),
-    ('daemons', SYSTEM, '. control skeleton'),
-    ('daemons/shared', PURE, 'addresses data'),
-    ('daemons/shared', SYSTEM, 'network .'),
+    ('daemons', SYSTEM, '. lib/control lib/skeleton'),
+    ('daemons/lib/shared', PURE, 'addresses data'),
+    ('daemons/lib/shared', SYSTEM, 'network .'),
     ('daemons/hb-comm', PURE, 'compat links core'),
     ('daemons/hb-comm', SYSTEM, 'media probes .'),
     ('daemons/hb-master', PURE, 'core group_files change'),
-    ('daemons/hb-master', SYSTEM, 'state trees watchdog .'),
+    ('daemons/hb-master', SYSTEM, 'state hb-files watchdog .'),
     ('daemons/hb-membership', PURE, 'views history control'),
     ('daemons/hb-membership', SYSTEM, '.'),
     ('daemons/hb-resource', PURE, 'groups data ownership'),
     ('daemons/hb-resource', SYSTEM, 'host observers kinds .'),
-    ('daemons', SYSTEM, 'hb-*'),
+    ('daemons', SYSTEM, 'hb-ipfail+*/hb-*'),
     ('tools', SYSTEM, '. control heartbeat'),
     ('tools/hactl', SYSTEM,
      'frame show host diagnose change data operate ../keepalived setup ../rehearsal . ../hb-manual'),
-    ('tools/ha-lab', SYSTEM, 'lab scenarios chaos .'),
+    ('tests/ha-lab', SYSTEM, 'lab scenarios chaos .'),
 ]
 
 # Pure code may include these headers of other folders. They declare the interfaces through which a
 # shell reaches the system, or plain values, and are checked as pure code themselves.
 INTERFACES = {
     'common/log/rate_limiter.hpp', 'common/net/kernel_table.hpp', 'common/runtime/clock.hpp',
-    'common/runtime/send_result.hpp', 'common/runtime/unique_fd.hpp', 'daemons/skeleton/host.hpp',
-    'daemons/skeleton/messages.hpp', 'daemons/skeleton/shell.hpp',
+    'common/runtime/send_result.hpp', 'common/runtime/unique_fd.hpp', 'daemons/lib/skeleton/host.hpp',
+    'daemons/lib/skeleton/messages.hpp', 'daemons/lib/skeleton/shell.hpp',
 }
 
 # Pure code takes only constants, types and computations from these headers.
@@ -54,15 +55,15 @@ NO_CALLS = {
     'daemons/hb-comm/links/interface_table.cpp': '<linux/if_addr.h>',
     'daemons/hb-master/group_files/tree_merge.cpp': '<filesystem>',
     'daemons/hb-master/group_files/tree_rules.cpp': '<sys/stat.h>',
-    'daemons/shared/addresses/address_agent.cpp': '<linux/if_addr.h> <net/if.h>',
-    'daemons/shared/addresses/address_words.cpp': '<linux/if_addr.h>',
+    'daemons/lib/shared/addresses/address_agent.cpp': '<linux/if_addr.h> <net/if.h>',
+    'daemons/lib/shared/addresses/address_words.cpp': '<linux/if_addr.h>',
 }
 
 LIBRARY_USERS = {
     r'<event2/': ('common/runtime/',),
     r'\.pb\.h"': ('proto/',),
-    r'<netlink/': ('common/net/', 'daemons/shared/network/', 'daemons/hb-agent/', 'daemons/hb-resource/',
-                   'daemons/hb-health/', 'tools/ha-lab/lab/', 'tests/lab/', 'tests/netns/', 'tests/unit/'),
+    r'<netlink/': ('common/net/', 'daemons/lib/shared/network/', 'daemons/agents/hb-agent/', 'daemons/hb-resource/',
+                   'daemons/guards/hb-health/', 'tests/ha-lab/lab/', 'tests/lab/', 'tests/netns/', 'tests/unit/'),
 }
 
 SYSTEM_HEADER = re.compile(r'<((arpa|event2|linux|net|netinet|netlink|sys|systemd)/.*|csignal|filesystem|fstream'
@@ -82,7 +83,7 @@ FOLDERS = {posixpath.normpath(f'{parent}/{name}'): Folder(rank, is_pure)
 
 def folder_of(name):
     path = posixpath.dirname(name)
-    return FOLDERS.get(path) or FOLDERS.get(re.sub(r'^daemons/hb-\w+$', 'daemons/hb-*', path))
+    return FOLDERS.get(path) or FOLDERS.get(re.sub(rf'^daemons/{PLACES}/hb-\w+$', 'daemons/*/hb-*', path))
 
 
 def in_pure_folder(name):
@@ -90,7 +91,8 @@ def in_pure_folder(name):
 
 
 def daemon_of(name):
-    return name.split('/')[1] if name.startswith('daemons/hb-') else None
+    found = re.match(rf'daemons/(?:{PLACES}/)?(hb-\w+)/', name)
+    return found and found[1]
 
 
 def without_comments(text):
@@ -109,8 +111,8 @@ def check_direction(name, text):
     for header in own_includes(text):
         if not folder_of(header) or folder_of(header).rank > folder_of(name).rank:
             yield f'includes {header}, whose folder does not come before its own'
-        elif daemon_of(header) not in (None, daemon_of(name)) and not name.startswith('tools/ha-lab/'):
-            yield f'includes {header} of another program: move what both need to daemons/shared'
+        elif daemon_of(header) not in (None, daemon_of(name)) and not name.startswith('tests/ha-lab/'):
+            yield f'includes {header} of another program: move what both need to daemons/lib/shared'
 
 
 def check_libraries(name, text):
@@ -122,9 +124,9 @@ def check_libraries(name, text):
 
 def check_words(name, text):
     code = without_comments(text)
-    if READS_CLOCK.search(code) and not name.startswith(('common/runtime/', 'tools/')):
+    if READS_CLOCK.search(code) and not name.startswith(('common/runtime/', 'tools/', 'tests/ha-lab/')):
         yield 'reads the clock: time is an argument'
-    if COMPARES_RELEASES.search(code) and not name.startswith(('common/compat/', 'tools/ha-lab/')):
+    if COMPARES_RELEASES.search(code) and not name.startswith(('common/compat/', 'tests/ha-lab/')):
         yield 'compares releases: give the difference a name in common/compat/releases.hpp'
 
 

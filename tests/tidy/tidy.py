@@ -28,9 +28,9 @@ def check_text(name, text, complain):
             complain(f'{name}:{number}', f'{len(line)} columns: clang-format knows better')
         if re.search(r'\b(TODO|FIXME|XXX|HACK)\b', line):
             complain(f'{name}:{number}', 'something left open: finish it, or write a decision')
-        if not name.startswith(('tests/', 'tools/ha-lab/')) and re.search(r'\bstd::(stoi|stol|stoul)\b', line):
+        if not name.startswith('tests/') and re.search(r'\bstd::(stoi|stol|stoul)\b', line):
             complain(f'{name}:{number}', 'throws on bad input: std::from_chars')
-        if name.startswith(('tests/lab/', 'tools/ha-lab/')) and re.search(r'(!|_FALSE\()[\w().>-]*(has|lacks)_problem\(', line):
+        if name.startswith(('tests/lab/', 'tests/ha-lab/')) and re.search(r'(!|_FALSE\()[\w().>-]*(has|lacks)_problem\(', line):
             complain(f'{name}:{number}', 'a silent node would pass: use has_problem or lacks_problem without negation')
     if name.endswith('.hpp') and not text.startswith('//'):
         complain(name, 'a header opens with its contract: what it is, owns, never does')
@@ -119,7 +119,7 @@ def check_logs_line_by_line(complain):
 # The commands and options in hactl(8) are generated. Its exit codes are not.
 def check_manual(complain):
     page = (ROOT / 'docs/man/hactl.8.in').read_text()
-    codes = (ROOT / 'daemons/control/exit_code.hpp').read_text()
+    codes = (ROOT / 'daemons/lib/control/exit_code.hpp').read_text()
     for code in re.findall(r'= (\d+),', codes):
         if f'.TP\n.B {code}\n' not in page:
             complain('docs/man/hactl.8.in', f'says nothing of exit status {code}')
@@ -160,7 +160,7 @@ def check_security_page(sources, complain):
         for suite, case in named:
             if not re.search(rf'TEST(_[FP])?\({suite},\s+{case}\)', tests):
                 complain(index, f'names the test {suite}.{case}, which is not there')
-    for program in re.findall(r'\{Role::k\w+, +"([^"]+)"', sources['daemons/skeleton/program_table.hpp']):
+    for program in re.findall(r'\{Role::k\w+, +"([^"]+)"', sources['daemons/lib/skeleton/program_table.hpp']):
         if f'\n| {program} |' not in text:
             complain(page, f'has no row for {program}')
 

@@ -119,7 +119,7 @@ def put_program(root, source, target):
 def put_suite(build, root):
     """Most daemons are names of one program, and stay so, because a guest has little memory."""
     suite = root / 'usr/lib/ha-suite'
-    names = [*machine.PROGRAMS, 'hb-fence/hb-fence', 'hb-drbd/hb-drbd']
+    names = [*machine.PROGRAMS, 'guards/hb-fence/hb-fence', 'agents/hb-drbd/hb-drbd']
     for built in [build / 'tools/hactl/hactl', *(build / 'daemons' / name for name in names)]:
         program = suite / built.resolve().name
         if not program.exists():
@@ -163,7 +163,7 @@ class Image:
         self.saved = scratch / 'saved'
         # The programs for this machine are copied too, so that a build during the run changes nothing.
         self.hactl = machine.put(scratch, build / 'tools/hactl/hactl', 'hactl')
-        self.witness = machine.put(scratch, build / 'daemons/hb-witness/hb-witness', 'hb-witness')
+        self.witness = machine.put(scratch, build / 'daemons/guards/hb-witness/hb-witness', 'hb-witness')
         unpack_kernel(kernel, scratch)
         root = scratch / 'root'
         for directory in ('usr/bin usr/sbin usr/lib usr/lib64 dev proc sys run tmp srv/files var/lib/ha-suite '

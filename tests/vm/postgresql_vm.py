@@ -87,7 +87,7 @@ def configure(build, directory, witness):
 
 def put_programs(build, programs, root):
     """Adds the programs that the other stories do not need."""
-    ours = [build / 'daemons/hb-postgresql/hb-postgresql', build / 'tools/hactl/hactl']
+    ours = [build / 'daemons/agents/hb-postgresql/hb-postgresql', build / 'tools/hactl/hactl']
     for program in ours:
         subprocess.run(['strip', machine.put(root, program, f'/suite/{program.name}')], check=True)
     theirs = [*(programs / name for name in ('postgres', 'pg_basebackup', 'pg_rewind')),
@@ -225,7 +225,7 @@ def main(steps=story, add_files=lambda root: None):
         scratch.chmod(0o755)  # initdb runs as postgres
         root = scratch / 'root'
         (scratch / 'witness').mkdir()
-        witness = [build / 'daemons/hb-witness/hb-witness', '--state-dir', scratch / 'witness']
+        witness = [build / 'daemons/guards/hb-witness/hb-witness', '--state-dir', scratch / 'witness']
         configure(build, root / 'etc/ha.d', witness)
         put_programs(build, programs, root)
         add_files(root)

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "daemons/control/client.hpp"
+#include "daemons/lib/control/client.hpp"
 #include "tools/control/wish.hpp"
 
 namespace hb::control {

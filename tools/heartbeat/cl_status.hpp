@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/model/cluster_status.hpp"
-#include "daemons/control/client.hpp"
+#include "daemons/lib/control/client.hpp"
 
 namespace hb::heartbeat {
 

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "common/config/settings.hpp"
-#include "daemons/control/client.hpp"
+#include "daemons/lib/control/client.hpp"
 #include "tools/rehearsal/host.hpp"
 #include "tools/rehearsal/outage_meter.hpp"
 #include "tools/rehearsal/rehearse.hpp"

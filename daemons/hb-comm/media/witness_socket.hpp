@@ -18,7 +18,7 @@
 #include "common/runtime/resolver.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "common/wire/key_ring.hpp"
-#include "daemons/skeleton/daemon_main.hpp"
+#include "daemons/lib/skeleton/daemon_main.hpp"
 
 namespace hb::comm {
 

@@ -13,7 +13,7 @@
 #include "daemons/hb-comm/core/comm_core.hpp"
 #include "daemons/hb-comm/links/interface_table.hpp"
 #include "daemons/hb-comm/probes/ndp_groups.hpp"
-#include "daemons/skeleton/daemon_main.hpp"
+#include "daemons/lib/skeleton/daemon_main.hpp"
 
 namespace hb::comm {
 

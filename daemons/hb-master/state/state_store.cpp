@@ -9,7 +9,7 @@
 
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/shared/program_files.hpp"
+#include "daemons/lib/shared/program_files.hpp"
 
 namespace hb::master {
 namespace {

@@ -9,7 +9,7 @@
 #include "common/config/shown_names.hpp"
 #include "daemons/hb-membership/control/clients.hpp"
 #include "daemons/hb-membership/control/control_desk.hpp"
-#include "daemons/skeleton/host.hpp"
+#include "daemons/lib/skeleton/host.hpp"
 
 namespace hb::membership {
 

@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "common/change/change_steps.hpp"
-#include "daemons/skeleton/host.hpp"
+#include "daemons/lib/skeleton/host.hpp"
 
 namespace hb::membership {
 

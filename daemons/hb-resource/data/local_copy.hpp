@@ -12,7 +12,7 @@
 #include "common/base/event.hpp"
 #include "common/ipc/data.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
-#include "daemons/shared/data/driver.hpp"
+#include "daemons/lib/shared/data/driver.hpp"
 
 namespace hb::resource {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "daemons/hb-resource/data/data_facts.hpp"
-#include "daemons/shared/data/driver.hpp"
+#include "daemons/lib/shared/data/driver.hpp"
 
 namespace hb::resource {
 

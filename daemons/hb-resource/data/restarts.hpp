@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "daemons/hb-resource/data/data_facts.hpp"
-#include "daemons/shared/data/driver.hpp"
+#include "daemons/lib/shared/data/driver.hpp"
 
 namespace hb::resource {
 

@@ -8,7 +8,7 @@
 #include "common/base/text.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/shared/network/client_reset.hpp"
+#include "daemons/lib/shared/network/client_reset.hpp"
 
 namespace hb::resource {
 

@@ -15,7 +15,7 @@
 #include "daemons/hb-resource/host/call_cgroups.hpp"
 #include "daemons/hb-resource/host/driver_monitor.hpp"
 #include "daemons/hb-resource/ownership/sink.hpp"
-#include "daemons/shared/data/driver.hpp"
+#include "daemons/lib/shared/data/driver.hpp"
 
 namespace hb::resource {
 

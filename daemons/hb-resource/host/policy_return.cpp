@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "common/config/host/script_environment.hpp"
-#include "daemons/shared/container_findings.hpp"
+#include "daemons/lib/shared/container_findings.hpp"
 
 namespace hb::resource {
 

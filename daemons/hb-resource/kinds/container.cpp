@@ -17,7 +17,7 @@
 #include "daemons/hb-resource/groups/call_settings.hpp"
 #include "daemons/hb-resource/kinds/service.hpp"
 #include "daemons/hb-resource/observers/engine_events.hpp"
-#include "daemons/shared/container_findings.hpp"
+#include "daemons/lib/shared/container_findings.hpp"
 
 namespace hb::resource {
 namespace {

@@ -21,7 +21,7 @@
 #include "daemons/hb-resource/observers/mount_watch.hpp"
 #include "daemons/hb-resource/observers/routing_watch.hpp"
 #include "daemons/hb-resource/ownership/sink.hpp"
-#include "daemons/shared/network/address_service.hpp"
+#include "daemons/lib/shared/network/address_service.hpp"
 
 namespace hb::resource {
 

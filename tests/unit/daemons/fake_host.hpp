@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemons/skeleton/host.hpp"
+#include "daemons/lib/skeleton/host.hpp"
 
 namespace hb::test {
 

@@ -10,8 +10,8 @@
 #include <regex>
 
 #include "common/ipc/membership_resource.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/unit/proto/codecs.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::proto {
 namespace {

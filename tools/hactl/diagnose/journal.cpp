@@ -14,7 +14,7 @@
 #include <string_view>
 
 #include "common/base/text.hpp"
-#include "daemons/skeleton/program_table.hpp"
+#include "daemons/lib/skeleton/program_table.hpp"
 #include "tools/hactl/diagnose/journal_entry.hpp"
 
 namespace hb::hactl {

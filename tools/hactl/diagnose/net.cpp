@@ -16,7 +16,7 @@
 #include "common/wire/cluster_digest.hpp"
 #include "common/wire/envelope.hpp"
 #include "common/wire/heartbeat_frame.hpp"
-#include "daemons/control/client.hpp"
+#include "daemons/lib/control/client.hpp"
 #include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/net_packets.hpp"
 #include "tools/hactl/diagnose/net_report.hpp"

@@ -10,8 +10,8 @@
 #include "common/config/host/load.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/privileges.hpp"
-#include "daemons/shared/clients.hpp"
-#include "daemons/shared/program_files.hpp"
+#include "daemons/lib/shared/clients.hpp"
+#include "daemons/lib/shared/program_files.hpp"
 #include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
 

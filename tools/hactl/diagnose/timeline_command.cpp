@@ -18,7 +18,7 @@
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/trusted_path.hpp"
-#include "daemons/control/client.hpp"
+#include "daemons/lib/control/client.hpp"
 #include "proto/codec.hpp"
 #include "tools/hactl/diagnose/commands.hpp"
 #include "tools/hactl/diagnose/journal.hpp"

@@ -7,7 +7,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "daemons/control/client.hpp"
+#include "daemons/lib/control/client.hpp"
 
 namespace hb::hactl {
 

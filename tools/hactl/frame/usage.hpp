@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemons/control/exit_code.hpp"
+#include "daemons/lib/control/exit_code.hpp"
 
 namespace CLI {
 class App;

@@ -11,8 +11,8 @@
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
-#include "daemons/shared/data/data_file.hpp"
-#include "daemons/shared/data/driver.hpp"
+#include "daemons/lib/shared/data/data_file.hpp"
+#include "daemons/lib/shared/data/driver.hpp"
 
 namespace hb::hactl {
 

@@ -10,7 +10,7 @@
 #include "common/log/logger.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/shared/network/ping_hosts.hpp"
+#include "daemons/lib/shared/network/ping_hosts.hpp"
 
 namespace hb::hactl {
 

@@ -14,7 +14,7 @@
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/process_stat.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/skeleton/checker_start.hpp"
+#include "daemons/lib/skeleton/checker_start.hpp"
 
 namespace hb::hactl {
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "common/runtime/privileges.hpp"
-#include "daemons/skeleton/checker_start.hpp"
+#include "daemons/lib/skeleton/checker_start.hpp"
 
 namespace hb::hactl {
 

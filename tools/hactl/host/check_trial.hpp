@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/runtime/child_process.hpp"
-#include "daemons/shared/checker_link.hpp"
+#include "daemons/lib/shared/checker_link.hpp"
 
 namespace hb::hactl {
 

@@ -10,7 +10,7 @@
 #include "common/config/lexer.hpp"
 #include "common/config/resolved.hpp"
 #include "common/runtime/program.hpp"
-#include "daemons/shared/local_data.hpp"
+#include "daemons/lib/shared/local_data.hpp"
 #include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {

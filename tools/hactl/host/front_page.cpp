@@ -7,7 +7,7 @@
 
 #include "common/config/check_target.hpp"
 #include "common/config/parser.hpp"
-#include "daemons/shared/program_files.hpp"
+#include "daemons/lib/shared/program_files.hpp"
 #include "tools/hactl/host/check_trial.hpp"
 
 namespace hb::hactl {

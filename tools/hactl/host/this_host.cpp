@@ -14,7 +14,7 @@
 #include "common/config/checks/check_exposure.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
-#include "daemons/shared/program_files.hpp"
+#include "daemons/lib/shared/program_files.hpp"
 #include "tools/hactl/host/ask_driver.hpp"
 #include "tools/hactl/host/check_agents.hpp"
 #include "tools/hactl/host/check_pings.hpp"

@@ -6,7 +6,7 @@
 
 #include "common/config/data_spec.hpp"
 #include "common/config/host/installed_data.hpp"
-#include "daemons/shared/data/driver.hpp"
+#include "daemons/lib/shared/data/driver.hpp"
 #include "tools/hactl/host/ask_driver.hpp"
 
 namespace hb::hactl {

@@ -7,7 +7,7 @@
 
 #include "common/base/result.hpp"
 #include "common/config/settings.hpp"
-#include "daemons/shared/data/driver.hpp"
+#include "daemons/lib/shared/data/driver.hpp"
 
 namespace hb::hactl {
 

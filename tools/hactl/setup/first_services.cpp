@@ -12,7 +12,7 @@
 #include "common/config/parser.hpp"
 #include "common/config/resolved.hpp"
 #include "common/runtime/program.hpp"
-#include "daemons/shared/program_files.hpp"
+#include "daemons/lib/shared/program_files.hpp"
 #include "tools/hactl/frame/session.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/check_trial.hpp"

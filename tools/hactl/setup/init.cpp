@@ -20,7 +20,7 @@
 #include "common/config/values.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/witness_key.hpp"
-#include "daemons/control/client.hpp"
+#include "daemons/lib/control/client.hpp"
 #include "tools/hactl/change/commands.hpp"
 #include "tools/hactl/change/node_edits.hpp"
 #include "tools/hactl/host/address_in_use.hpp"

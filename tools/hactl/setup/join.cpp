@@ -29,7 +29,7 @@
 #include "common/model/state_table.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/control/client.hpp"
+#include "daemons/lib/control/client.hpp"
 #include "proto/codec.hpp"
 #include "tools/control/private_line.hpp"
 #include "tools/hactl/frame/terminal.hpp"

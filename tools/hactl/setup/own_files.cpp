@@ -20,7 +20,7 @@
 #include "common/config/values.hpp"
 #include "common/runtime/package_manager.hpp"
 #include "common/runtime/program.hpp"
-#include "daemons/shared/tree_access.hpp"
+#include "daemons/lib/shared/tree_access.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/known_services.hpp"
 #include "tools/hactl/host/this_host.hpp"

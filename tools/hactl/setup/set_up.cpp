@@ -23,7 +23,7 @@
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/control/client.hpp"
+#include "daemons/lib/control/client.hpp"
 #include "tools/hactl/change/node_edits.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/this_host.hpp"

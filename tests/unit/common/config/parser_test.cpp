@@ -10,7 +10,7 @@
 #include "common/base/limits.hpp"
 #include "common/config/directives.hpp"
 #include "common/config/lexer.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 
 namespace hb::config {
 namespace {

@@ -7,7 +7,7 @@
 #include "common/status/failing_checks.hpp"
 #include "common/status/remedies.hpp"
 #include "common/status/verdict.hpp"
-#include "daemons/hb-web/page.hpp"
+#include "daemons/reporters/hb-web/page.hpp"
 #include "tests/unit/tools/control/scene.hpp"
 #include "tools/hactl/show/show.hpp"
 #include "tools/hactl/show/why.hpp"

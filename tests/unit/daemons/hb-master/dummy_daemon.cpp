@@ -11,7 +11,7 @@
 
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
-#include "daemons/skeleton/daemon_main.hpp"
+#include "daemons/lib/skeleton/daemon_main.hpp"
 
 namespace hb::test {
 namespace {

@@ -30,8 +30,8 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/test_directory.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::master {
 namespace {

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "common/log/format.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 
 namespace hb::manual {
 namespace {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "daemons/hb-comm/links/link_silence.hpp"
-#include "daemons/hb-finish/way_home.hpp"
+#include "daemons/helpers/hb-finish/way_home.hpp"
 #include "tests/unit/tools/control/scene.hpp"
 #include "tools/rehearsal/outage_meter.hpp"
 #include "tools/rehearsal/report.hpp"

@@ -13,8 +13,8 @@
 #include "common/config/checks/check_system.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/host/drbd_words.hpp"
+#include "tests/ha-lab/lab/paths.hpp"
 #include "tests/test_directory.hpp"
-#include "tools/ha-lab/lab/paths.hpp"
 
 namespace hb::config {
 namespace {

@@ -18,10 +18,10 @@
 #include "daemons/hb-master/group_files/tree_merge.hpp"
 #include "daemons/hb-membership/views/membership_core.hpp"
 #include "daemons/hb-membership/views/peer.hpp"
+#include "tests/ha-lab/lab/prng.hpp"
 #include "tests/unit/daemons/hb-master/agenda.hpp"
 #include "tests/unit/daemons/hb-master/group_files/files_sim_node.hpp"
 #include "tests/unit/daemons/hb-master/group_files/tree_values.hpp"
-#include "tools/ha-lab/lab/prng.hpp"
 
 namespace hb::master {
 namespace {

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "daemons/hb-membership/history/history.hpp"
-#include "daemons/hb-message/message_core.hpp"
-#include "daemons/hb-notify/notify_line.hpp"
-#include "daemons/hb-web/incidents.hpp"
+#include "daemons/reporters/hb-message/message_core.hpp"
+#include "daemons/reporters/hb-notify/notify_line.hpp"
+#include "daemons/reporters/hb-web/incidents.hpp"
 
 namespace hb::test {
 

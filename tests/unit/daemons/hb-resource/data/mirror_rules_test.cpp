@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "daemons/hb-drbd/events.hpp"
-#include "tests/unit/daemons/hb-drbd/recordings.hpp"
+#include "daemons/agents/hb-drbd/events.hpp"
+#include "tests/unit/daemons/agents/hb-drbd/recordings.hpp"
 
 namespace hb::resource {
 namespace {

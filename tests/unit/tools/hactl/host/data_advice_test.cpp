@@ -8,7 +8,7 @@
 
 #include "common/config/parser.hpp"
 #include "common/runtime/unique_fd.hpp"
-#include "daemons/shared/local_data.hpp"
+#include "daemons/lib/shared/local_data.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::hactl {

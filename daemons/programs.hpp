@@ -22,7 +22,7 @@ int selftest_main(int argc, char** argv);
 int reserve_main(int argc, char** argv);
 int connections_main(int argc, char** argv);
 int drain_main(int argc, char** argv);
-int reload_main(int argc, char** argv);
+int graceful_main(int argc, char** argv);
 int agent_main(int argc, char** argv);  // by the name of each of its agents, too
 
 }  // namespace hb

@@ -48,10 +48,10 @@ enum class DrainSide : std::uint8_t { kOldHost, kNewHost };
 enum class DrainWord : char { kReady = 'r', kFinished = 'e', kFailed = 'f', kOpen = 'o' };
 inline constexpr std::size_t kMostCounted = 100;
 
-// The same for hb-reload (K7). kPossible has the servers' stop timeout behind it, in nanoseconds.
-// hb-reload then waits for any message, before it reloads them.
+// The same for hb-graceful (K7). kPossible has the servers' stop timeout behind it, in nanoseconds.
+// hb-graceful then waits for any message, before it reloads them.
 enum class ReloadWord : char { kPossible = 'p', kDone = 'd', kFailed = 'f' };
-// All processes of hb-reload get the same file here, and lock it while they reload a server.
+// All processes of hb-graceful get the same file here, and lock it while they reload a server.
 inline constexpr int kReloadLockFd = 5;
 inline constexpr Duration kReloadTime = 10s;
 

@@ -26,7 +26,7 @@ std::string public_target(const config::HealthCheck& check) {
 // Each daemon gets only the secrets that it works with.
 void remove_secrets(Program program, config::Settings& settings) {
     settings.notify.clear();
-    // hb-resource passes them on to hb-reload, which runs their tests.
+    // hb-resource passes them on to hb-graceful, which runs their tests.
     if (program != Program::kResource || !settings.drain_reload) settings.files.clear();
     if (program != Program::kFence)
         for (config::FenceDevice& device : settings.fencing.devices)

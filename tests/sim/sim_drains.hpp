@@ -1,4 +1,4 @@
-// The processes of hb-drain and hb-reload on all nodes, and the checker of K4 to K8. A process
+// The processes of hb-drain and hb-graceful on all nodes, and the checker of K4 to K8. A process
 // becomes ready, fails, finishes or stays silent at random. That of an old host is ready only while
 // a peer forwards, as its trial would find.
 #pragma once

@@ -45,14 +45,14 @@ void DrainLink::start_reloader(const GroupName& group, const ReloadPlan& plan) {
     std::unique_ptr<runtime::Child>& child = processes_.at(group).reloader;
     const auto ended = [this, group](const runtime::ChildEnd& end) {
         if (!end.ok())
-            sink_(ReloadNews{group, ReloadWord::kFailed, "hb-reload has ended: " + end.why()});
+            sink_(ReloadNews{group, ReloadWord::kFailed, "hb-graceful has ended: " + end.why()});
     };
     const auto heard = [this, group](std::string_view bytes) { read_reloader(group, bytes); };
     if (!child)
         child = std::make_unique<runtime::Child>(
             loop_, runtime::Child::Callbacks{.on_end = ended, .on_message = heard});
     if (!reload_lock_) reload_lock_.reset(::memfd_create("reload", MFD_CLOEXEC));
-    runtime::ChildSpec spec{.argv = {"hb-reload"},
+    runtime::ChildSpec spec{.argv = {"hb-graceful"},
                             .program = runtime::kOwnProgram,
                             .fds = {{reload_lock_.get(), kReloadLockFd}},
                             .death_signal = SIGKILL,

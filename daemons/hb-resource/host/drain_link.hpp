@@ -1,7 +1,7 @@
 // DrainLink: runs one hb-drain for each group that drains to or from this host, and perhaps one
-// hb-reload, and passes on what they say. The kernel removes the rules and the addresses of a drain
-// when its process ends, so hb-resource ends a drain by killing that process, and never waits for
-// it.
+// hb-graceful, and passes on what they say. The kernel removes the rules and the addresses of a
+// drain when its process ends, so hb-resource ends a drain by killing that process, and never waits
+// for it.
 #pragma once
 
 #include <map>

@@ -1,6 +1,6 @@
 // Drains: after a planned move, open TCP connections finish on the old host (K4 to K8). This part
 // decides when the two hosts begin and end their sides, and when the old one reloads its web
-// server. hb-drain and hb-reload carry that out.
+// server. hb-drain and hb-graceful carry that out.
 //
 // It may delay a planned stop by kToPrepare, and a departure until the deadline. No other decision
 // about a group rests on it. It keeps nothing over a respawn, because hb-drain ends with this

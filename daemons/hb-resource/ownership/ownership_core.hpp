@@ -173,7 +173,7 @@ struct DrainNews {
     std::string why = {};  // of a failure
     std::size_t open = 0;  // with kOpen
 };
-struct ReloadNews {  // likewise, of its hb-reload
+struct ReloadNews {  // likewise, of its hb-graceful
     GroupName group;
     ReloadWord word{};
     std::string why = {};

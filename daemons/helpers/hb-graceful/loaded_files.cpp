@@ -12,7 +12,7 @@
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/trusted_path.hpp"
 
-namespace hb::reload {
+namespace hb::graceful {
 namespace {
 
 // nginx reads a list of passwords for each request, and certbot writes its own records whenever it
@@ -91,4 +91,4 @@ Result<Duration> examine_files(const std::vector<config::FilesLine>& lines,
     return walk.stop_timeout;
 }
 
-}  // namespace hb::reload
+}  // namespace hb::graceful

@@ -8,7 +8,7 @@
 #include "common/base/result.hpp"
 #include "common/config/web_servers.hpp"
 
-namespace hb::reload {
+namespace hb::graceful {
 
 // A directory changes whenever an editor or `hactl apply` has worked in it, but it is also the only
 // trace of a file that has been deleted.
@@ -21,4 +21,4 @@ enum class Directories : std::uint8_t { kIgnored, kCounted };
                                              const config::KnownProgram& server, Duration loaded,
                                              Directories directories);
 
-}  // namespace hb::reload
+}  // namespace hb::graceful

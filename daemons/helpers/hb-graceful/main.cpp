@@ -1,4 +1,4 @@
-// hb-reload: makes nginx or HAProxy let its clients go in a drain (K7). hb-resource starts it on
+// hb-graceful: makes nginx or HAProxy let its clients go in a drain (K7). hb-resource starts it on
 // the old host during the trial, with the `files` lines on its standard input. It examines the
 // servers at once, so that no time is lost when hb-resource orders the reload. In doubt it sends no
 // signal.
@@ -20,7 +20,7 @@
 #include "daemons/lib/shared/files_command.hpp"
 #include "daemons/programs.hpp"
 
-namespace hb::reload {
+namespace hb::graceful {
 namespace {
 
 struct Server {
@@ -110,21 +110,21 @@ Result<void> let_clients_go(const std::vector<std::string>& units, Directories d
 }
 
 }  // namespace
-}  // namespace hb::reload
+}  // namespace hb::graceful
 
-int hb::reload_main(int argc, char** argv) {
-    using enum reload::Directories;
+int hb::graceful_main(int argc, char** argv) {
+    using enum graceful::Directories;
     bool is_edited = false;
     std::vector<std::string> units;
     const runtime::CommandLine line = {
-        .program = "hb-reload",
-        .about = "hb-reload is an internal program of ha-suite, started by hb-resource.",
+        .program = "hb-graceful",
+        .about = "hb-graceful is an internal program of ha-suite, started by hb-resource.",
         .options = {{"edited", "the files differ from those on which the nodes agree", &is_edited}},
         .rest = &units};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
-    if (const Result<void> done = reload::let_clients_go(units, is_edited ? kCounted : kIgnored))
-        reload::tell_parent(ReloadWord::kDone);
+    if (const Result<void> done = graceful::let_clients_go(units, is_edited ? kCounted : kIgnored))
+        graceful::tell_parent(ReloadWord::kDone);
     else
-        reload::tell_parent(ReloadWord::kFailed, done.error().text);
+        graceful::tell_parent(ReloadWord::kFailed, done.error().text);
     return 0;
 }

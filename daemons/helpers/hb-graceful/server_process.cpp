@@ -17,7 +17,7 @@
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 
-namespace hb::reload {
+namespace hb::graceful {
 namespace {
 
 std::string proc_text(pid_t pid, const std::string& file) {
@@ -137,4 +137,4 @@ Result<void> ServerProcess::replace(const Workers& old) const {
                                to_string(kReloadTime)));
 }
 
-}  // namespace hb::reload
+}  // namespace hb::graceful

@@ -13,7 +13,7 @@
 #include "common/config/web_servers.hpp"
 #include "common/runtime/unique_fd.hpp"
 
-namespace hb::reload {
+namespace hb::graceful {
 
 class ServerProcess {
   public:
@@ -41,4 +41,4 @@ class ServerProcess {
     runtime::UniqueFd handle_;  // the number may be given to another process
 };
 
-}  // namespace hb::reload
+}  // namespace hb::graceful

@@ -130,7 +130,7 @@ inline constexpr auto kProgramTable = [] {
         {Role::kFinish, "hb-finish", kRoot, kAll, false, kOpen, kAdmin},
         {Role::kSelfTest, "hb-selftest", kRoot, capabilities({CAP_DAC_OVERRIDE}), true, kOpen,
          kAdmin},
-        {Role::kGroupFiles, "hb-files and hb-reload", kRoot, kAll, false, kOpen, kAdmin},
+        {Role::kGroupFiles, "hb-files and hb-graceful", kRoot, kAll, false, kOpen, kAdmin},
         {Role::kConnections, "hb-connections", kHacluster,
          capabilities({CAP_NET_ADMIN, CAP_NET_RAW}), true, Filter::kNetwork, kRead},
         {Role::kDrain, "hb-drain", kHacluster, capabilities({CAP_NET_ADMIN, CAP_NET_RAW}), true,

@@ -8,7 +8,7 @@
 
 #include "tests/test_directory.hpp"
 
-namespace hb::reload {
+namespace hb::graceful {
 namespace {
 
 class LoadedFiles : public testing::Test {
@@ -70,4 +70,4 @@ TEST_F(LoadedFiles, OnlyItsDirectoryShowsADeletedFile) {
 }
 
 }  // namespace
-}  // namespace hb::reload
+}  // namespace hb::graceful

@@ -5,7 +5,6 @@ To ask something new, add a story, or put the question under `since` with the ne
 import glob
 import pathlib
 import re
-import time
 
 from hosts import CannotRun
 from probes import CURL, PAGE, json_lines

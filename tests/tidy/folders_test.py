@@ -11,7 +11,8 @@ CASES = [
     ('#include "tests/sim/world.hpp"', 'tests/unit', 'tests/ha-lab', 'come before'),
     ('#include "daemons/hb-master/start.hpp"', 'daemons/hb-master', 'daemons/hb-master/state', 'come before'),
     ('#include "daemons/hb-master/start.hpp"', 'tests/ha-lab', 'tools/hactl', 'another program'),
-    ('#include "daemons/reporters/hb-web/page.hpp"', 'daemons/reporters/hb-web', 'daemons/reporters/hb-role', 'another program'),
+    ('#include "daemons/reporters/hb-web/page.hpp"', 'daemons/reporters/hb-web', 'daemons/reporters/hb-role',
+     'another program'),
     ('#include <unistd.h>', 'common/config/host', 'common/config', 'is pure'),
     ('#include "common/runtime/events.hpp"', 'daemons/hb-comm/media', 'daemons/hb-comm/links', 'is pure'),
     ('std::filesystem::exists(path);', 'common/config/checks', 'common/config/drivers', 'is pure'),
@@ -45,7 +46,8 @@ class Folders(unittest.TestCase):
         text = '#include "daemons/helpers/hb-new/b.hpp"'
         self.assertEqual(list(findings({'daemons/helpers/hb-new/a.cpp': text, **header})), [])
         self.expect_one('b.hpp: is pure', {'daemons/helpers/hb-new/a_core.cpp': text, **header})
-        self.expect_one('b.hpp: is pure', {'daemons/helpers/hb-new/a.cpp': text, **header}, {'daemons/helpers/hb-new/a.cpp'})
+        self.expect_one('b.hpp: is pure', {'daemons/helpers/hb-new/a.cpp': text, **header},
+                        {'daemons/helpers/hb-new/a.cpp'})
 
     def test_an_exception_covers_only_its_header(self):
         self.expect_one('<fcntl.h>', {'common/runtime/unique_fd.hpp': '#include <unistd.h>\n#include <fcntl.h>'})

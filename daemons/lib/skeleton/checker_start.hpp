@@ -1,5 +1,5 @@
-// How a checker (daemons/guards/hb-health/checker.hpp) is started, by hb-master and by `hactl health
-// test`.
+// How a checker (daemons/guards/hb-health/checker.hpp) is started, by hb-master and by `hactl
+// health test`.
 #pragma once
 
 #include <optional>

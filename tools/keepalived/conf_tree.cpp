@@ -10,7 +10,6 @@
 #include <optional>
 #include <utility>
 
-#include "common/config/encoding.hpp"
 #include "common/config/lexer.hpp"
 
 namespace hb::keepalived {
@@ -130,11 +129,10 @@ class Reader {
                 fmt::format(
                     "the configuration is too large: its files contain more than {} bytes in total",
                     kMostConfBytes));
-        std::optional<std::string> decoded;
         if (file.text.contains('\0'))
-            decoded = config::decode(file.text, file.path, config::Comments::kAnywhere,
-                                     tree_.diagnostics);
-        std::string_view left = decoded ? *decoded : file.text;
+            return refuse(
+                at, "the file seems to be in UTF-16: convert it with 'iconv -f UTF-16 -t UTF-8'");
+        std::string_view left = file.text;
         if (left.starts_with(config::kByteOrderMark))
             left.remove_prefix(config::kByteOrderMark.size());
         if (!left.contains('\n') && trimmed(left).contains('\r'))

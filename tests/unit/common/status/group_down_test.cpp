@@ -28,8 +28,7 @@ class GroupDown : public testing::Test {
         status_.groups.pop_back();
         status_.pings.clear();
         status_.nodes[1].links.clear();
-        for (NodeSummary& node : status_.nodes)
-            group().label = "web";
+        group().label = "web";
         group().reason = "THE LONG REASON";
     }
     GroupSummary& group() { return status_.groups[0]; }

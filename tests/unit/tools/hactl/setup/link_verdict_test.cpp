@@ -41,9 +41,9 @@ TEST(HeartbeatPorts, AreNamedOnceForEachLink) {
 
 TEST(LinkVerdict, TakesTheUnicastLinesOfAnInterfaceForOneLink) {
     const std::string link = "ucast eth0 10.0.0.1\nucast eth0 10.0.0.2\n";
-    EXPECT_TRUE(verdict_of(link, {{true}, {true}, true}).all_work);
-    EXPECT_TRUE(verdict_of(link, {{true}, {false}, true}).is_hopeless);
-    EXPECT_FALSE(verdict_of(link + "ucast eth0 three\n", {{}, {}, true}).is_hopeless);
+    EXPECT_TRUE(verdict_of(link, {{true}, {true}}).all_work);
+    EXPECT_TRUE(verdict_of(link, {{true}, {false}}).is_hopeless);
+    EXPECT_FALSE(verdict_of(link + "ucast eth0 three\n", {{}, {}}).is_hopeless);
 }
 
 }  // namespace

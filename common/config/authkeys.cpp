@@ -86,6 +86,7 @@ bool ends_with_only(const std::vector<Word>& words, std::size_t needed) {
 
 void AuthkeysParser::parse(std::string_view text, std::string_view file) {
     const std::vector<Line> lines = split_lines(text, file, Comments::kWholeLine, diagnostics_);
+    if (lines.empty() && diagnostics_.has_errors()) return;
     for (const Line& line : lines) {
         std::vector<Word> words = split_words(line, kBlanks);
         split_first(words);

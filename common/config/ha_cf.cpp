@@ -44,6 +44,8 @@ HaCfParser::HaCfParser(std::string_view file) {
 Parsed HaCfParser::parse(std::string_view bytes) {
     const std::vector<Line> lines =
         split_lines(bytes, out_.places.file, Comments::kAnywhere, diagnostics_);
+    // Whatever such a file lacks follows from the error that it has.
+    if (lines.empty() && diagnostics_.has_errors()) return std::move(out_);
     for (const Line& line : lines)
         take_line(line);
     fill_in_defaults();

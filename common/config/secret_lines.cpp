@@ -55,7 +55,8 @@ std::optional<Position> secret_in(std::string_view name, std::string_view text) 
     // Comments count too, because a line that is commented out still has its password.
     for (const std::string_view value : log::secret_values(text))
         if (!is_from_secret_file(value)) {
-            const auto lines_before = std::count(text.data(), value.data(), '\n');
+            const auto lines_before = std::ranges::count(
+                text.substr(0, static_cast<std::size_t>(value.begin() - text.begin())), '\n');
             return Position{std::string(name), static_cast<unsigned>(lines_before + 1), 1};
         }
     return std::nullopt;

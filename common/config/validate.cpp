@@ -332,6 +332,7 @@ void Validator::check_fencing() {
 
 void validate(const Settings& settings, const Places& places, std::string_view own_node,
               Diagnostics& diagnostics) {
+    if (places.directives.empty() && diagnostics.has_errors()) return;  // nothing could be read
     Validator validator(settings, places, diagnostics);
     validator.check_nodes(own_node);
     validator.check_times();

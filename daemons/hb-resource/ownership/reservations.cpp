@@ -331,7 +331,7 @@ GateVerdict Reservations::try_to_win(const Group& g, const GateVerdict& open, Mo
     if (d.seen && !d.asked)
         if (const std::optional<DiskOrder> order = go_on_challenging(d, waits, now)) {
             send(d, {*order}, now);
-            if (d.asked && order->command == DiskCommand::kRegister) d.challenge.emplace();
+            if (d.asked && order->command == DiskCommand::kRegister) d.challenge = Challenge{};
         }
     return why_not_won(g);
 }

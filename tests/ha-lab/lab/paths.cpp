@@ -22,10 +22,10 @@ std::string build_path(std::string_view relative) {
 
 std::string built_daemon(const std::string& name) {
     std::string folder = "daemons/" + name;
-    for (const std::string place : {"guards/", "reporters/", "helpers/", "agents/"})
-        if (const std::string there = "daemons/" + place + name;
-            std::filesystem::is_directory(source_path(there)))
-            folder = there;
+    for (const char* place :
+         {"daemons/guards", "daemons/reporters", "daemons/helpers", "daemons/agents"})
+        if (std::filesystem::is_directory(source_path(below(place, name))))
+            folder = below(place, name);
     return build_path(folder + "/" + name);
 }
 

@@ -11,6 +11,8 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include "tests/ha-lab/lab/paths.hpp"
+
 namespace hb::lab {
 
 Vault::Vault(const std::string& build_directory) {
@@ -41,8 +43,10 @@ void Vault::link_programs(const std::string& build_directory) const {
         make_directory(to);
         const fs::path top = fs::path(build_directory) / from;
         if (!fs::is_directory(top)) continue;
-        for (const auto& directory : fs::directory_iterator(top)) {
-            if (!directory.is_directory()) continue;
+        for (const auto& directory : fs::recursive_directory_iterator(top)) {
+            // A build keeps the programs of a folder that has since been moved.
+            const std::string folder = fs::relative(directory.path(), build_directory);
+            if (!directory.is_directory() || !fs::is_directory(source_path(folder))) continue;
             for (const auto& file : fs::directory_iterator(directory)) {
                 const bool runs =
                     file.is_regular_file() && ::access(file.path().c_str(), X_OK) == 0;

@@ -37,7 +37,7 @@ TEST(Codec, EveryMessageComesBack) {
 struct ProtoField {
     std::string name;
     std::string type;
-    bool is_written = false;
+    bool is_written = false;  // or only 0.5.0 writes it, and condition_fields_test.cpp reads it
 };
 using ProtoMessages = std::map<std::string, std::map<std::uint64_t, ProtoField>>;
 
@@ -54,7 +54,8 @@ ProtoMessages proto_messages() {
             if (std::regex_match(line, found, kMessage))
                 message = found[1];
             else if (!message.empty() && std::regex_match(line, found, kField))
-                all[message][std::stoull(found[3])] = {found[2], found[1]};
+                all[message][std::stoull(found[3])] = {found[2], found[1],
+                                                       line.contains("// only read")};
     }
     return all;
 }

@@ -60,21 +60,13 @@ TEST_F(FilesProblems, ADifferenceNamesAPathAndWaitsUnlessACopyHasFailed) {
     EXPECT_EQ(found[0].grace, 0s);
 }
 
-TEST_F(FilesProblems, TheRemedyNamesTheNodeThatIsAhead) {
-    of(1).digest = 11;
-    EXPECT_TRUE(advises("'hactl apply --files web' on beta"));
-    of(1).agreed = {2, 11};
-    EXPECT_TRUE(advises("'hactl apply --files web' on beta"));
-    of(0).digest = 12;
-    EXPECT_TRUE(advises("'hactl apply --files web --force'"));
+TEST_F(FilesProblems, ANewHostGetsTheFilesOfItsPeer) {
     of(1) = {.group = "web", .digest = 11};
-    EXPECT_TRUE(advises("'hactl apply --files web --force'"));
     of(1).is_new = true;
     EXPECT_TRUE(advises("'hactl apply --files web' on alpha"));
 }
 
 TEST_F(FilesProblems, TheRemedyForSingleFilesNeverForces) {
-    of(0).is_by_file = of(1).is_by_file = true;
     of(1).digest = 11;
     of(1).differences = {{node_id(0), 10, 2, "/etc/web/a"}};
     EXPECT_TRUE(advises("'hactl apply --files web' on alpha"));

@@ -11,7 +11,6 @@ namespace {
 
 const std::string kFiles = "node node1 node2\n";
 const std::string kKey = "9f2c71e04ab8d356c1e97a0b42f8d6135ce07b9a84d2f61e03b5c8a7d941e62f";
-const std::vector<std::string> kOldReader = {""};
 
 config::AuthKeys only(std::uint8_t index, const std::string& text,
                       AuthMethod method = AuthMethod::kBlake2b) {
@@ -48,7 +47,7 @@ TEST(SealedText, ARecordingDoesNotOpenAfterTheReaderHasRenewedItsKey) {
 TEST(SealedText, NothingIsSealedOrOpenedWhileAPublicKeyIsListed) {
     const SealReader node;
     const config::AuthKeys good = only(1, kKey);
-    const std::string sealed = seal_text(kFiles, good, kOldReader).value();
+    const std::string sealed = seal_text(kFiles, good, {node.public_key()}).value();
     for (const config::AuthKey& known : std::initializer_list<config::AuthKey>{
              {AuthMethod::kCrc, ""},
              {AuthMethod::kSha1, "(stdin)="},
@@ -70,15 +69,13 @@ TEST(SealedText, NothingIsSealedOrOpenedWhileAPublicKeyIsListed) {
 TEST(SealedText, DamagedItDoesNotOpen) {
     const SealReader node;
     const config::AuthKeys keys = only(1, kKey);
-    for (const auto& readers : {kOldReader, {node.public_key()}}) {
-        const std::string sealed = seal_text(kFiles, keys, readers).value();
-        ASSERT_TRUE(node.open(sealed, keys));
-        for (std::size_t at = 0; at < sealed.size(); ++at) {
-            std::string changed = sealed;
-            changed[at] = static_cast<char>(changed[at] ^ 1);
-            EXPECT_FALSE(node.open(changed, keys)) << "byte " << at;
-            EXPECT_FALSE(node.open(sealed.substr(0, at), keys)) << at << " bytes";
-        }
+    const std::string sealed = seal_text(kFiles, keys, {node.public_key()}).value();
+    ASSERT_TRUE(node.open(sealed, keys));
+    for (std::size_t at = 0; at < sealed.size(); ++at) {
+        std::string changed = sealed;
+        changed[at] = static_cast<char>(changed[at] ^ 1);
+        EXPECT_FALSE(node.open(changed, keys)) << "byte " << at;
+        EXPECT_FALSE(node.open(sealed.substr(0, at), keys)) << at << " bytes";
     }
 }
 
@@ -102,7 +99,7 @@ TEST(FrameKeys, HoldNothingThatOpensFiles) {
                 c = static_cast<char>(c ^ pad);
             EXPECT_FALSE(state.contains(padded)) << to_string(method);
         }
-        const auto forged = seal_text(kFiles, only(1, state, method), kOldReader);
+        const auto forged = seal_text(kFiles, only(1, state, method), {node.public_key()});
         EXPECT_FALSE(forged && node.open(*forged, keys));
     }
 }

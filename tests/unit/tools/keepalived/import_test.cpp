@@ -510,7 +510,7 @@ TEST(ConfTree, AHostIsNamedAsKeepalivedNamesIt) {
 TEST(ConfTree, KnowsOtherWaysToSaveAFile) {
     using namespace std::string_literals;
     EXPECT_EQ(read("\xef\xbb\xbfz\r\n").statements.at(0).name(), "z");
-    EXPECT_EQ(read("\xff\xfez\0\n\0"s).statements.at(0).name(), "z");
+    EXPECT_THAT(said(read("\xff\xfez\0\n\0"s).diagnostics), HasSubstr("iconv"));
     EXPECT_THAT(said(read("a\rb\r").diagnostics), HasSubstr("CR line endings"));
     EXPECT_THAT(said(read("a\xc2\xa0z\n").diagnostics), HasSubstr("no-break space"));
     EXPECT_EQ(read("a ${_HASH}1\n").statements.at(0).rest(), "#1");

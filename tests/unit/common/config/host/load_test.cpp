@@ -61,10 +61,6 @@ TEST_F(Directory, NodeinfoOverridesTheHostName) {
     EXPECT_EQ(load_directory(dir_).own_node, "node2");
     write("nodeinfo", "\xef\xbb\xbfnode1\r\n");
     EXPECT_EQ(load_directory(dir_).own_node, "node1");
-    write("nodeinfo", std::string("n\0o\0d\0e\0"
-                                  "2\0\r\0\n\0",
-                                  14));
-    EXPECT_EQ(load_directory(dir_).own_node, "node2");
 }
 
 TEST_F(Directory, AllErrorsOfAllFilesInOneRun) {

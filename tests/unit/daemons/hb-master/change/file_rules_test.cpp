@@ -175,22 +175,10 @@ TEST_F(FileRules, APublicKeyIsNotTakenEither) {
     EXPECT_THAT(fate(offer(with_crc, {kOneKey, with_crc})), HasSubstr("uses the crc method"));
 }
 
-TEST_F(FileRules, ANewKeyNeverTravelsUnderTheOldOneAlone) {
-    name_ = config::kAuthkeysFile;
-    const std::string marked = std::string(config::kRotationMark) + "2\n" + kTwoKeys;
+TEST_F(FileRules, NothingIsSealedForAReaderWithoutAKey) {
     const wire::SealReader node;
-    EXPECT_TRUE(seal_files(offer(marked.c_str(), {}), keys_, {node.public_key()}));
-    const auto beside_old = seal_files(offer(marked.c_str(), {}), keys_, {node.public_key(), ""});
-    ASSERT_FALSE(beside_old);
-    EXPECT_THAT(beside_old.error().text,
-                HasSubstr("upgrade all nodes that still run ha-suite 0.1.0 first"));
-}
-
-TEST_F(FileRules, ASealThatOpensForEverIsNeverForced) {
-    FileSet offered = offer("a", {"a"});
-    offered.is_forced = true;
-    const std::string sealed = seal_files(offered, keys_, {""}).value();
-    EXPECT_FALSE(config::parse_file_set(wire::SealReader().open(sealed, keys_).value())->is_forced);
+    EXPECT_TRUE(seal_files(offer("a", {}), keys_, {node.public_key()}));
+    EXPECT_FALSE(seal_files(offer("a", {}), keys_, {node.public_key(), ""}));
 }
 
 TEST_F(FileRules, SetsAndHistoriesAreReadAsTheyWereWritten) {

@@ -17,6 +17,7 @@ class GroupOffers : public testing::Test {
         peers[1].head.complete = peers[1].head.hears_us = true;
         peers[1].published.view = Versioned<ViewTopic>{};
         peers[1].published.files = Versioned<FilesTopic>{};
+        peers[1].published.files->value.reader = "key of b";
         peers[1].published.checks = Versioned<ChecksTopic>{};
         start(0);
     }

@@ -23,7 +23,7 @@ TEST(PeerEnds, TheDriverIsToldWhoMayLogIn) {
     };
     EXPECT_THAT(told(), testing::ElementsAre("HA_DATA_PEERS=")) << "the peer has not looked yet";
     report.role = DataRole::kReplica;
-    EXPECT_THAT(told(), testing::IsEmpty()) << "it runs 0.2.0";
+    EXPECT_THAT(told(), testing::ElementsAre("HA_DATA_PEERS=")) << "it names no address";
     report.ends = {.hosts = {"fd00::2"}, .sources = {IpAddress::parse("fd00::2").value()}};
     const auto admits_it =
         testing::ElementsAre("HA_DATA_PEERS=fd00::2", "HA_DATA_PEERS_COMPLETE=yes");

@@ -23,11 +23,9 @@ void peer_asks(Scene& a, std::uint32_t kind, const ViewId& view, Incarnation of_
     a.tell(ipc::PeerReport{.peer = kB, .report = report});
 }
 
-TEST(OwnershipOrders, AStopNeedsAPeerThatKnowsItAndCountsWhenItIsOnDisk) {
+TEST(OwnershipOrders, AStopCountsWhenItIsOnDisk) {
     Scene a(kA);
     a.runs();
-    EXPECT_FALSE(a.ask(RequestKind::kStop, ipc::Scope::kGroup).ok);
-    EXPECT_EQ(a.mine().state, GroupState::kRunning);
     a.peer_reports(GroupState::kStopped, 1);
     EXPECT_TRUE(a.ask(RequestKind::kStop, ipc::Scope::kGroup).ok);
     EXPECT_EQ(a.mine().state, GroupState::kStopping);

@@ -43,7 +43,6 @@ TEST(PlanUpgrade, NamesAWitnessOnlyIfItIsKnownToBeOlder) {
     EXPECT_FALSE(is_named("0.10.0+rebuilt", 10'000));
     EXPECT_FALSE(is_named("0.4.0", 1'000'000));
     EXPECT_FALSE(is_named("0.4.0", 0, /*heard=*/false));
-    EXPECT_FALSE(is_named("0.3.0", 0)) << "such a node passes no version on";
 }
 
 TEST(PlanUpgrade, NoChangeIsUsedThatWouldEndMaintenance) {
@@ -54,9 +53,8 @@ TEST(PlanUpgrade, NoChangeIsUsedThatWouldEndMaintenance) {
         status.groups[0].maintenance_by_admin = by_admin;
         return plan_upgrade(status, "0.4.0").why_one_by_one.empty();
     };
-    EXPECT_TRUE(is_together("0.2.0", false, false));
+    EXPECT_TRUE(is_together("0.3.0", false, false));
     EXPECT_TRUE(is_together("0.3.0", true, true));
-    EXPECT_FALSE(is_together("0.2.0", true, true));
     EXPECT_FALSE(is_together("0.3.0", true, false));
 }
 

@@ -31,7 +31,7 @@ TEST(LinkVerdict, HasHopeInALinkThatWorksOrWasNotTried) {
     const LinkVerdict one_works = verdict_of("bcast eth0 eth1\n", {{false, true}, {false, true}});
     EXPECT_THAT(one_works.working, ElementsAre("udp/694 on eth1"));
     EXPECT_FALSE(one_works.is_hopeless);
-    EXPECT_FALSE(verdict_of("ucast eth1 10.0.0.2\nbcast eth0\n", {{false}, {false}}).is_hopeless);
+    EXPECT_FALSE(verdict_of("serial /dev/ttyS0\nbcast eth0\n", {{false}, {false}}).is_hopeless);
 }
 
 TEST(HeartbeatPorts, AreNamedOnceForEachLink) {

@@ -47,12 +47,12 @@ TEST(Show, AHealthyPairWithAFault) {
 TEST(Show, VersionsAndWhereARestartIsDue) {
     ClusterStatus status = two_nodes();
     const std::size_t problems = judge(status).problems.size();
-    status.nodes[0].release = {.version = "0.3.0", .restart_due = false};
-    status.nodes[1].release = {.version = "0.2.0", .restart_due = true};
+    status.nodes[0].release = {.version = "0.6.0", .restart_due = false};
+    status.nodes[1].release = {.version = "0.5.0", .restart_due = true};
     const std::string text = show(status);
     EXPECT_TRUE(
-        text.contains("  node1       active, this node, version 0.3.0\n"
-                      "  node2       active, version 0.2.0\n"))
+        text.contains("  node1       active, this node, version 0.6.0\n"
+                      "  node2       active, version 0.5.0\n"))
         << text;
     EXPECT_TRUE(text.contains(
         "\n"

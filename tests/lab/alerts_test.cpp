@@ -95,20 +95,19 @@ TEST_F(Alerts, of_an_outage_and_of_what_was_forgotten) {
     wait_problem(2, "group-unreachable");
     wait_problem(2, "node-dead");
     EXPECT_EQ(judge(series(2), 30, {"HaSuiteNoReserve", "HaSuiteOutage"}), "");
-    EXPECT_EQ(judge("      - series: 'ha_suite_problems{id=\"maintenance\"}'\n"
-                    "        values: '1x780'\n",
-                    779, {"HaSuiteForgotten"}),
-              "");
-    EXPECT_EQ(judge("      - series: 'ha_suite_problems{id=\"link-dead\"}'\n"
-                    "        values: '1x780'\n",
-                    30, {"HaSuiteWeakened"}),
-              "");
-    EXPECT_EQ(judge("      - series: 'ha_suite_problems{id=\"group-twice\"}'\n"
-                    "        values: '1x780'\n",
-                    2, {"HaSuiteTwoOwners"}),
-              "");
+    const auto problem = [](const char* severity) {
+        return fmt::format(
+            "      - series: 'ha_suite_problems_by_severity{{severity=\"{}\"}}'\n"
+            "        values: '1x780'\n",
+            severity);
+    };
+    EXPECT_EQ(judge(problem("by-admin"), 779, {"HaSuiteForgotten"}), "");
+    EXPECT_EQ(judge(problem("weakened"), 30, {"HaSuiteWeakened"}), "");
+    EXPECT_EQ(judge(problem("two-owners"), 2, {"HaSuiteTwoOwners"}), "");
     EXPECT_EQ(judge("      - series: 'ha_suite_group_starts_total{group=\"web\"}'\n"
-                    "        values: '0+1x780'\n",
+                    "        values: '0+1x780'\n"
+                    "      - series: 'ha_suite_cluster_info{nodes=\"node1+node2\"}'\n"
+                    "        values: '1x780'\n",
                     60, {"HaSuiteMovesOften"}),
               "");
 }

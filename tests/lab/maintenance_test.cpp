@@ -104,6 +104,7 @@ TEST_F(Maintenance, a_crash_of_everything_is_cleaned_up_without_it) {
     run_cluster();
     maintenance("on");
     node(1).kill_all();
+    ASSERT_TRUE(node(1).wait_exit(cluster().master(1), Cluster::kGenerous));
     EXPECT_EQ(
         node(1).run({"/media/libexec/hb-resource", "--release-all", "--log", "stderr"}).exit_code,
         0);

@@ -138,6 +138,8 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     cluster().write_script("/etc/ha.d/replication.d/slow",
                            "#!/bin/sh\nexec /run/bin/of-driver 600\n");
     shell("echo 'node1 Replicated::slow::x' >>/etc/ha.d/haresources");
+    // hb-reserve goes on looking for a disk that is not there.
+    shell("echo 'node2 Filesystem::/dev/absent::/mnt::ext4' >>/etc/ha.d/haresources");
     hactl(1, {"apply", "haresources"});
     start_silent_server(node(1));
     const WaitingClients draining(lab().client(), "10.77.0.101", 1);
@@ -149,7 +151,7 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     const auto fence_test = node(1).spawn({"/media/bin/hactl", "fence", "test", "node2"}, "hactl");
     for (const char* name :
          {"of-check", "of-user-check", "of-notify", "of-hook", "of-agent", "of-fence", "of-driver",
-          "hb-finish", "hb-web-file", "hb-message", "of-test"})
+          "hb-finish", "hb-reserve", "hb-web-file", "hb-message", "of-test"})
         cluster().wait(fmt::format("{} runs", name),
                        [&] { return node(1).pid_of(name).has_value(); });
     cluster().wait("the page answers on a low port", [&] {
@@ -181,6 +183,7 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                                                  {"hb-connections", Role::kConnections},
                                                  {"hb-drain", Role::kDrain},
                                                  {"hb-selftest", Role::kSelfTest},
+                                                 {"hb-reserve", Role::kReserve},
                                                  {"hb-files", Role::kGroupFiles},
                                                  {"hb-fence", Role::kFence},
                                                  {"of-fence", Role::kFence},

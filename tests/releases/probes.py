@@ -16,7 +16,6 @@ def json_lines(text):
 class Probes:
     def __init__(self, hosts, judge):
         self.hosts, self.judge = hosts, judge
-        self.since = judge.since
         self.scene = 'not started'
 
     def answer(self, node, command):

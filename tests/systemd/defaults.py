@@ -27,8 +27,8 @@ def wait_for_problem(cluster, node, name, is_wanted=True):
 
 def edit(node, name, line):
     """Appends the line with `hactl edit`, as a script would."""
-    node.write('/run/editor', f'#!/bin/sh\necho "{line}" >>"$1"\n', 0o755)
-    return node.call('env', 'VISUAL=sh /run/editor', 'hactl', 'edit', name)
+    node.write('/usr/local/bin/append', f'#!/bin/sh\necho "{line}" >>"$1"\n', 0o755)
+    return node.call('env', 'VISUAL=sh /usr/local/bin/append', 'hactl', 'edit', name)
 
 
 def a_secret_is_closed_on_both_hosts_and_any_user_still_knows_where_the_group_is(cluster):
@@ -133,17 +133,19 @@ def is_drained(cluster, port):
     cluster.poll(lambda: f'{c.ADDRESS}:{port}' in owner.run('ss', '-tn') or None, c.PATIENCE, 'the client connects')
     skipped = owner.run('journalctl', '-q', 'HB_EVENT=drain-skipped')
     owner.run('hactl', 'move', c.ADDRESS, standby.name)
-    has_skipped = owner.run('journalctl', '-q', 'HB_EVENT=drain-skipped') != skipped
+    skipped = owner.run('journalctl', '-q', 'HB_EVENT=drain-skipped').removeprefix(skipped)
+    print(skipped, end='')
     standby.call('systemctl', 'stop', 'client')
-    return not has_skipped
+    return not skipped
 
 
 def only_a_service_that_clients_can_reach_forbids_a_drain(cluster):
     first = cluster.nodes['node1']
-    first.write('/etc/ha.d/haresources', f'node1 {c.ADDRESS}/24/eth0\n')
+    group = f'{c.ADDRESS}/24/eth0'
+    first.write('/etc/ha.d/haresources', f'node1 {group}\n')
     for node in cluster.nodes.values():
         node.run('systemctl', 'start', 'nginx')
-    for address, named, wanted in ('0.0.0.0', '', False), ('0.0.0.0', c.ADDRESS, True), ('127.0.0.1', '', True):
+    for address, named, wanted in ('0.0.0.0', '', False), ('0.0.0.0', group, True), ('127.0.0.1', '', True):
         for node in cluster.nodes.values():
             node.write('/etc/systemd/system/broker.service', BROKER.format(address=address))
             node.run('sh', '-ec', 'systemctl daemon-reload; systemctl restart broker')

@@ -47,10 +47,11 @@ void GroupRunner::configure(RunnerSettings settings, MonoTime now, std::vector<R
     monitor_.configure(monitor_settings(settings.resources), settings.restarts,
                        settings.restart_window, now);
     settings_ = std::move(settings);
-    const auto is_turned_off = [&](const auto& ill) {
-        return settings_.resources[ill.first].monitor.interval == Duration::zero();
-    };
-    if (std::erase_if(ill_, is_turned_off) > 0) tell_remaining_trouble(out);
+    std::size_t forgotten = 0;
+    for (std::size_t i = 0; i < settings_.resources.size(); i++)
+        if (settings_.resources[i].monitor.interval == Duration::zero())
+            forgotten += ill_.erase(i) + asked_again_.erase(i);
+    if (forgotten > 0) tell_remaining_trouble(out);
 }
 
 void GroupRunner::start(MonoTime now, std::vector<RunnerAction>& out) {

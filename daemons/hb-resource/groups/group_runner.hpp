@@ -362,6 +362,8 @@ class GroupRunner {
     bool holds_restarts_ = false;
     bool has_held_restart_ = false;
     std::map<std::size_t, std::string> ill_;  // what is wrong with resources that are not touched
+    // These were ill when the restarts were allowed again. Their trouble stands until they answer.
+    std::set<std::size_t> asked_again_;
     std::string problem_;       // the first thing that went wrong in a start or an ask
     std::string stop_problem_;  // in the latest try of a stop
 };

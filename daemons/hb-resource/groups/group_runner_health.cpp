@@ -60,6 +60,7 @@ void GroupRunner::look(std::size_t resource, MonoTime now, std::vector<RunnerAct
 
 void GroupRunner::end_monitoring(std::vector<RunnerAction>& out) {
     ill_.clear();
+    asked_again_.clear();
     guard_.statuses.clear();
     guard_.failed_check.reset();
     guard_.failing_since.clear();
@@ -342,9 +343,12 @@ void GroupRunner::hold_restarts(bool on, MonoTime now, std::vector<RunnerAction>
 
 void GroupRunner::judge_again(MonoTime now, std::vector<RunnerAction>& out) {
     if (ill_.empty()) return;
-    for (const auto& [resource, how] : std::exchange(ill_, {}))
-        if (monitor_.active()) monitor_.look_again(resource, now);
-    tell_remaining_trouble(out);
+    const auto ill = std::exchange(ill_, {});
+    if (!monitor_.active()) return tell_remaining_trouble(out);
+    for (const auto& [resource, how] : ill) {
+        monitor_.look_again(resource, now);
+        asked_again_.insert(resource);
+    }
 }
 
 void GroupRunner::only_say(std::size_t resource, const std::string& problem, MonoTime now,
@@ -365,7 +369,7 @@ void GroupRunner::only_say(std::size_t resource, const std::string& problem, Mon
 }
 
 void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& out) {
-    if (ill_.erase(resource) == 0) return;
+    if (ill_.erase(resource) + asked_again_.erase(resource) == 0) return;
     out.emplace_back(Event{"resource-well-again",
                            Level::kInfo,
                            fmt::format("{} is running again", word(resource)),
@@ -380,6 +384,7 @@ void GroupRunner::tell_remaining_trouble(std::vector<RunnerAction>& out) const {
                                       ConditionKind::kRestarting, last_units_from(first->first)});
         return;
     }
+    if (ill_.empty() && !asked_again_.empty()) return;
     out.emplace_back(
         GroupTrouble{settings_.group, ill_.empty() ? "" : ill_.begin()->second,
                      left_alone_ ? ConditionKind::kFailed : ConditionKind::kNotMonitored});

@@ -14,8 +14,9 @@ void GroupRunner::change(RunnerSettings settings, const std::vector<bool>& fresh
     HB_ASSERT(phase_ == Phase::kIdle && !left_alone_);
     HB_ASSERT(fresh.size() == settings.resources.size());
     const bool it_runs = monitor_.active() || change_.waits;
-    // If a missing unit stays in the group, the monitor finds its failure again.
-    if (!missing_.empty()) out.emplace_back(GroupTrouble{settings_.group, ""});
+    // If a missing or failed resource stays in the group, the monitor finds its failure again.
+    if (!missing_.empty() || !asked_again_.empty())
+        out.emplace_back(GroupTrouble{settings_.group, ""});
     end_monitoring(out);
     settings_ = std::move(settings);
     find_waves();

@@ -147,9 +147,12 @@ void add_protection_problems(const ClusterStatus& status, const GroupSummary& gr
     }
     if (group.waits_for_proof) {
         std::string text = config::why_disk_waits(group.shown(), group.shared_disk);
-        if (!group.no_reservation.empty())
+        std::string advice = config::kHowToProtectDisks;
+        if (!group.no_reservation.empty()) {
             text += fmt::format(" (no SCSI reservation counts: {})", group.no_reservation);
-        Problem& problem = problems.add("disk-unprotected", text, config::kHowToProtectDisks);
+            advice = "remove what prevents the reservation, if you can. Otherwise " + advice;
+        }
+        Problem& problem = problems.add("disk-unprotected", text, advice);
         if (group.is_disk_being_tested)
             problem.allow(kStepTime,
                           fmt::format("testing the reservation of {}", group.shared_disk));

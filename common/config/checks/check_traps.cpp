@@ -118,12 +118,12 @@ void check_unfenced_disks(const Settings& settings, Diagnostics& to) {
         if (const std::vector<SharedDisk> disks = shared_disks(group); !disks.empty())
             to.warning(
                 disks.front().position,
-                fmt::format("{}. {} an automatic failover, {}",
-                            why_disk_waits(group.shown(), printable(disks.front().name)),
+                fmt::format("{}{}. For an automatic failover, {}",
                             why_not_reserved(settings, group).empty()
-                                ? "Storage with SCSI reservations gives that proof by itself, and "
-                                  "'hactl status' then shows no problem. Otherwise, for"
-                                : "For",
+                                ? "this applies only to storage without SCSI reservations, which "
+                                  "'hactl status' reports: "
+                                : "",
+                            why_disk_waits(group.shown(), printable(disks.front().name)),
                             kHowToProtectDisks));
 }
 

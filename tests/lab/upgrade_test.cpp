@@ -337,10 +337,10 @@ TEST_F(BesideRelease, either_node_drains_for_the_other) {
 class TooOld : public BesideRelease, public ::testing::WithParamInterface<std::string> {};
 
 TEST_P(TooOld, a_forgotten_node_takes_part_and_is_reported) {
-    run_with_release(GetParam(), {2}, {.auto_failback = "off"});
+    run_with_release(GetParam(), {2}, {.keepalive = "200ms", .auto_failback = "off"});
     wait_problem(1, "node-too-old");
-    for (const Argv& refused : {Argv{"apply"}, Argv{"key", "rotate"}, Argv{"node", "add", "node3"},
-                                Argv{"stop", kVip, "--yes"}})
+    for (const Argv& refused :
+         {Argv{"apply"}, Argv{"key", "rotate"}, Argv{"node", "add", "node3"}, Argv{"stop", kVip}})
         hactl(1, refused, 3);
     hactl(1, {"maintenance", "on"});
     hactl(1, {"maintenance", "off"});

@@ -19,6 +19,12 @@ class Program:
         run.test([each for word in words for each in sorted(glob.glob(word)) or [word]], seconds)
 
 
+def stories(files: str, options: str = '') -> Program:
+    """Files below tests/stories, for Debian's pytest."""
+    paths = ' '.join(f'tests/stories/{name}.py' for name in files.split())
+    return Program(f'/usr/bin/pytest-3 {paths} --build={BUILD} {options}')
+
+
 @dataclasses.dataclass(frozen=True)
 class Suites:
     """Suites of Meson's tests, or one of several parts of them."""

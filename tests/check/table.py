@@ -1,7 +1,7 @@
 """All tests: the steps of the default check, and the jobs. Most jobs take 20 minutes at most, their builds aside."""
 import builds as b
 from builds import BUILD, SANITIZED
-from rows import Program, Row, Suites
+from rows import Program, Row, Suites, stories
 from runs import PROCESSORS
 
 SIM = f'{BUILD}/tests/sim/ha-sim --jobs {PROCESSORS}'
@@ -46,7 +46,8 @@ REST = [
     Row('install', 0, 'what is put on a host, and how large it is', [b.programs],
         [Program(f'tests/packaging/staged-install {BUILD}')]),
     Row('systemd', 3, 'two hosts with the installed service', LAB,
-        [Program(f'python3 tests/systemd/service_test.py {BUILD}')]),
+        [stories('suite/test_service suite/test_workers suite/test_defaults suite/test_setup suite/test_playbook '
+                 'database/test_setup web/test_setup')]),
     Row('portable', 2, 'the package on two clean hosts with Debian 13, and every hactl command', HOSTS,
         [on_hosts('hosts_test', 'trixie trixie')]),
 ]

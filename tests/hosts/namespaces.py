@@ -1,9 +1,9 @@
-"""Nodes with systemd as process 1, made from this machine's own root: nothing is downloaded.
+"""The back end with systemd as process 1 in namespaces. Hosts are made from a root, by default this machine's.
 
 An Image is an overlay of / with changes in it (an installation, configuration); a Node is a boot of
 one, in its own mount, PID, network, UTS, IPC and cgroup namespaces, with a disk of its own above the
 image. The caller is expected to sit in a network namespace and a mount namespace of its own
-(enter_namespaces()): that network namespace is the switch that the nodes' cables end in, and all
+(private()): that network namespace is the switch that the nodes' cables end in, and all
 mounts vanish with it. Nothing here touches the machine; a node dies with the process that made it.
 """
 import contextlib
@@ -13,39 +13,41 @@ import pathlib
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
+
+import pytest
+
+from hosts.host import Host, run
 
 PATH = '/usr/sbin:/usr/bin:/sbin:/bin'
 SYSTEMD = '/lib/systemd/systemd'
 CABLES = ('eth0', 'eth1')
 PR_SET_PDEATHSIG = 1
-ENTERED = 'HA_SUITE_TEST_NAMESPACES'
+CLONE_FS, CLONE_NEWNS, CLONE_NEWNET = 0x200, 0x20000, 0x40000000
 
 
-def run(*command, **options):
-    """A command that has to succeed; returns what it printed."""
-    done = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, text=True, check=False, **options)
-    if done.returncode != 0:
-        raise RuntimeError(f'{" ".join(map(str, command))}: exit code {done.returncode}\n{done.stdout}')
-    return done.stdout
+def system_call(name, *arguments):
+    if getattr(ctypes.CDLL(None, use_errno=True), name)(*arguments) != 0:
+        raise OSError(ctypes.get_errno(), f'{name} has failed')
 
 
-def enter_namespaces():
-    """Starts this program again in network and mount namespaces of its own, once."""
-    if os.environ.get(ENTERED) == '1':
-        return
-    os.environ[ENTERED] = '1'
-    os.execvp('unshare', ['unshare', '--net', '--mount', '--propagation', 'private', '--',
-                          sys.executable, *sys.argv])
+@contextlib.contextmanager
+def private():
+    """Meanwhile this thread, and all that it starts, has its own mounts, and a network that reaches nobody.
 
-
-def scratch_directory():
-    """In this mount namespace only: it goes with the process, and nothing is left on a disk. (And an
-    overlay, which / may be, is no upper layer of another one.)"""
-    run('mount', '-t', 'tmpfs', '-o', 'mode=700', 'tmpfs', '/mnt')
-    return pathlib.Path('/mnt')
+    It yields a directory in memory, because an overlay, which / may be, cannot be the upper layer of another one.
+    """
+    if reason := why_not():
+        pytest.skip(reason)
+    with open('/proc/thread-self/ns/net') as network, open('/proc/thread-self/ns/mnt') as mounts, contextlib.chdir('.'):
+        system_call('unshare', CLONE_NEWNS | CLONE_NEWNET)
+        try:
+            run('mount --make-rprivate /; mount -t tmpfs -o mode=700 tmpfs /mnt; ip link set lo up')
+            yield pathlib.Path('/mnt')
+        finally:
+            system_call('unshare', CLONE_FS)  # from the threads that were started meanwhile
+            for namespace in network, mounts:
+                system_call('setns', namespace.fileno(), 0)
 
 
 def die_with_parent():
@@ -157,7 +159,6 @@ class Image:
 
 def lay_cables():
     """The switches: one bridge for each interface of the nodes."""
-    run('ip', 'link', 'set', 'lo', 'up')
     for cable in CABLES:
         run('ip', 'link', 'add', f'br-{cable}', 'type', 'bridge', 'mcast_snooping', '0',
             'forward_delay', '0')
@@ -210,9 +211,7 @@ exec env -i container=ha-suite-test PATH=/usr/sbin:/usr/bin:/sbin:/bin TERM=dumb
 '''
 
 
-class Node:
-    """One host. Its disk (`scratch`) survives power_off() and boot()."""
-
+class Node(Host):
     def __init__(self, name, number, image, scratch, shared):
         self.name = name
         self.number = number
@@ -264,11 +263,11 @@ class Node:
                 (self.cgroup / group / 'cgroup.procs').write_text(str(os.getpid()))
                 return
 
-    def call(self, *command):
-        """Exit code and output of a command in the node, as root, in a control group that it knows."""
+    def execute(self, words):
+        """The command runs in a control group that the node knows."""
         done = subprocess.run(
             ['nsenter', '-t', str(self.pid), '-m', '-u', '-i', '-n', '-p', '-C', '-r', '-w', 'env', '-i',
-             f'PATH={PATH}', 'TERM=dumb', 'HOME=/root', 'LC_ALL=C.UTF-8', *command],
+             f'PATH={PATH}', 'TERM=dumb', 'HOME=/root', 'LC_ALL=C.UTF-8', 'DEBIAN_FRONTEND=noninteractive', *words],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
             preexec_fn=self._join, check=False)
         return done.returncode, done.stdout
@@ -290,16 +289,6 @@ class Node:
         """The same: the journal from its beginning, as JSON."""
         return self._follow('journalctl', f'--directory=/proc/{self.pid}/root/run/log/journal', '--follow',
                             '--lines=all', '--output=json')
-
-    def run(self, *command):
-        code, output = self.call(*command)
-        if code != 0:
-            raise RuntimeError(f'{self.name}: {" ".join(command)}: exit code {code}\n{output}')
-        return output
-
-    def show(self, unit, name):
-        """A property of a unit."""
-        return self.run('systemctl', 'show', '--value', '--property', name, unit).strip()
 
     def unit_group(self, unit):
         """The directory of a running unit's control group, as seen from here."""

@@ -10,6 +10,8 @@ import selectors
 import threading
 import time
 
+from hosts.waiting import TimeUp
+
 
 @dataclasses.dataclass
 class Event:
@@ -18,13 +20,6 @@ class Event:
     kind: str        # 'address', 'script', 'journal'
     what: str        # address: '+10.0.0.1' or '-10.0.0.1'; script: 'NAME VERB'; journal: HB_EVENT
     fields: dict = dataclasses.field(default_factory=dict)
-
-
-class TimeUp(AssertionError):
-    def __init__(self, seconds, why):
-        super().__init__(f'not within {seconds} s: {why}')
-        self.until = time.monotonic()
-        self.since = self.until - seconds
 
 
 class Watch:
@@ -39,7 +34,13 @@ class Watch:
         os.mkfifo(fifo)
         # Read and write: it never ends because a writer goes.
         self._add(os.open(fifo, os.O_RDWR | os.O_NONBLOCK | os.O_CLOEXEC), self._script, None)
-        threading.Thread(target=self._collect, daemon=True).start()
+        self._is_closed = False
+        self._thread = threading.Thread(target=self._collect, daemon=True)
+        self._thread.start()
+
+    def close(self):
+        self._is_closed = True
+        self._thread.join()
 
     def follow(self, node):
         """From here to the end of the node; the journal from the node's boot on."""
@@ -71,12 +72,8 @@ class Watch:
                     raise TimeUp(seconds, why)
                 self._news.wait(left)
 
-    def more_than(self, count, seconds):
-        with self._news:
-            self._news.wait_for(lambda: len(self.events) > count, seconds)
-
     def _collect(self):
-        while True:
+        while not self._is_closed:
             # New descriptors join within that time (follow()).
             for key, _ in self._selector.select(0.05):
                 reader, node = key.data

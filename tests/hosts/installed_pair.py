@@ -48,6 +48,7 @@ Description=A service that knows nothing of clusters
 ExecStart=/bin/sleep infinity
 '''
 
+
 def meson_install(build):
     """What `meson install` does, for make_image()."""
     def install(image):

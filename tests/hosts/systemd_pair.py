@@ -25,7 +25,8 @@ Conflicts=shutdown.target
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=/bin/sh -c '. /etc/test-network; for i in 0 1; do ip link set eth$i up; ip addr add 10.77.$i.$NUMBER/24 dev eth$i; done'
+ExecStart=/bin/sh -c '. /etc/test-network; for i in 0 1; do \
+    ip link set eth$i up; ip addr add 10.77.$i.$NUMBER/24 dev eth$i; done'
 ExecStop=/bin/sh -c 'for i in 0 1; do ip link set eth$i down; done'
 
 [Install]

@@ -2,58 +2,72 @@
 
 They cannot reach a mirror. apt has its lists there, and has downloaded what the tests will install.
 """
-import os
-import pathlib
+import fcntl
 import shutil
-import sys
 
-TREE = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(TREE / 'tests/systemd'))
-import cluster as c  # noqa: E402
-import machine  # noqa: E402
+import pytest
+
+from hosts.host import TREE, run
+from hosts.namespaces import Image, why_not
+from hosts.systemd_pair import SystemdPair, give_network
 
 PACKAGES = '/srv/ha-suite'  # as in docs/guide/installing.md
 
-
-def prepare_root(root, suite, debs, others, installed=()):
-    """A root is kept for the next run. This needs the machine's own network."""
-    if os.environ.get(machine.ENTERED):
-        return
-    stamp = root / 'etc/test-installed'
-    if stamp.exists() and stamp.read_text().split() != list(installed):
-        shutil.rmtree(root)
-    if not root.exists():
-        draft = root.with_suffix('.new')
-        shutil.rmtree(draft, ignore_errors=True)
-        draft.mkdir(parents=True)
-        machine.run(TREE / 'tools/packaging/make-root', draft, suite, architecture(),
-                    'systemd', 'systemd-sysv', 'dbus', 'iproute2', 'curl', *installed)
-        draft.rename(root)
-    stamp.write_text(' '.join(installed))
-    for deb in debs:
-        shutil.copy(deb, root / 'tmp')
-    machine.run(TREE / 'tools/packaging/in-root', root, 'sh', '-ec',
-                'apt-get update; apt-get install --yes --download-only "$@"; rm /tmp/*.deb', 'sh',
-                *(f'/tmp/{deb.name}' for deb in debs), *others)
+# A container engine needs the settings of its host's own network, which are read-only on the hosts of these tests.
+# If Docker had to turn forwarding on, it would also drop the packets for Podman's containers.
+WRITABLE_NETWORK = '''[Service]
+ExecStartPre=/bin/sh -c 'mkdir /run/proc; mount -t proc proc /run/proc; mount --bind /run/proc/sys/net /proc/sys/net'
+ExecStartPre=/bin/sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'
+'''
 
 
 def architecture():
-    return machine.run('dpkg', '--print-architecture').strip()
+    return run('dpkg', '--print-architecture').strip()
 
 
-class CleanHosts(c.Cluster):
+def debs_in(packages):
+    return [next(packages.rglob(f'{name}_*_{architecture()}.deb')) for name in ('ha-suite', 'ha-suite-witness')]
+
+
+def prepare_root(root, suite, debs, others, installed=()):
+    """Returns the root, which is kept for the next run. This needs the machine's own network."""
+    if reason := why_not():
+        pytest.skip(reason)
+    root.parent.mkdir(parents=True, exist_ok=True)
+    with open(root.with_suffix('.lock'), 'w') as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        stamp = root / 'etc/test-installed'
+        if stamp.exists() and stamp.read_text().split() != list(installed):
+            shutil.rmtree(root)
+        if not root.exists():
+            draft = root.with_suffix('.new')
+            shutil.rmtree(draft, ignore_errors=True)
+            draft.mkdir()
+            run(TREE / 'tools/packaging/make-root', draft, suite, architecture(),
+                'systemd', 'systemd-sysv', 'dbus', 'iproute2', 'curl', *installed)
+            draft.rename(root)
+        stamp.write_text(' '.join(installed))
+        for deb in debs:
+            shutil.copy(deb, root / 'tmp')
+        run(TREE / 'tools/packaging/in-root', root, 'sh', '-ec',
+            'apt-get update; apt-get install --yes --download-only "$@"; rm /tmp/*.deb', 'sh',
+            *(f'/tmp/{deb.name}' for deb in debs), *others)
+    return root
+
+
+class CleanPair(SystemdPair):
     """node1 boots the first root, and all other hosts boot the second."""
 
     def __init__(self, roots, packages, scratch):
         self.roots, self.packages = roots, packages
-        super().__init__(None, scratch)
+        super().__init__(scratch)
 
     def image_for(self, number):
-        image = machine.Image(self.scratch / f'image{number}', self.roots[number > 1])
+        image = Image(self.scratch / f'image{number}', self.roots[number > 1])
         shutil.copytree(self.packages, image.path(PACKAGES))
         image.write('/etc/apt/apt.conf.d/test', 'APT::Get::Assume-Yes "true"; Acquire::Retries "0";\n')
         image.write('/etc/resolv.conf', '')
-        c.give_network(image)
+        give_network(image)
         image.chroot('systemctl', 'add-wants', 'multi-user.target', 'test-network.service')
         self.furnish(image)
         image.freeze()

@@ -26,8 +26,8 @@ def build(request):
 
 
 @pytest.fixture(scope='module')
-def installed_pair(build):
-    """Two hosts with systemd that run the build with one group. The stories of a file share them."""
+def pair(build):
+    """Two hosts with systemd that run the build with one group, unless a file has its own. Its stories share them."""
     with namespaces.private() as scratch, InstalledPair(meson_install(build), scratch) as pair:
         pair.boot()
         yield pair

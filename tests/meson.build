@@ -13,4 +13,4 @@ subdir('postgresql')
 subdir('fuzz')
 subdir('bench')
 
-test('judge of blind faults', find_program('python3'), args: files('packaging/blind_judge_cases.py'), suite: 'unit')
+test('judge of blind faults', find_program('python3'), args: files('stories/web/blind_judge_cases.py'), suite: 'unit')

@@ -83,9 +83,9 @@ JOBS = [
         [on_hosts('web_pair_test')]),
     Row('blind-faults', 20, '100 random faults: status and alerts must agree with a real client', HOSTS,
         [on_hosts('blind_faults_test', '--seed SEED')]),
-    Row('full-load', 62, 'an hour of full CPU and disk load moves nothing', HOSTS, [on_hosts('full_load_test')]),
+    Row('full-load', 62, 'an hour of full CPU and disk load moves nothing', HOSTS, [stories('web/test_full_load')]),
     Row('soak', 125, 'two hours of planned events lose no commit, raise no alarm and leak nothing', HOSTS,
-        [on_hosts('soak_test')]),
+        [stories('web/test_soak')]),
     Row('upgraded', 15, 'four kinds of pairs of 0.5.0 behave after the upgrade as before it', [*HOSTS, b.old_releases],
         [on_hosts('upgraded_test', f'{BUILD}/releases/010415e6.deb')]),
 

@@ -18,6 +18,17 @@ outcomes = {'passed': [], 'failed': [], 'skipped': []}
 
 def pytest_addoption(parser):
     parser.addoption('--build', default=TREE / 'build-check', help='the build directory, as tools/check leaves it')
+    parser.addoption('--events', type=int, default=120, help='of the soak, at least 4')
+    parser.addoption('--seconds', type=float, default=60, help='from one event of the soak to the next')
+    parser.addoption('--minutes', type=float, default=60, help='of full load')
+    parser.addoption('--polite', action='store_true', help='give that load the lowest priority, on a busy machine')
+    parser.addoption('--moves', type=int, default=100, help='of a web pair with nginx; HAProxy gets a fifth of them')
+    parser.addoption('--reboots', type=int, default=10, help='the same; HAProxy gets three tenths of them')
+    parser.addoption('--download', type=float, default=300, help="the seconds of a web pair's long download")
+    parser.addoption('--seed', type=int, default=1, help='of the blind faults')
+    parser.addoption('--draws', type=int, default=100, help='of the blind faults, for all pairs together')
+    parser.addoption('--fault', action='append', metavar='FAULT:ROLE', help='instead of the draws; may be repeated')
+    parser.addoption('--at-once', type=int, help='so many pairs with blind faults; by default 3 for each processor')
 
 
 @pytest.fixture(scope='session')

@@ -1,9 +1,7 @@
-#!/usr/bin/env python3
 """A pair with a witness, nginx and PostgreSQL runs for two hours, with clients and a planned event every minute.
 
 No commit may be lost, no alert may call anything wrong, and the web clients are judged as in web_moves.py. No event
-restarts the suite, so that its memory, descriptors and state have time to grow. The last line is "N passed, N failed";
-exit code 77, with the reason, where this machine cannot do it.
+restarts the suite, so that its memory, descriptors and state have time to grow.
 """
 import collections
 import contextlib
@@ -12,17 +10,20 @@ import itertools
 import json
 import pathlib
 import re
-import sys
 import threading
 import time
 
-from admin_hosts import OUTSIDE, PACKAGES, SUITE, c, check, install, machine, status
-from web_clients import PATIENCE
-from web_hosts import arguments, make_hosts
-from web_moves import Drains, other
-from year_test import NEW, SCHEMA, WRITER, sql
+import pytest
 
-import recipes
+from hosts.admin_pair import OUTSIDE, SUITE, install, prepare
+from hosts.clean_pair import PACKAGES
+from hosts.host import UNIT
+from hosts.namespaces import processes
+from hosts.waiting import PATIENCE
+from stories import recipes
+from stories.database.postgresql import NEW, SCHEMA, WRITER, sql
+from stories.web.web_moves import Drains, other
+from stories.web.web_pair import web_pair
 
 WEB = recipes.SECOND_ADDRESS
 WEBHOOK_PORT = 8001
@@ -43,75 +44,81 @@ class Webhook(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def set_up(hosts):
-    first = hosts.nodes['node1']
-    hosts.start_with(SUITE)
-    install(hosts.outside, f'{PACKAGES}/ha-suite-witness_*.deb')
+@pytest.fixture
+def pair(build):
+    with web_pair(prepare(build, ['nftables']), build / 'debs') as pair:
+        yield pair
+
+
+def set_up(pair):
+    first = pair.nodes['node1']
+    pair.start_with(SUITE)
+    install(pair.outside, f'{PACKAGES}/ha-suite-witness_*.deb')
     # Each host needs a database of its own, as from apt, and not the one in the root that they share.
-    hosts.on_both(f'pg_dropcluster {NEW} main; pg_createcluster {NEW} main')
-    recipes.append(first, f'/etc/postgresql/{NEW}/main/postgresql.conf', "listen_addresses = '*'")
-    recipes.append(first, f'/etc/postgresql/{NEW}/main/pg_hba.conf', 'hostssl all shop 10.77.0.0/24 scram-sha-256')
-    hosts.on_both(f'systemctl start postgresql@{NEW}-main')
+    pair.on_both(f'pg_dropcluster {NEW} main; pg_createcluster {NEW} main')
+    first.append(f'/etc/postgresql/{NEW}/main/postgresql.conf', "listen_addresses = '*'")
+    first.append(f'/etc/postgresql/{NEW}/main/pg_hba.conf', 'hostssl all shop 10.77.0.0/24 scram-sha-256')
+    pair.on_both(f'systemctl start postgresql@{NEW}-main')
     sql(first, SCHEMA)
-    hosts.create_pair('--replicated', 'postgresql', '--witness', OUTSIDE)
-    hosts.wait_well()
-    server = http.server.HTTPServer((hosts.client_address, WEBHOOK_PORT), Webhook)
+    pair.create_pair('--replicated', 'postgresql', '--witness', OUTSIDE)
+    pair.wait_well()
+    server = http.server.HTTPServer((pair.client_address, WEBHOOK_PORT), Webhook)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    recipes.append(first, '/etc/ha.d/haresources', f'node1 nginx = {WEB}/24')
-    recipes.append(first, '/etc/ha.d/ha.cf', f'''drain 60s
+    first.append('/etc/ha.d/haresources', f'node1 nginx = {WEB}/24')
+    first.append('/etc/ha.d/ha.cf', f'''drain 60s
 drain_reload on
 health nginx http http://127.0.0.1/name
 files nginx /etc/nginx on=all test='nginx -t' reload=nginx.service
-notify /usr/lib/ha-suite/hb-message webhook http://{hosts.client_address}:{WEBHOOK_PORT}/''')
+notify /usr/lib/ha-suite/hb-message webhook http://{pair.client_address}:{WEBHOOK_PORT}/''')
     first.run('hactl', 'apply', '--restart')
-    hosts.wait_well()
+    pair.wait_well()
     first.run('hactl', 'notify', 'test')
-    check(Webhook.alerts, 'no alert can arrive')
+    assert Webhook.alerts, 'no alert can arrive'
     Webhook.alerts.clear()
-    (hosts.shared / 'acknowledged').touch()
-    hosts.outside.write('/root/writer', WRITER)
-    hosts.outside.run('systemd-run', 'sh', '/root/writer')
+    (pair.shared / 'acknowledged').touch()
+    pair.outside.write('/root/writer', WRITER)
+    pair.outside.run('systemd-run', 'sh', '/root/writer')
 
 
-def primary(hosts):
-    return status(hosts.nodes['node1'])['data'][0]['primary']
+def primary(pair):
+    return pair.nodes['node1'].status()['data'][0]['primary']
 
 
-def check_commits(hosts):
+def check_commits(pair):
     """Returns how many were acknowledged."""
     def acknowledged():
-        return set((hosts.shared / 'acknowledged').read_text().split())
+        return set((pair.shared / 'acknowledged').read_text().split())
 
     before = acknowledged()
-    hosts.wait(lambda: len(acknowledged()) > len(before), 'the client writes')
+    pair.wait(lambda: len(acknowledged()) > len(before), 'the client writes')
     wanted = acknowledged()
-    lost = wanted - set(sql(hosts.nodes[primary(hosts)], 'select n from orders').split())
-    check(not lost, f'these commits are lost: {sorted(lost)}')
+    lost = wanted - set(sql(pair.nodes[primary(pair)], 'select n from orders').split())
+    assert not lost, f'these commits are lost: {sorted(lost)}'
     return len(wanted)
 
 
-def move_nginx(_hosts, moves):
+def move_nginx(_pair, moves):
     moves.move('nginx')
 
 
-def move_the_database(hosts, _moves):
-    hosts.sh('node1', f'hactl move db {other(primary(hosts))}')
+def move_the_database(pair, _moves):
+    pair.nodes['node1'].run(f'hactl move db {other(primary(pair))}')
 
 
-def put_a_node_on_standby(hosts, moves):
-    moves.play(lambda owner: hosts.sh(owner, 'hactl standby'))
+def put_a_node_on_standby(pair, moves):
+    moves.play(lambda owner: pair.nodes[owner].run('hactl standby'))
 
 
-def change_the_files_of_nginx(hosts, _moves):
-    hosts.sh('node2', 'echo "# $(date)" >/etc/nginx/conf.d/note.conf; hactl apply')
+def change_the_files_of_nginx(pair, _moves):
+    pair.nodes['node2'].run('echo "# $(date)" >/etc/nginx/conf.d/note.conf; hactl apply')
 
 
-def rotate_the_key(hosts, _moves):
-    hosts.sh('node1', 'hactl key rotate')
+def rotate_the_key(pair, _moves):
+    pair.nodes['node1'].run('hactl key rotate')
 
 
-def do_maintenance(hosts, _moves):
-    hosts.sh('node2', 'hactl maintenance on; sleep 3; hactl maintenance off')
+def do_maintenance(pair, _moves):
+    pair.nodes['node2'].run('hactl maintenance on; sleep 3; hactl maintenance off')
 
 
 EVENTS = [move_nginx, move_the_database, put_a_node_on_standby, change_the_files_of_nginx, rotate_the_key,
@@ -131,7 +138,7 @@ def descriptors_at_rest(process):
 
 def measure(host, unit, directories):
     """Yields (what, unit of measure, figure) for the daemons and the state of a host."""
-    for pid in machine.processes(host.unit_group(unit)):
+    for pid in processes(host.unit_group(unit)):
         process = pathlib.Path(f'/proc/{pid}')
         with contextlib.suppress(OSError, TypeError):  # it has ended meanwhile
             name = (process / 'comm').read_text().strip()
@@ -147,9 +154,9 @@ def measure(host, unit, directories):
         yield directory, 'kB of files', sum(sizes) // 1024
 
 
-def take_figures(hosts, figures):
-    places = [(node, c.UNIT, ['/var/lib/ha-suite', '/run/ha-suite', '/etc/ha.d']) for node in hosts.nodes.values()]
-    for host, unit, directories in [*places, (hosts.outside, 'hb-witness', ['/var/lib/hb-witness'])]:
+def take_figures(pair, figures):
+    places = [(node, UNIT, ['/var/lib/ha-suite', '/run/ha-suite', '/etc/ha.d']) for node in pair.nodes.values()]
+    for host, unit, directories in [*places, (pair.outside, 'hb-witness', ['/var/lib/hb-witness'])]:
         for what, measured, figure in measure(host, unit, directories):
             figures[host.name, what, measured].append(figure)
 
@@ -165,36 +172,25 @@ def check_growth(quarters):
             grown.append(line)
     for daemon in 'hb-master', 'hb-comm', 'hb-membership', 'hb-resource', 'hb-witness':
         lasting = {key[0] for key in quarters[0].keys() & late.keys() if key[1].startswith(f'{daemon}[')}
-        check(len(lasting) == (1 if daemon == 'hb-witness' else 2), f'{daemon} has lasted only on {lasting}')
-    check(not grown, f'this has grown: {grown}')
+        assert len(lasting) == (1 if daemon == 'hb-witness' else 2), f'{daemon} has lasted only on {lasting}'
+    assert not grown, f'this has grown: {grown}'
 
 
-def hours_of_planned_events_leave_no_trace(hosts):
-    set_up(hosts)
-    count = hosts.given.events
+def test_hours_of_planned_events_leave_no_trace(pair, pytestconfig):
+    count = pytestconfig.option.events
+    set_up(pair)
     quarters = [collections.defaultdict(list) for _ in range(4)]
-    with Drains(hosts, WEB, patience=PATIENCE) as moves:
+    with Drains(pair, WEB, patience=PATIENCE) as moves:
         for number, event in zip(range(count), itertools.cycle(EVENTS)):
-            next_one = time.monotonic() + hosts.given.seconds
-            event(hosts, moves)
-            hosts.wait_well()
-            commits = check_commits(hosts)
+            next_one = time.monotonic() + pytestconfig.option.seconds
+            event(pair, moves)
+            pair.wait_well()
+            commits = check_commits(pair)
             time.sleep(max(0, next_one - time.monotonic()))
-            take_figures(hosts, quarters[4 * number // count])
+            take_figures(pair, quarters[4 * number // count])
             moves.count()
             moves.judge()
             alarms = [alert for alert in Webhook.alerts if alert['health'] != 'good']
-            check(not alarms, f'there were alarms by {event.__name__}: {alarms}')
+            assert not alarms, f'there were alarms by {event.__name__}: {alarms}'
     print(f'       {count} events, {commits} commits, {len(Webhook.alerts)} alerts with good news')
     check_growth(quarters)
-
-
-def main():
-    parser = arguments(__doc__)
-    parser.add_argument('--events', type=int, default=120, help='at least 4')
-    parser.add_argument('--seconds', type=float, default=60, help='from one event to the next')
-    return make_hosts(parser.parse_args()).play([hours_of_planned_events_leave_no_trace], [])
-
-
-if __name__ == '__main__':
-    sys.exit(main())

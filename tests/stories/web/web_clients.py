@@ -12,9 +12,10 @@ import tempfile
 import threading
 import time
 
-import web_load
+from hosts.host import run
+from hosts.waiting import PATIENCE, wait
+from stories.web import web_load
 
-PATIENCE = 60
 # This outlasts a pause of 2 s, after which TCP sends again at 3 s.
 PATIENCE_OF_CLIENTS = 5
 # The kinds are those of web_load.py.
@@ -63,9 +64,8 @@ server {{
 def make_certificate():
     """Returns it together with its key."""
     with tempfile.TemporaryDirectory() as directory:
-        subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes',
-                        '-subj', '/CN=web', '-keyout', 'key', '-out', 'certificate'],
-                       cwd=directory, check=True, capture_output=True)
+        run('openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=web -keyout key '
+            '-out certificate', cwd=directory)
         return ''.join(pathlib.Path(directory, name).read_text(encoding='utf-8') for name in ('certificate', 'key'))
 
 
@@ -109,12 +109,10 @@ class Load:
         return [self.requests.popleft() for _ in range(len(self.requests))]
 
     def wait_answered(self, client, names, since):
-        until = time.monotonic() + 2 * PATIENCE
-        while not ((request := self.newest.get(client)) and request.began > since and request.server in names):
-            if time.monotonic() > until:
-                raise AssertionError(f'not within {2 * PATIENCE} s: {" or ".join(names)} answers the client {client}')
-            time.sleep(0.05)
-        return request
+        def answered():
+            request = self.newest.get(client)
+            return request and request.began > since and request.server in names and request
+        return wait(answered, f'{" or ".join(names)} answers the client {client}', 2 * PATIENCE, 0.05)
 
     def wait_served(self, *names):
         """Returns a request on a new connection that began after this call, and that one of these hosts answered."""

@@ -1,16 +1,14 @@
 """Planned moves of a web pair under load, what they cost its clients, and what they must not do to them.
 
-The hosts may be namespaces or virtual machines. `pair` has sh(NAME, SCRIPT), which returns the output, wait(HOLDS,
-WHY), and the client's `interface` and `client_address`.
+The hosts may be namespaces or virtual machines. The pair also has the client's `interface` and `client_address`.
 """
 import collections
 import concurrent.futures
 import re
 import time
 
-from cases import check
-from web_clients import Download, Load, WebSocket, has_failed, who_answers
-from web_load import CLOSED, REFUSED_STREAM, RESET
+from stories.web.web_clients import Download, Load, WebSocket, has_failed, who_answers
+from stories.web.web_load import CLOSED, REFUSED_STREAM, RESET
 
 NAMES = ('node1', 'node2')
 # From the order until the first answer of the new owner.
@@ -25,7 +23,7 @@ def other(name):
 
 
 def wait_drained(pair):
-    pair.wait(lambda: not any(TRACE.search(pair.sh(name, 'nft list tables && ip link')) for name in NAMES),
+    pair.wait(lambda: not any(TRACE.search(node.run('nft list tables && ip link')) for node in pair.nodes.values()),
               'no host has a rule of the suite, or the interface of a drain')
 
 
@@ -84,8 +82,8 @@ class Moves:
     def judge_answer(self, request):
         """A connection that is opened when a move is over must reach the new owner."""
         move = next((move for move in reversed(self.moves) if move.began <= request.ended), None)
-        check(not move or request.opened <= move.ended or request.server == move.owner,
-              f'{request} has reached the old owner after {move}')
+        assert not move or request.opened <= move.ended or request.server == move.owner, \
+            f'{request} has reached the old owner after {move}'
 
     def judge(self):
         """Another tool may fail what it will."""
@@ -96,7 +94,7 @@ class Drains(Moves):
 
     def __init__(self, pair, address, download_seconds=4, **clients):
         self.download_seconds = download_seconds
-        self.macs = {name: pair.sh(name, 'cat /sys/class/net/eth0/address').strip() for name in NAMES}
+        self.macs = {name: pair.nodes[name].run('cat /sys/class/net/eth0/address').strip() for name in NAMES}
         self.downloads_across = 0
         self.meanwhile = None
         super().__init__(pair, address, **clients)
@@ -104,12 +102,12 @@ class Drains(Moves):
     def move(self, group, meanwhile=None):
         """`meanwhile` gets the name of the old owner during the drain."""
         self.meanwhile = meanwhile
-        self.play(lambda old: self.pair.sh(old, f'hactl move {group} {other(old)}'))
+        self.play(lambda old: self.pair.nodes[old].run(f'hactl move {group} {other(old)}'))
         self.meanwhile = None
 
     def leave(self, old, event):
         streams = [Download(self.address, self.download_seconds), WebSocket(self.address)]
-        check([(s.status, s.server) for s in streams] == [(200, old), (101, old)], f'{old} does not serve the streams')
+        assert [(s.status, s.server) for s in streams] == [(200, old), (101, old)], f'{old} does not serve the streams'
         # The event has this thread, because a host that it boots would end with another one.
         with concurrent.futures.ThreadPoolExecutor() as pool:
             watched = pool.submit(self.watch, old, time.monotonic(), streams)
@@ -122,7 +120,7 @@ class Drains(Moves):
             self.note_move(old, began)
             self.downloads_across += streams[0].ended_at is None
             answers = who_answers(self.pair.interface, self.pair.client_address, self.address)
-            check(answers == {self.macs[other(old)]}, f'{old} is left, and {answers} of {self.macs} answer')
+            assert answers == {self.macs[other(old)]}, f'{old} is left, and {answers} of {self.macs} answer'
             if self.meanwhile:
                 self.meanwhile(old)
             self.judge_streams(*streams)
@@ -134,8 +132,9 @@ class Drains(Moves):
         download.wait()
         websocket.close()
         for stream in download, websocket:
-            check(not stream.error, f'move {len(self.moves)} has broken the {stream} after '
-                                    f'{stream.ended_at - self.moves[-1].began:.1f} s: {stream.error!r}')
+            assert not stream.error, \
+                f'move {len(self.moves)} has broken the {stream} after ' \
+                f'{stream.ended_at - self.moves[-1].began:.1f} s: {stream.error!r}'
 
     def judge(self):
         """A server that lets a client go can close the connection just as a request is sent on it.
@@ -147,13 +146,14 @@ class Drains(Moves):
                         and request.server in (CLOSED, RESET, REFUSED_STREAM))
         for kinds in BUSY, PAUSING:
             most = len(self.moves) * sum(self.load.crowd[kind] for kind in kinds) // 4
-            check(self.failed(kinds) <= most, f'the clients {kinds} have failed {self.failed(kinds)} requests in '
-                                              f'{len(self.moves)} moves, and may fail {most}')
-        check(2 * self.downloads_across >= len(self.moves), 'most downloads had ended before the address moved')
+            assert self.failed(kinds) <= most, \
+                f'the clients {kinds} have failed {self.failed(kinds)} requests in ' \
+                f'{len(self.moves)} moves, and may fail {most}'
+        assert 2 * self.downloads_across >= len(self.moves), 'most downloads had ended before the address moved'
 
     def check_only(self, is_expected):
         wrong = [request for request in self.failures if not is_expected(request)]
-        check(not wrong, f'{len(wrong)} requests must not have failed: {wrong[:5]}')
+        assert not wrong, f'{len(wrong)} requests must not have failed: {wrong[:5]}'
 
 
 class DrainsToTheDeadline(Drains):
@@ -166,9 +166,9 @@ class DrainsToTheDeadline(Drains):
     def judge_streams(self, *streams):
         self.pair.wait(lambda: all(stream.error for stream in streams), 'the clients that stay are reset')
         for stream in streams:
-            check(not isinstance(stream.error, TimeoutError), f'the {stream} was left hanging')
-            check(stream.ended_at >= self.moves[-1].began + self.drain,
-                  f'the {stream} broke before the deadline: {stream.error!r}')
+            assert not isinstance(stream.error, TimeoutError), f'the {stream} was left hanging'
+            assert stream.ended_at >= self.moves[-1].began + self.drain, \
+                f'the {stream} broke before the deadline: {stream.error!r}'
 
     def met_deadline(self, request):
         move = next((move for move in self.moves if request.opened < move.ended), None)

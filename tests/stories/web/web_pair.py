@@ -1,16 +1,16 @@
 """The hosts of the README's web pair. The test's own network namespace is a client on their network."""
-import argparse
+import contextlib
 import pathlib
 import shlex
-import sys
 import time
 
-from admin_hosts import SUITE, AdminHosts, at_once, c, install, machine, prepare, shell
-from hosts_test import debs_in
-
-import recipes
-import web_app
-import web_clients
+from hosts import namespaces
+from hosts.admin_pair import SUITE, AdminPair, install
+from hosts.host import run
+from hosts.pair import at_once
+from hosts.systemd_pair import ADDRESS
+from stories import recipes
+from stories.web import web_app, web_clients
 
 ADDRESS_V6 = 'fd77::100'
 # A real host keeps its MAC address when it boots.
@@ -39,20 +39,19 @@ def words_of_the_readme():
     """What follows the address in its `hactl init`."""
     words = shlex.split(recipes.Recipe('The first five minutes', 'README.md').shows('hactl init'), comments=True)
     words.remove('--address')
-    words.remove(f'{c.ADDRESS}/24')
+    words.remove(f'{ADDRESS}/24')
     return words[2:]
 
 
-class WebPair(AdminHosts):
+class WebPair(AdminPair):
     interface, client_address = 'br-eth0', '10.77.0.9'
 
-    def __init__(self, root, given):
-        self.given = given
+    def __init__(self, root, packages, scratch):
         self.certificate = web_clients.make_certificate()
-        super().__init__(root, given.packages, machine.scratch_directory())
-        machine.run('ip', 'link', 'set', self.interface, 'address', '52:54:00:00:00:09')
-        machine.run('ip', 'address', 'add', f'{self.client_address}/24', 'dev', self.interface)
-        machine.run('ip', 'address', 'add', 'fd77::9/64', 'dev', self.interface, 'nodad')
+        super().__init__(root, packages, scratch)
+        run('ip', 'link', 'set', self.interface, 'address', '52:54:00:00:00:09')
+        run('ip', 'address', 'add', f'{self.client_address}/24', 'dev', self.interface)
+        run('ip', 'address', 'add', 'fd77::9/64', 'dev', self.interface, 'nodad')
 
     def make_host(self, name, number):
         host = super().make_host(name, number)
@@ -64,9 +63,6 @@ class WebPair(AdminHosts):
         with open(host.root / 'var/www/html/big', 'wb') as big:
             big.truncate(web_clients.DOWNLOAD_SIZE)
         return host
-
-    def sh(self, name, text):
-        return shell(self.nodes[name], text)
 
     def start_with(self, packages, server='nginx'):
         """Fresh hosts, on which the application runs, and nginx as apt leaves it or behind HAProxy."""
@@ -80,26 +76,18 @@ class WebPair(AdminHosts):
             at_once(self.nodes.values(), lambda node: install(node, 'haproxy'))
             self.on_both('rm /etc/nginx/sites-enabled/default; cat /root/frontend >>/etc/haproxy/haproxy.cfg; '
                          'systemctl restart nginx; systemctl restart haproxy')
-        self.wait(lambda: all(node.call('curl', '-fHHost:web', 'http://127.0.0.1/page')[0] == 0
-                              for node in self.nodes.values()), 'both hosts serve the page')
+        self.wait(lambda: all(node.succeeds('curl -fHHost:web http://127.0.0.1/page') for node in self.nodes.values()),
+                  'both hosts serve the page')
 
     def follow_the_readme(self):
         self.start_with(SUITE)
         self.create_pair(*words_of_the_readme())
         self.wait_well()
 
-    def reboot(self, name):
-        node = self.nodes[name]
-        node.call('systemctl', 'reboot')  # the shutdown may end this command too
-        self.wait(lambda: not node.is_on(), f'{name} shuts down')
-        node.power_off()
-        self.switch_on(node)
-
     def cut_off(self, name, seconds, is_frozen=False):
         """The switches drop its packets, and its cards keep their carrier. If it is frozen too, this is a snapshot."""
         def change(words, frozen):
-            machine.run('sh', '-ec', ';'.join(f'ip link set {name}-{cable} {words.format(cable)}'
-                                              for cable in machine.CABLES))
+            run(';'.join(f'ip link set {name}-{cable} {words.format(cable)}' for cable in namespaces.CABLES))
             (self.nodes[name].cgroup / 'cgroup.freeze').write_text(str(int(frozen)))
 
         change('nomaster', is_frozen)
@@ -114,22 +102,7 @@ class WebPair(AdminHosts):
         self.wait_well()
 
 
-def arguments(about):
-    parser = argparse.ArgumentParser(description=about, formatter_class=argparse.RawDescriptionHelpFormatter)
-    for name, what in ('roots', 'where the root of the hosts is kept'), ('packages', 'the directory of the packages'):
-        parser.add_argument(name, type=lambda path: pathlib.Path(path).resolve(), help=what)
-    return parser
-
-
-def make_root(given, others=()):
-    """`others` are the packages that the test will install. Exits with 77 where this machine cannot do it."""
-    if reason := machine.why_not():
-        print(f'skipped: {reason}')
-        sys.exit(77)
-    return prepare(given.roots, debs_in(given.packages), ['nftables', *others])
-
-
-def make_hosts(given, others=()):
-    root = make_root(given, others)
-    machine.enter_namespaces()
-    return WebPair(root, given)
+@contextlib.contextmanager
+def web_pair(root, packages):
+    with namespaces.private() as scratch, WebPair(root, packages, scratch) as pair:
+        yield pair

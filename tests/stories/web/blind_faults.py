@@ -5,7 +5,8 @@ import re
 import signal
 import time
 
-from admin_hosts import machine, shell
+from hosts.host import run
+from hosts.namespaces import CABLES, processes
 
 # An admin does not type the commands that give up a host or its data while the host can be repaired.
 COMMAND = re.compile(r"'(hactl (?:cleanup|move|start|restart|active|apply)\b[^']*|systemctl (?:re)?start [^']*)'"
@@ -42,7 +43,7 @@ class ServiceFault(Fault):
 
     def processes(self):
         found = set()
-        for pid in machine.processes(self.host.cgroup):
+        for pid in processes(self.host.cgroup):
             with contextlib.suppress(OSError):
                 if self.service.program in os.readlink(f'/proc/{pid}/exe'):
                     found.add(pid)
@@ -94,7 +95,7 @@ class Stop(ServiceFault):
 class FirewallFault(Fault):
     def drop(self, packets):
         """This hook comes before Docker's forwarding."""
-        shell(self.host, f"""nft 'table inet mistake {{ chain early {{ type filter hook prerouting priority raw;
+        self.host.run(f"""nft 'table inet mistake {{ chain early {{ type filter hook prerouting priority raw;
             {packets} drop; }}; }}'""")
 
     def repair(self):
@@ -138,7 +139,7 @@ class LostLink(Fault):
 
     def set_cables(self, state):
         for cable in self.cables:
-            machine.run('ip', 'link', 'set', f'{self.host.name}-{cable}', state)
+            run('ip', 'link', 'set', f'{self.host.name}-{cable}', state)
 
     def strike(self):
         self.set_cables('down')
@@ -148,7 +149,7 @@ class LostLink(Fault):
 
 
 class CutOff(LostLink):
-    cables = machine.CABLES
+    cables = CABLES
 
     def strike(self):
         self.cut_off_since = time.time()
@@ -157,10 +158,7 @@ class CutOff(LostLink):
 
 class Reboot(Fault):
     def strike(self):
-        self.host.call('systemctl', 'reboot')  # the shutdown may end this command too
-        self.pair.wait(lambda: not self.host.is_on(), f'{self.host.name} shuts down')
-        self.host.power_off()
-        self.pair.switch_on(self.host)
+        self.pair.reboot(self.host)
 
     def repair(self):
         """The host has come back by itself."""
@@ -173,7 +171,7 @@ class PowerOff(Fault):
         self.host.power_off()
 
     def repair(self):
-        self.pair.switch_on(self.host)
+        self.pair.boot(self.host)
 
 
 FAULTS = {re.sub('(?<=.)(?=[A-Z])', '-', fault.__name__).lower(): fault

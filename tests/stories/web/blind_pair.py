@@ -7,12 +7,14 @@ import re
 import threading
 import time
 
-from admin_hosts import OUTSIDE, SUITE, VIRTUAL_MACHINE, AdminHosts, at_once, c, install, machine, shell
-from blind_judge import Message, Span
-from blind_services import BACKEND_PORT, WORLD, Refusal
-from clean_hosts import PACKAGES, CleanHosts
-from services_test import WRITABLE_NETWORK
-from web_hosts import NETWORK
+from hosts.admin_pair import OUTSIDE, SUITE, AdminPair, install
+from hosts.clean_pair import PACKAGES, CleanPair
+from hosts.host import run
+from hosts.pair import at_once
+from hosts.systemd_pair import ADDRESS
+from stories.web.blind_judge import Message, Span
+from stories.web.blind_services import BACKEND_PORT, WORLD, Refusal
+from stories.web.web_pair import NETWORK
 
 PROGRAMS = ['nginx', 'haproxy', 'dnsmasq', 'postfix', 'postgresql', 'docker.io', 'docker-compose', 'iptables',
             'nftables', 'busybox-static', 'procps']
@@ -85,25 +87,19 @@ class World:
         return time.time() - (self.answers[-1] if self.answers else 0)
 
 
-class BlindPair(AdminHosts):
-    def __init__(self, root, packages, service):
-        self.service = service
-        super().__init__(root, packages, machine.scratch_directory())
-        machine.run('ip', 'link', 'set', 'br-eth0', 'address', '52:54:00:00:00:09')
-        machine.run('ip', 'address', 'add', f'{WORLD}/24', 'dev', 'br-eth0')
-        self.world = World(service)
+class BlindPair(AdminPair):
+    units, name_server = UNITS, WORLD
 
-    def furnish(self, image):
-        image.chroot('env', 'SYSTEMCTL_SKIP_SYSV=1', 'systemctl', 'disable', *UNITS)
-        image.chroot('systemctl', 'mask', 'ldconfig', 'console-getty')
-        image.remove('/etc/systemd/system/timers.target.wants')
-        image.write('/usr/local/bin/systemd-detect-virt', VIRTUAL_MACHINE, 0o755)
-        image.write('/etc/systemd/system/test-network.service.d/writable.conf', WRITABLE_NETWORK)
-        image.write('/etc/docker/daemon.json', json.dumps({'storage-driver': 'vfs', 'dns': [WORLD]}))
+    def __init__(self, root, packages, scratch, service):
+        self.service = service
+        super().__init__(root, packages, scratch)
+        run('ip', 'link', 'set', 'br-eth0', 'address', '52:54:00:00:00:09')
+        run('ip', 'address', 'add', f'{WORLD}/24', 'dev', 'br-eth0')
+        self.world = World(service)
 
     def make_host(self, name, number):
         """No disk is frozen here, and a dozen pairs would use up the loop devices."""
-        host = CleanHosts.make_host(self, name, number)
+        host = CleanPair.make_host(self, name, number)
         host.write('/etc/systemd/system/test-network.service.d/cards.conf',
                    f'{NETWORK.format(number)}ExecStart=ip route add default via {WORLD}\n')
         return host
@@ -117,11 +113,11 @@ class BlindPair(AdminHosts):
         self.boot()
         at_once(self.nodes.values(), furnish)
         if has_witness:
-            self.switch_on(self.outside)
+            self.boot(self.outside)
             install(self.outside, f'{PACKAGES}/ha-suite-witness_*.deb')
         self.create_pair(*(['--witness', OUTSIDE] if has_witness else []), *self.service.words_of_init())
         self.wait_well()
-        shell(self.nodes['node1'], f'''cd /etc/ha.d
+        self.nodes['node1'].run(f'''cd /etc/ha.d
             echo 'notify /usr/lib/ha-suite/hb-message webhook http://{WORLD}:{WEBHOOK_PORT}/' >>ha.cf
             hactl apply --restart''')
         self.wait_well()
@@ -142,7 +138,7 @@ class BlindPair(AdminHosts):
         return {name: self.ask(node, 'status') for name, node in self.nodes.items()}
 
     def holder(self):
-        return next(node for node in self.nodes.values() if f' {c.ADDRESS}/' in node.run('ip', '-o', 'address'))
+        return next(node for node in self.nodes.values() if f' {ADDRESS}/' in node.run('ip', '-o', 'address'))
 
     def records(self, since):
         found = []

@@ -3,7 +3,7 @@ import asyncio
 import socket
 import struct
 
-from admin_hosts import c, shell
+from hosts.systemd_pair import ADDRESS
 
 WORLD = '10.77.0.9'  # the test itself: the gateway, the clients, the webhook and the proxy's backend
 BACKEND_PORT = 7000
@@ -64,7 +64,7 @@ class Service:
             await asyncio.sleep(1)
 
     async def visit(self, talk=None):
-        reader, writer = await asyncio.open_connection(c.ADDRESS, self.port)
+        reader, writer = await asyncio.open_connection(ADDRESS, self.port)
         try:
             await self.greet(reader, writer)
             await (talk or self.ask)(reader, writer)
@@ -86,7 +86,7 @@ class Nginx(WebService):
 
     def configure(self, host):
         host.write('/var/www/html/index.html', 'served')
-        shell(host, f'''truncate -s 10M /var/www/html/big
+        host.run(f'''truncate -s 10M /var/www/html/big
             sed -i 's/worker_processes auto/worker_processes 1/; s/worker_connections 768/worker_connections {LIMIT}/' \
                 /etc/nginx/nginx.conf
             echo 'limit_rate 2k;' >/etc/nginx/conf.d/slow.conf''')
@@ -117,9 +117,9 @@ class Haproxy(Service):
             allow = 'echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind'
             host.write('/etc/systemd/system/test-network.service.d/bind.conf',
                        f"[Service]\nExecStart=/bin/sh -c '{allow}'\n")
-            shell(host, f'{allow}; systemctl daemon-reload')
+            host.run(f'{allow}; systemctl daemon-reload')
         host.write('/etc/haproxy/haproxy.cfg', f'''{HAPROXY}    mode tcp
-    bind {c.ADDRESS if self.on_both else ''}:{self.port}
+    bind {ADDRESS if self.on_both else ''}:{self.port}
     server backend {WORLD}:{BACKEND_PORT}
 ''')
 
@@ -146,7 +146,7 @@ class Dnsmasq(Service):
         loop = asyncio.get_running_loop()
         with socket.socket(type=socket.SOCK_DGRAM) as udp:
             udp.setblocking(False)
-            udp.connect((c.ADDRESS, self.port))
+            udp.connect((ADDRESS, self.port))
             udp.send(self.QUESTION)
             answer = await loop.sock_recv(udp, 512)
         return expect(answer.endswith(socket.inet_aton('192.0.2.1')), answer)
@@ -211,16 +211,16 @@ WantedBy=multi-user.target
     bind :8080
     http-request return status 200 content-type text/plain string served
 ''')
-        shell(host, 'systemctl enable --now docker; cd $(mktemp -d); ln -s usr/lib usr/lib64 .; '
-                    'tar -c . | docker import - localhost/proxy')
+        host.run('systemctl enable --now docker; cd $(mktemp -d); ln -s usr/lib usr/lib64 .; '
+                 'tar -c . | docker import - localhost/proxy')
         if self.on_both:
             host.write(f'/etc/systemd/system/{self.unit}', self.UNIT)
             host.run('systemctl', 'enable', '--now', self.unit)
         elif host.number == 1:
-            shell(host, 'cd /srv/app; docker-compose up -d')
+            host.run('cd /srv/app; docker-compose up -d')
 
     def stop(self, host):
-        shell(host, 'docker stop $(docker ps --quiet)')
+        host.run('docker stop $(docker ps --quiet)')
 
 
 class Postgresql(Service):
@@ -235,14 +235,14 @@ class Postgresql(Service):
         return [*([] if self.on_both else ['--local-data', '/var/lib/postgresql']), *super().words_of_init()]
 
     def set_up(self, host):
-        shell(host, f'''pg_conftool set listen_addresses '*'; pg_conftool set max_connections {self.CONNECTIONS}
+        host.run(f'''pg_conftool set listen_addresses '*'; pg_conftool set max_connections {self.CONNECTIONS}
             echo 'host all shop {WORLD}/32 trust' >>/etc/postgresql/15/main/pg_hba.conf
             systemctl enable --now postgresql; cd /
             runuser -u postgres -- psql -c 'create user shop' -c 'create table orders (at timestamptz default now())' \
                 -c 'grant all on orders to shop' ''')
 
     def stop(self, host):
-        shell(host, 'cd /var/lib/postgresql; runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl -D 15/main stop')
+        host.run('cd /var/lib/postgresql; runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl -D 15/main stop')
 
     @staticmethod
     async def until_ready(reader):
@@ -275,7 +275,7 @@ class ReplicatedPostgresql(Postgresql):
 
     def set_up(self, host):
         """The database in the root that the hosts share would count as the same one on both."""
-        shell(host, f'pg_dropcluster {self.CLUSTER}; pg_createcluster {self.CLUSTER}')
+        host.run(f'pg_dropcluster {self.CLUSTER}; pg_createcluster {self.CLUSTER}')
         if host.number == 1:
             super().set_up(host)
 

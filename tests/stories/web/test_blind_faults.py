@@ -1,27 +1,22 @@
-#!/usr/bin/env python3
 """Draws faults for pairs as `hactl init` sets them up, and compares what the suite says with what a client gets.
 
-Each pair has a process and a network of its own. Its draws depend only on the seed and on --draws, so --pair repeats
-them. The last line is "N passed, N failed"; exit code 77, with the reason, where this machine cannot do it.
+The draws of a pair depend only on --seed and --draws, so -k with its name repeats them.
 """
 import collections
-import concurrent.futures
-import json
 import os
 import random
-import signal
-import subprocess
-import sys
 import time
 
-from admin_hosts import PATIENCE, c, machine
-from blind_faults import FAULTS, Admin
-from blind_judge import DELAY, SILENCE, Draw, Span, judge, outages
-from blind_pair import PROGRAMS, BlindPair
-from blind_services import SERVICES
-from clean_hosts import prepare_root
-from hosts_test import debs_in
-from web_hosts import arguments
+import pytest
+
+from hosts import namespaces
+from hosts.clean_pair import debs_in, prepare_root
+from hosts.systemd_pair import ADDRESS
+from stories.web.blind_faults import FAULTS, Admin
+from stories.web.blind_judge import DELAY, SILENCE, Draw, Span, judge, outages
+from stories.web.blind_pair import PROGRAMS, BlindPair
+from stories.web.blind_services import SERVICES
+from stories.web.side_by_side import attempt, side_by_side
 
 # A false alarm has come by then: a deadtime of 5 s, and the 10 s for which a problem has to last.
 ALARM_TIME = 22
@@ -30,24 +25,25 @@ ALL_CLEAR_TIME = 30
 
 
 def draws_of(name, given):
-    """Returns whether the pair has a witness, and its faults. None comes twice before all have come once."""
+    """Returns whether the pair has a witness, and its numbered faults. None comes twice before all have come once."""
     chance = random.Random(f'{given.seed} {name}')
     has_witness = chance.random() < 0.5 or name == 'postgresql-replicated'
     count = len(range(list(SERVICES).index(name), given.draws, len(SERVICES)))
     kinds = [kind for _ in range(0, count, len(FAULTS)) for kind in chance.sample(list(FAULTS), len(FAULTS))]
     drawn = [f'{kind}:{"standby" if chance.random() < 1 / 3 and FAULTS[kind].fits_standby(SERVICES[name]) else "owner"}'
              for kind in kinds[:count]]
-    return has_witness, given.fault or drawn
+    return has_witness, [f'{number}-{words}' for number, words in enumerate(given.fault or drawn, 1)]
 
 
 class Play:
     """One draw, from "All well" to "All well"."""
 
     def __init__(self, pair, words):
-        kind, _, role = words.partition(':')
+        kind, role = words.partition('-')[2].split(':')
+        assert role in ('owner', 'standby'), f'there is no role {role}'
         self.pair, self.world = pair, pair.world
         owner = pair.holder()
-        host = pair.nodes[pair.other(owner.name)] if role == 'standby' else owner
+        host = pair.other(owner) if role == 'standby' else owner
         self.fault = FAULTS[kind](pair, host)
         self.is_named_blind_spot = self.fault.blind_spot in pair.blind_spots(host)
         self.admin = Admin(pair, self.fault, self.note)
@@ -90,7 +86,7 @@ class Play:
             time.sleep(2)
 
     def follow_remedies(self):
-        until = time.time() + PATIENCE
+        until = time.time() + self.pair.patience
         well_since = None
         while time.time() < until:
             statuses, is_well = self.look()
@@ -114,7 +110,7 @@ class Play:
                 node.call('hactl', 'cleanup')
             self.pair.wait_well()
             if self.world.unserved_for() > 1:
-                self.pair.holder().call('hactl', 'restart', c.ADDRESS)
+                self.pair.holder().call('hactl', 'restart', ADDRESS)
             self.pair.wait(lambda: self.world.unserved_for() < 1, 'the client is served again')
 
     def story(self, draw):
@@ -139,78 +135,53 @@ class Play:
         if self.fault.cut_off_since:
             draw.cut_off[self.fault.host.name] = Span(self.fault.cut_off_since, self.admin.repaired_at or span.end)
         verdict = judge(draw)
-        return {'lies': verdict.lies, 'excuses': verdict.excuses, 'seconds': span.length, 'story': self.story(draw),
-                'journal': self.journal()}
+        print(*self.story(draw), *(f'excused as {kind}: {text}' for kind, text in verdict.excuses), sep='\n')
+        if verdict.lies:
+            print('The log of the suite:', *self.journal(), sep='\n')
+        return verdict
 
 
-def play_pair(name, given):
-    """Prints one JSON object for each draw."""
-    machine.enter_namespaces()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    has_witness, faults = draws_of(name, given)
-    pair = BlindPair(given.roots / 'blind', given.packages, SERVICES[name])
-    try:
-        pair.set_up(has_witness)
-        for words in faults:
-            play = Play(pair, words)
-            print(json.dumps({'draw': f'{name}{" with a witness" * has_witness}, {words}', **play.run()}), flush=True)
-            play.clean_up()
-    finally:
-        pair.close()
+def play(name, stories, root, packages, given):
+    def draw(words):
+        if plays:
+            plays[-1].clean_up()
+        else:
+            pair.set_up(has_witness)
+        print('with a witness' if has_witness else 'without a witness')
+        plays.append(Play(pair, words))
+        return plays[-1].run()
+
+    has_witness, plays, outcomes = draws_of(name, given)[0], [], {}
+    with namespaces.private() as scratch, BlindPair(root, packages, scratch, SERVICES[name]) as pair:
+        for words in stories:
+            outcomes[words] = attempt(pair, draw, words)
+            if outcomes[words].failure:
+                break
+    return outcomes
 
 
-def show(result, is_verbose):
-    lines = [f'{"FAILED" if result["lies"] else "ok    "} {result["draw"]} ({result["seconds"]:.0f} s)',
-             *(f'    {kind}: {text}' for kind, text in result['lies']),
-             *(f'    excused as {kind}: {text}' for kind, text in result['excuses'])]
-    if result['lies'] or is_verbose:
-        lines += (f'    {line}' for line in result['story'])
-    if result['lies']:
-        lines += ['    The log of the suite:', *(f'    {line}' for line in result['journal'])]
-    print('\n'.join(lines), flush=True)
+def pytest_generate_tests(metafunc):
+    metafunc.parametrize('name, story', [(name, words) for name in SERVICES
+                                         for words in draws_of(name, metafunc.config.option)[1]])
 
 
-def run_pair(name, given):
-    results = []
-    with subprocess.Popen([sys.executable, *sys.argv, '--inside', name], stdout=subprocess.PIPE, text=True,
-                          preexec_fn=machine.die_with_parent) as process:
-        for line in process.stdout:
-            results.append(json.loads(line))
-            show(results[-1], given.verbose)
-    for words in draws_of(name, given)[1][len(results):]:
-        print(f'FAILED {name}, {words}: the pair did not get this far', flush=True)
-        results.append({'lies': [('not-played', '')], 'excuses': []})
-    return results
+@pytest.fixture(scope='module')
+def value_of(request, build):
+    given, packages = request.config.option, build / 'debs'
+    root = prepare_root(build / 'roots/blind', 'bookworm', debs_in(packages), ['--no-install-recommends'], PROGRAMS)
+    at_once = given.at_once or 3 * len(os.sched_getaffinity(0))
+    with side_by_side(request, play, at_once, root, packages, given) as value_of:
+        yield value_of
 
 
-def main():
-    parser = arguments(__doc__)
-    parser.add_argument('--seed', type=int, default=1)
-    parser.add_argument('--draws', type=int, default=100, help='for all pairs together')
-    parser.add_argument('--pair', action='append', choices=SERVICES, help='play only this pair; may be repeated')
-    parser.add_argument('--fault', action='append', metavar='FAULT:ROLE', help='play this instead of drawing; '
-                        f'may be repeated. FAULT is one of {", ".join(FAULTS)}, and ROLE is owner or standby',
-                        choices=[f'{kind}:{role}' for kind in FAULTS for role in ('owner', 'standby')])
-    parser.add_argument('--at-once', type=int, default=3 * len(os.sched_getaffinity(0)), help='so many pairs')
-    parser.add_argument('--verbose', action='store_true', help='also tell the story of a draw that passes')
-    parser.add_argument('--inside', help='how this program starts the process of a pair')
-    given = parser.parse_args()
-    if given.inside:
-        return play_pair(given.inside, given)
-    if reason := machine.why_not():
-        print(f'skipped: {reason}')
-        return 77
-    prepare_root(given.roots / 'blind', 'bookworm', debs_in(given.packages), ['--no-install-recommends'], PROGRAMS)
-    names = [name for name in given.pair or SERVICES if draws_of(name, given)[1]]
-    with concurrent.futures.ThreadPoolExecutor(given.at_once) as pool:
-        results = [result for some in pool.map(lambda name: run_pair(name, given), names) for result in some]
-    for title in 'lies', 'excuses':
-        kinds = collections.Counter(kind for result in results for kind in {kind for kind, _ in result[title]})
-        print(f'draws with {title}: {", ".join(f"{count} {kind}" for kind, count in kinds.items()) or "none"}')
-    failed = sum(bool(result['lies']) for result in results)
-    print(f'{len(results) - failed} passed, {failed} failed')
-    return 1 if failed else 0
+@pytest.fixture(scope='module')
+def excuses():
+    counted = collections.Counter()
+    yield counted
+    print(f'\ndraws with excuses: {dict(counted)}')
 
 
-if __name__ == '__main__':
-    sys.exit(main())
+def test_the_suite_tells_no_lie(value_of, excuses, name, story):
+    verdict = value_of(name, story)
+    excuses.update({kind for kind, _ in verdict.excuses})
+    assert not verdict.lies

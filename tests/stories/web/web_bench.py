@@ -1,13 +1,16 @@
-#!/usr/bin/env python3
 """What the clients of a web pair see, with the suite, keepalived and Pacemaker: the table "web pair" of ha-lab bench.
+
+    PYTHONPATH=tests /usr/bin/python3 -m stories.web.web_bench ROOTS PACKAGES
 
 The JSON has `table`, the text; `kept`, whether all targets are; and `set_ups`. Each of these has `idle_ms`, the CPU
 time of both hosts in a minute. For each run of each event, it has the `outage` in seconds, the `failed` requests, the
 `broken` connections and the fate of the `download`.
 """
+import argparse
 import contextlib
 import json
 import os
+import pathlib
 import random
 import signal
 import socket
@@ -15,11 +18,15 @@ import statistics
 import sys
 import time
 
-from admin_hosts import c, machine
-from web_clients import CROWD, PATIENCE, PATIENCE_OF_CLIENTS, Download, Load, has_failed
-from web_hosts import arguments, make_hosts
-from web_moves import NAMES, other
-from web_tools import Keepalived, Pacemaker, Suite
+from hosts.admin_pair import PROGRAMS
+from hosts.clean_pair import debs_in, prepare_root
+from hosts.namespaces import processes, why_not
+from hosts.systemd_pair import ADDRESS
+from hosts.waiting import PATIENCE
+from stories.web.web_clients import CROWD, PATIENCE_OF_CLIENTS, Download, Load, has_failed
+from stories.web.web_moves import NAMES, other
+from stories.web.web_pair import web_pair
+from stories.web.web_tools import Keepalived, Pacemaker, Suite
 
 PROBES_A_SECOND = 100
 DOWNLOAD_SECONDS = 6
@@ -49,24 +56,24 @@ def wait_for_heartbeat(name):
 
 
 class Bench:
-    def __init__(self, hosts, tool):
-        self.hosts, self.tool = hosts, tool
+    def __init__(self, pair, tool):
+        self.pair, self.tool = pair, tool
         self.heartbeat_seconds = 0
 
     def come_to_rest(self):
-        for node in self.hosts.nodes.values():
+        for node in self.pair.nodes.values():
             if not node.is_on():
-                self.hosts.switch_on(node)
+                self.pair.boot(node)
         self.tool.repair()
         self.tool.settle()
 
     def measure(self, event, phase):
         """The event begins at this fraction of the time between two heartbeats, and returns who may serve after it."""
-        with Load(c.ADDRESS, {**CROWD, 'probe': PROBES_A_SECOND}) as load:
+        with Load(ADDRESS, {**CROWD, 'probe': PROBES_A_SECOND}) as load:
             owner = load.wait_served(*NAMES).server
             load.wait_all_served(owner)
             time.sleep(random.random())  # it meets any phase of the checks
-            download = Download(c.ADDRESS, DOWNLOAD_SECONDS, PATIENCE_OF_CLIENTS)
+            download = Download(ADDRESS, DOWNLOAD_SECONDS, PATIENCE_OF_CLIENTS)
             wait_for_heartbeat(owner)
             time.sleep(phase * self.heartbeat_seconds)
             servers = event(owner)
@@ -85,18 +92,18 @@ class Bench:
         return [other(owner)]
 
     def reboot(self, owner):
-        self.hosts.reboot(owner)
+        self.pair.reboot(self.pair.nodes[owner])
         self.tool.settle()
         return [other(owner)]
 
     def kill(self, owner):
-        for pid in machine.processes(self.hosts.nodes[owner].unit_group('nginx')):
+        for pid in processes(self.pair.nodes[owner].unit_group('nginx')):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
         return NAMES
 
     def cut_power(self, owner):
-        self.hosts.nodes[owner].power_off()
+        self.pair.nodes[owner].power_off()
         return [other(owner)]
 
     def pause(self, owner):
@@ -107,7 +114,7 @@ class Bench:
 
     def cut_off(self, name, is_frozen):
         """The clients also see how the pair comes to rest afterwards."""
-        self.hosts.cut_off(name, PAUSE_SECONDS, is_frozen)
+        self.pair.cut_off(name, PAUSE_SECONDS, is_frozen)
         time.sleep(PAUSE_SECONDS)
         self.tool.settle()
         return NAMES
@@ -115,7 +122,7 @@ class Bench:
     def idle_ms(self):
         """Whole hosts count, because a check also costs the server and systemd something."""
         def used():
-            return sum(int((node.cgroup / 'cpu.stat').read_text().split()[1]) for node in self.hosts.nodes.values())
+            return sum(int((node.cgroup / 'cpu.stat').read_text().split()[1]) for node in self.pair.nodes.values())
         before = used()
         time.sleep(IDLE_SECONDS)
         return (used() - before) / 1000 * 60 / IDLE_SECONDS
@@ -180,20 +187,25 @@ def report(set_ups):
 
 
 def main():
-    parser = arguments(__doc__)
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    for name, what in ('roots', 'where the root of the hosts is kept'), ('packages', 'the directory of the packages'):
+        parser.add_argument(name, type=lambda path: pathlib.Path(path).resolve(), help=what)
     parser.add_argument('--runs', type=int, default=3, help='of a power failure, and of each pause')
     parser.add_argument('--json', action='store_true', help='print the JSON instead of the table')
     given = parser.parse_args()
-    hosts = make_hosts(given, ['keepalived', *Pacemaker.PACKAGES])
-    # Each set-up has its tool, and the events that would tell nothing new with it.
-    plan = {OURS: (Suite(hosts), []), OURS_TUNED: (Suite(hosts, is_tuned=True), [MOVE, REBOOT, KILL]),
-            ONE_NGINX: (Suite(hosts, is_on_both=False), [PAUSE, CUT]),
-            THEIRS: (Keepalived(hosts), []), THEIRS_TUNED: (Keepalived(hosts, is_tuned=True), [MOVE, REBOOT]),
-            'Pacemaker': (Pacemaker(hosts), [])}
+    if reason := why_not():
+        print(f'skipped: {reason}')
+        return 77
+    root = prepare_root(given.roots / 'admin', 'trixie', debs_in(given.packages),
+                        ['--no-install-recommends', 'nftables', 'keepalived', *Pacemaker.PACKAGES], PROGRAMS)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    with contextlib.closing(hosts), contextlib.redirect_stdout(sys.stderr):
-        hosts.boot()
-        result = report({name: Bench(hosts, tool).run(given.runs, left_out) for name, (tool, left_out) in plan.items()})
+    with web_pair(root, given.packages) as pair, contextlib.redirect_stdout(sys.stderr):
+        # Each set-up has its tool, and the events that would tell nothing new with it.
+        plan = {OURS: (Suite(pair), []), OURS_TUNED: (Suite(pair, is_tuned=True), [MOVE, REBOOT, KILL]),
+                ONE_NGINX: (Suite(pair, is_on_both=False), [PAUSE, CUT]),
+                THEIRS: (Keepalived(pair), []), THEIRS_TUNED: (Keepalived(pair, is_tuned=True), [MOVE, REBOOT]),
+                'Pacemaker': (Pacemaker(pair), [])}
+        result = report({name: Bench(pair, tool).run(given.runs, left_out) for name, (tool, left_out) in plan.items()})
     print(json.dumps(result) if given.json else result['table'])
     return 0 if given.json or result['kept'] else 1
 

@@ -1,10 +1,11 @@
 """The tools that move the address of a web pair. Tests and the bench treat all of them alike."""
 import re
 
-from admin_hosts import SUITE, c
-from web_clients import Load
-from web_hosts import words_of_the_readme
-from web_moves import Drains, Moves, other, wait_drained
+from hosts.admin_pair import SUITE
+from hosts.systemd_pair import ADDRESS
+from stories.web.web_clients import Load
+from stories.web.web_moves import Drains, Moves, other, wait_drained
+from stories.web.web_pair import words_of_the_readme
 
 # As in the suite's pair, a host that returns does not take the address back.
 KEEPALIVED = '''global_defs {{
@@ -59,7 +60,7 @@ CIB = f'''<configuration>
       <operations><op id="check" name="monitor" interval="2s"/></operations>
     </primitive></clone>
     <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
-      <instance_attributes id="values"><nvpair id="ip" name="ip" value="{c.ADDRESS}"/></instance_attributes>
+      <instance_attributes id="values"><nvpair id="ip" name="ip" value="{ADDRESS}"/></instance_attributes>
       <meta_attributes id="meta"><nvpair id="stays" name="resource-stickiness" value="100"/></meta_attributes>
       <operations><op id="monitor" name="monitor" interval="10s"/></operations>
     </primitive>
@@ -73,52 +74,53 @@ class Suite:
     """The README's pair. If it is tuned, it has the timers that `hactl init` gives to physical hosts."""
     Moves = Drains
 
-    def __init__(self, hosts, server='nginx', is_tuned=False, is_on_both=True):
-        self.hosts, self.server, self.is_tuned = hosts, server, is_tuned
+    def __init__(self, pair, server='nginx', is_tuned=False, is_on_both=True):
+        self.pair, self.server, self.is_tuned = pair, server, is_tuned
         self.words = [word.replace('nginx', server) for word in words_of_the_readme()
                       if is_on_both or word != '--on-both']
 
     def set_up(self):
-        self.hosts.start_with(SUITE, self.server)
-        self.hosts.create_pair(*self.words)
+        self.pair.start_with(SUITE, self.server)
+        self.pair.create_pair(*self.words)
         self.settle()
         if self.is_tuned:
-            self.hosts.edit('ha.cf', 's/^keepalive .*/keepalive 200ms/; s/^warntime .*/warntime 500ms/; '
-                                     's/^deadtime .*/deadtime 1s/')
+            self.pair.edit('ha.cf', 's/^keepalive .*/keepalive 200ms/; s/^warntime .*/warntime 500ms/; '
+                                    's/^deadtime .*/deadtime 1s/')
 
     def heartbeat_seconds(self):
-        number, is_ms = re.search(r'(\d+)(ms)?', self.hosts.sh('node1', 'grep ^keepalive /etc/ha.d/ha.cf')).groups()
+        said = self.pair.nodes['node1'].run('grep ^keepalive /etc/ha.d/ha.cf')
+        number, is_ms = re.search(r'(\d+)(ms)?', said).groups()
         return int(number) / (1000 if is_ms else 1)
 
     def change_server(self, script):
-        self.hosts.sh('node1', f'{script}; hactl apply')
+        self.pair.nodes['node1'].run(f'{script}; hactl apply')
 
     def move(self, owner):
-        self.hosts.sh(owner, f'hactl move {self.server} {other(owner)}')
+        self.pair.nodes[owner].run(f'hactl move {self.server} {other(owner)}')
 
     def settle(self):
-        wait_drained(self.hosts)
-        self.hosts.wait_well()
+        wait_drained(self.pair)
+        self.pair.wait_well()
 
     def repair(self):
-        self.hosts.on_both('hactl cleanup')
+        self.pair.on_both('hactl cleanup')
 
 
 class Keepalived:
     """The backup waits for three intervals and 0.61 of a fourth, which is 1 s if it is tuned."""
     Moves = Moves
 
-    def __init__(self, hosts, server='nginx', is_tuned=False):
-        self.hosts, self.server, self.is_tuned = hosts, server, is_tuned
+    def __init__(self, pair, server='nginx', is_tuned=False):
+        self.pair, self.server, self.is_tuned = pair, server, is_tuned
 
     def set_up(self):
-        self.hosts.start_with('keepalived', self.server)
+        self.pair.start_with('keepalived', self.server)
         timers = f'version 3\n    advert_int {self.heartbeat_seconds()}' if self.is_tuned else ''
-        for node in self.hosts.nodes.values():
+        for node in self.pair.nodes.values():
             node.write('/etc/keepalived/keepalived.conf',
-                       KEEPALIVED.format(server=self.server, timers=timers, address=c.ADDRESS))
+                       KEEPALIVED.format(server=self.server, timers=timers, address=ADDRESS))
             node.run('systemctl', 'enable', '--now', 'keepalived')
-            with Load(c.ADDRESS, {'new': 5}) as load:
+            with Load(ADDRESS, {'new': 5}) as load:
                 load.wait_served('node1')
         self.settle()
 
@@ -126,62 +128,62 @@ class Keepalived:
         return 0.28 if self.is_tuned else 1
 
     def change_server(self, script):
-        self.hosts.on_both(f'{script}; systemctl reload {self.server}')
+        self.pair.on_both(f'{script}; systemctl reload {self.server}')
 
     def move(self, owner):
         """A keepalived that stops tells the backup, which then waits only for the fraction of an interval."""
-        self.hosts.sh(owner, 'systemctl stop keepalived')
-        self.hosts.wait(lambda: self.state(other(owner)) == 'MASTER', f'{other(owner)} takes the address')
-        self.hosts.sh(owner, 'systemctl start keepalived')
+        self.pair.nodes[owner].run('systemctl stop keepalived')
+        self.pair.wait(lambda: self.state(other(owner)) == 'MASTER', f'{other(owner)} takes the address')
+        self.pair.nodes[owner].run('systemctl start keepalived')
         self.settle()
 
     def state(self, name):
-        for event in reversed(self.hosts.watch.so_far()):
+        for event in reversed(self.pair.watch.so_far()):
             found = re.search(r'Entering (\w+) STATE|Starting Keepalived', str(event.fields.get('MESSAGE')))
             if found and event.node == name:
                 return found[1]
         return None
 
     def settle(self):
-        self.hosts.wait(lambda: {self.state(name) for name in self.hosts.nodes} == {'MASTER', 'BACKUP'},
-                        'keepalived has a master and a backup')
+        self.pair.wait(lambda: {self.state(name) for name in self.pair.nodes} == {'MASTER', 'BACKUP'},
+                       'keepalived has a master and a backup')
 
     def repair(self):
-        self.hosts.on_both(f'systemctl start {self.server} keepalived')
+        self.pair.on_both(f'systemctl start {self.server} keepalived')
 
 
 class Pacemaker:
     """nginx is a clone, and the address goes with it."""
     PACKAGES = ['corosync', 'pacemaker', 'pacemaker-cli-utils', 'resource-agents']
 
-    def __init__(self, hosts):
-        self.hosts = hosts
+    def __init__(self, pair):
+        self.pair = pair
 
     def set_up(self):
-        self.hosts.start_with(' '.join(self.PACKAGES))
-        self.hosts.on_both('systemctl stop pacemaker corosync; systemctl disable nginx; '
-                           'rm -f /var/lib/pacemaker/cib/* /var/lib/corosync/*')
-        for node in self.hosts.nodes.values():
+        self.pair.start_with(' '.join(self.PACKAGES))
+        self.pair.on_both('systemctl stop pacemaker corosync; systemctl disable nginx; '
+                          'rm -f /var/lib/pacemaker/cib/* /var/lib/corosync/*')
+        for node in self.pair.nodes.values():
             node.write('/etc/corosync/corosync.conf', COROSYNC)
-        self.hosts.on_both('systemctl start corosync pacemaker')
-        self.hosts.wait(lambda: self.status().count('online="true"') == 2, 'Pacemaker has two nodes')
-        self.hosts.nodes['node1'].run('cibadmin', '--modify', '--allow-create', '--xml-text', CIB)
+        self.pair.on_both('systemctl start corosync pacemaker')
+        self.pair.wait(lambda: self.status().count('online="true"') == 2, 'Pacemaker has two nodes')
+        self.pair.nodes['node1'].run('cibadmin', '--modify', '--allow-create', '--xml-text', CIB)
         self.settle()
 
     def heartbeat_seconds(self):
         return 0.75  # knet pings four times within the token timeout of 3 s
 
     def move(self, owner):
-        self.hosts.sh(owner, f'crm_resource --resource address --move --node {other(owner)}; crm_resource --wait; '
-                             'crm_resource --resource address --clear')
+        self.pair.nodes[owner].run(f'crm_resource --resource address --move --node {other(owner)}; '
+                                   'crm_resource --wait; crm_resource --resource address --clear')
 
     def status(self):
-        return self.hosts.nodes['node1'].call('crm_mon', '--output-as=xml')[1]
+        return self.pair.nodes['node1'].call('crm_mon', '--output-as=xml')[1]
 
     def settle(self):
-        self.hosts.wait(lambda: self.status().count(' role="Started"') == 3, 'Pacemaker runs all three resources')
-        self.hosts.sh('node1', 'crm_resource --wait')
+        self.pair.wait(lambda: self.status().count(' role="Started"') == 3, 'Pacemaker runs all three resources')
+        self.pair.nodes['node1'].run('crm_resource --wait')
 
     def repair(self):
         self.settle()
-        self.hosts.sh('node1', 'crm_resource --cleanup')
+        self.pair.nodes['node1'].run('crm_resource --cleanup')

@@ -1,7 +1,9 @@
 """The options and fixtures of all stories, and the lines by which tools/check reads their results."""
 import contextlib
+import os
 import pathlib
 import signal
+import tempfile
 import time
 
 import pytest

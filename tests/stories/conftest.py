@@ -39,6 +39,15 @@ def build(request):
 
 
 @pytest.fixture(scope='module')
+def scratch():
+    """A directory on a disk, for the images of guests. apt and initdb enter it as other users."""
+    os.umask(0o022)
+    with tempfile.TemporaryDirectory() as directory:
+        os.chmod(directory, 0o755)
+        yield pathlib.Path(directory)
+
+
+@pytest.fixture(scope='module')
 def pair(build):
     """Two hosts with systemd that run the build with one group, unless a file has its own. Its stories share them."""
     with namespaces.private() as scratch, InstalledPair(meson_install(build), scratch) as pair:

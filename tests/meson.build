@@ -9,7 +9,7 @@ subdir('unit')
 subdir('golden')
 subdir('sim')
 subdir('netns')
-subdir('postgresql')
+subdir('stories/database')
 subdir('fuzz')
 subdir('bench')
 

@@ -1,198 +1,141 @@
-"""Two hosts for driver_test.py: each has its own network, and its own directories of PostgreSQL."""
+"""The back end without systemd, for stories that call one program and need fresh hosts within milliseconds.
+
+A host is a network and a few directories of its own. All else is this machine's.
+"""
+import contextlib
 import os
 import pathlib
-import shutil
 import signal
 import subprocess
-import sys
-import tempfile
 import time
 
-PASSWORD = '5e' * 32
-VERSIONS = pathlib.Path('/usr/lib/postgresql')
-PATIENCE = 180  # only a test that fails waits so long
-PRIVATE = ['/etc/postgresql', '/var/lib/postgresql', '/var/log/postgresql', '/run', '/srv']
+from hosts import namespaces
+from hosts.host import Host, run
+from hosts.pair import Pair
+
+SHARED = namespaces.SCRATCH  # all hosts and all users can write there
+CLONE_NEWIPC, CLONE_NEWPID = 0x8000000, 0x20000000
 
 
-def skip(reason):
-    print(f'skipped: {reason}')
-    sys.exit(77)
-
-
-def enter_namespaces():
-    """Runs the program again where all its processes and mounts end with it. Returns a directory in memory."""
-    if 'DRIVER_TEST_DIRECTORY' in os.environ:
-        directory = os.environ['DRIVER_TEST_DIRECTORY']
-        for place in directory, '/dev/shm':
-            subprocess.run(['mount', '-t', 'tmpfs', '-o', 'mode=1777', 'tmpfs', place], check=True)
-        return pathlib.Path(directory)
+def why_not():
     if os.geteuid() != 0:
-        skip('needs root')
-    if not list(VERSIONS.glob('*/bin/postgres')):
-        skip('PostgreSQL is not installed')
-    unshare = ['unshare', '--mount', '--net', '--ipc', '--pid', '--kill-child', '--mount-proc']
-    trial = subprocess.run([*unshare, 'true'], capture_output=True, text=True)
-    if trial.returncode != 0:
-        skip(f'no namespaces of our own: {trial.stderr.strip()}')
-    with tempfile.TemporaryDirectory() as directory:
-        # The shell is process 1, and collects the servers that have ended.
-        code = subprocess.run([*unshare, 'sh', '-c', '"$@"; exit $?', 'sh', sys.executable, *sys.argv],
-                              env={**os.environ, 'DRIVER_TEST_DIRECTORY': directory}).returncode
-    sys.exit(code)
+        return 'needs root'
+    trial = subprocess.run('unshare --mount --net --ipc --pid --fork --mount-proc true'.split(), capture_output=True,
+                           text=True, check=False)
+    return f'no namespaces of our own: {trial.stderr.strip()}' if trial.returncode else ''
 
 
-def until(condition, pause=0.02):
-    end = time.monotonic() + PATIENCE
-    while not (result := condition()):
-        assert time.monotonic() < end, f'the condition in line {condition.__code__.co_firstlineno} never came true'
-        time.sleep(pause)
-    return result
-
-
-def send(pid, number):
-    try:
-        os.kill(pid, number)
-    except ProcessLookupError:
-        pass
-
-
-def processes_where(is_wanted):
-    found = []
-    for process in pathlib.Path('/proc').glob('[0-9]*'):
+@contextlib.contextmanager
+def private():
+    """As namespaces.private(). The processes that start meanwhile see no others, and end with it."""
+    with namespaces.private(why_not), open('/proc/self/ns/pid') as pids, open('/proc/self/ns/ipc') as ipc:
+        run(f'chmod 1777 {SHARED}; mount -t tmpfs -o mode=1777 tmpfs /dev/shm')
+        namespaces.system_call('unshare', CLONE_NEWPID | CLONE_NEWIPC)
+        # The shell is process 1, and collects the servers that have ended. It ends when its input is closed.
+        first = subprocess.Popen(['sh', '-c', 'cat; exit'], stdin=subprocess.PIPE)
         try:
+            yield
+        finally:
+            first.stdin.close()
+            for namespace in pids, ipc:
+                namespaces.system_call('setns', namespace.fileno(), 0)
+
+
+def send(process, number):
+    """A process is named by its directory, because its number on a host is not its number here."""
+    with contextlib.suppress(ProcessLookupError, FileNotFoundError):
+        descriptor = os.open(process, os.O_RDONLY)
+        try:
+            signal.pidfd_send_signal(descriptor, number)
+        finally:
+            os.close(descriptor)
+
+
+def processes_where(proc, is_wanted):
+    found = []
+    for process in pathlib.Path(proc).glob('[0-9]*'):
+        with contextlib.suppress(OSError):
             if is_wanted(process):
                 found.append(int(process.name))
-        except OSError:
-            pass
     return found
 
 
 def kill_with_children(pid):
-    send(pid, signal.SIGSTOP)
-    for child in processes_where(lambda process: f'\nPPid:\t{pid}\n' in (process / 'status').read_text()):
+    """For a process that the story has started itself."""
+    send(f'/proc/{pid}', signal.SIGSTOP)
+    for child in processes_where('/proc', lambda process: f'\nPPid:\t{pid}\n' in (process / 'status').read_text()):
         kill_with_children(child)
-    send(pid, signal.SIGKILL)
+    send(f'/proc/{pid}', signal.SIGKILL)
 
 
-class Host:
-    def __init__(self, name, number, directory, driver):
-        self.name, self.address, self.driver = name, f'10.77.0.{number}', driver
-        self.version = max(int(path.parent.parent.name) for path in VERSIONS.glob('*/bin/postgres'))
-        self.bin = VERSIONS / str(self.version) / 'bin'
-        self.home = directory / name
-        self.instance = self.data = None
-        self.options, self.told = {}, {}
-        mounts = ''
-        for place in PRIVATE:
+class BareHost(Host):
+    """It is always ready for a command, and a power failure ends only its processes."""
+
+    own_places = ['/run', '/srv']
+    environment = {'PATH': namespaces.PATH}
+
+    def __init__(self, name, number):
+        self.name, self.address = name, f'10.77.0.{number}'
+        self.home = SHARED / name
+        script = ''
+        for place in self.own_places:
             self.path(place).mkdir(parents=True)
-            mounts += f'mount --bind {self.path(place)} {place} && '
-        self.holder = subprocess.Popen(
-            ['unshare', '--mount', '--net', 'sh', '-c', mounts + 'ip link set lo up && echo && exec sleep infinity'],
-            stdout=subprocess.PIPE)
-        assert self.holder.stdout.readline()
-        self.network = os.readlink(f'/proc/{self.holder.pid}/ns/net')
-        self.enter = ['nsenter', '--target', str(self.holder.pid), '--mount', '--net']
-
-    def connect(self, other):
-        self.sh(f'ip link add eth0 type veth peer name eth0 netns {other.holder.pid}')
-        for host in self, other:
-            host.sh(f'ip address add {host.address}/24 dev eth0 && ip link set eth0 up')
+            script += f'mount --bind {self.path(place)} {place}; '
+        holder = subprocess.Popen(['unshare', '--mount', '--net', '--mount-proc', 'sh', '-ec',
+                                   script + 'ip link set lo up; echo $$; exec sleep infinity'], stdout=subprocess.PIPE)
+        self.holder = int(holder.stdout.readline())
+        self.root = pathlib.Path(f'/proc/{holder.pid}/root')  # unlike path(), it has what the host has mounted
+        self.network = f'/proc/{holder.pid}/ns/net'
+        self.enter = ['nsenter', '--target', str(holder.pid), '--mount', '--net']
 
     def path(self, place):
-        """The name by which this program reaches a file of the host."""
+        """The name by which a story reaches a file in the host's own places."""
         return self.home / str(place).lstrip('/')
 
-    def file(self, name):
-        return self.path(self.data) / name
+    def boot(self):
+        pass
 
-    def as_postgres(self):
-        return [*self.enter, 'setpriv', '--reuid=postgres', '--regid=postgres', '--init-groups']
+    def is_on(self):
+        return True
 
-    def sh(self, command, as_postgres=False):
-        done = subprocess.run([*(self.as_postgres() if as_postgres else self.enter), 'sh', '-ec', command],
-                              env={'PATH': f'{self.bin}:/usr/sbin:/usr/bin:/sbin:/bin', 'PGHOST': '/run/postgresql'},
-                              capture_output=True, text=True, timeout=PATIENCE)
-        assert done.returncode == 0, f'{self.name}: {command}: {done.stdout}{done.stderr}'
-        return done.stdout.strip()
+    def execute(self, words):
+        done = subprocess.run([*self.enter, *words], env=self.environment, stdin=subprocess.DEVNULL, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=BarePair.patience, check=False)
+        return done.returncode, done.stdout
+
+    def write(self, name, text, mode=0o644):
+        namespaces.write(self.path(name), text, mode)
 
     def processes(self):
-        return processes_where(lambda process: os.readlink(process / 'ns/net') == self.network
-                               and process.name != str(self.holder.pid))
+        network = os.readlink(self.network)
+        return processes_where(self.root / 'proc', lambda process: os.readlink(process / 'ns/net') == network
+                               and int(process.name) != self.holder)
+
+    def kill(self, pid, number):
+        send(self.root / f'proc/{pid}', number)
 
     def power_off(self):
         while pids := self.processes():
             for number in signal.SIGSTOP, signal.SIGKILL:
                 for pid in pids:
-                    send(pid, number)
+                    self.kill(pid, number)
             time.sleep(0.005)
 
-    def wipe(self):
-        self.power_off()
-        self.sh('ip link set eth0 up; if mountpoint -q /srv/db; then umount /srv/db; fi')
-        for place in PRIVATE:
-            for entry in self.path(place).iterdir():
-                shutil.rmtree(entry) if entry.is_dir() and not entry.is_symlink() else entry.unlink()
-        self.path('/run/postgresql').mkdir()
-        for place in '/run/postgresql', '/var/lib/postgresql', '/var/log/postgresql':
-            shutil.chown(self.path(place), 'postgres', 'postgres')
-        self.instance = self.data = '/srv/db'
-        self.options, self.told = {}, {}
 
-    def begin(self, action, *arguments, password=PASSWORD):
-        environment = {'HA_DATA_NODE': self.name, 'PATH': os.environ['PATH'], 'PGPORT': '1',
-                       **{f'HA_DATA_{key}': value for key, value in self.told.items()},
-                       **{f'HA_DATA_OPTION_{key}': value for key, value in self.options.items()}}
-        reading, writing = os.pipe()
-        os.write(writing, f'{password}\n'.encode())
-        os.close(writing)
-        process = subprocess.Popen([*self.enter, self.driver, action, self.instance, *arguments], env=environment,
-                                   stdin=reading, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        os.close(reading)
-        return process
+class BarePair(Pair):
+    """One cable connects its hosts."""
 
-    def do(self, *words, code=0, password=PASSWORD):
-        """Returns the output of an action. Its end shows that no server has kept the pipe."""
-        process = self.begin(*words, password=password)
-        output = process.communicate(timeout=PATIENCE)[0]
-        assert process.returncode == code, f'{self.name}: {words} exits with {process.returncode}: {output}'
-        return output
+    patience = 180
 
-    def refuses(self, *words, code=1, password=PASSWORD):
-        return self.do(*words, code=code, password=password).splitlines()[-1]
+    def __init__(self, first, second):
+        self.nodes = {host.name: host for host in (first, second)}
+        run(f'ip link add eth0 netns {first.network} type veth peer name eth0 netns {second.network}')
+        for host in first, second:
+            host.run(f'ip address add {host.address}/24 dev eth0; ip link set eth0 up')
 
-    def status(self):
-        return dict(line.split('=', 1) for line in self.do('status').splitlines())
+    def wait_booted(self, host):
+        pass
 
-    def shows(self, **wanted):
-        """A loaded server may miss the time limit of one status, so this waits for the lines."""
-        return until(lambda: (lines := self.status()) and all(lines.get(k) == v for k, v in wanted.items()) and lines)
-
-    def pid_file(self):
-        return pathlib.Path(f'/proc/{self.holder.pid}/root{self.data}/postmaster.pid').read_text().split('\n')
-
-    def client(self, *statements):
-        _, _, _, port, sockets, *_ = self.pid_file()
-        return subprocess.Popen([*self.as_postgres(), self.bin / 'psql', '-XAtq', '-v', 'ON_ERROR_STOP=1',
-                                 '-h', sockets, '-p', port, *(f'--command={text}' for text in statements)],
-                                env={'PATH': os.environ['PATH']},
-                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-
-    def sql(self, *statements):
-        client = self.client(*statements)
-        output = client.communicate(timeout=PATIENCE)[0]
-        assert client.returncode == 0, f'{self.name}: {statements}: {output}'
-        return output.strip()
-
-    def waiting_commit(self, statement):
-        """Returns the client, when its commit has been seen to wait for a replica."""
-        client = self.client(statement)
-        query = f"select 1 from pg_stat_activity where wait_event = 'SyncRep' and query = $${statement}$$"
-        until(lambda: client.poll() is not None or self.sql(query))
-        assert client.poll() is None, f'{self.name}: {statement} did not wait: {client.communicate()[0]}'
-        return client
-
-    def pid_of(self, kind):
-        return int(self.sql(f"select pid from pg_stat_activity where backend_type = '{kind}'"))
-
-    def log(self):
-        return ''.join(path.read_text() for path in self.home.rglob('postgresql*.log'))
+    def report(self, since):
+        return '\n'.join(f'{log}: {line}' for host in self.nodes.values() for log in host.home.rglob('*.log')
+                         for line in log.read_text(errors='replace').splitlines()[-15:])

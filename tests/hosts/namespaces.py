@@ -21,6 +21,7 @@ from hosts.host import Host, run
 
 PATH = '/usr/sbin:/usr/bin:/sbin:/bin'
 SYSTEMD = '/lib/systemd/systemd'
+SCRATCH = pathlib.Path('/mnt')
 CABLES = ('eth0', 'eth1')
 PR_SET_PDEATHSIG = 1
 CLONE_FS, CLONE_NEWNS, CLONE_NEWNET = 0x200, 0x20000, 0x40000000
@@ -32,18 +33,19 @@ def system_call(name, *arguments):
 
 
 @contextlib.contextmanager
-def private():
+def private(objection=None):
     """Meanwhile this thread, and all that it starts, has its own mounts, and a network that reaches nobody.
 
     It yields a directory in memory, because an overlay, which / may be, cannot be the upper layer of another one.
+    Another back end may give its own `objection` in the place of why_not().
     """
-    if reason := why_not():
+    if reason := (objection or why_not)():
         pytest.skip(reason)
     with open('/proc/thread-self/ns/net') as network, open('/proc/thread-self/ns/mnt') as mounts, contextlib.chdir('.'):
         system_call('unshare', CLONE_NEWNS | CLONE_NEWNET)
         try:
-            run('mount --make-rprivate /; mount -t tmpfs -o mode=700 tmpfs /mnt; ip link set lo up')
-            yield pathlib.Path('/mnt')
+            run(f'mount --make-rprivate /; mount -t tmpfs -o mode=700 tmpfs {SCRATCH}; ip link set lo up')
+            yield SCRATCH
         finally:
             system_call('unshare', CLONE_FS)  # from the threads that were started meanwhile
             for namespace in network, mounts:

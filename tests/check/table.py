@@ -13,10 +13,6 @@ LAB = [b.programs, b.packages]
 HOSTS = [*LAB, b.debs]
 
 
-def on_hosts(test: str, suites: str = '', packages: str = 'debs') -> Program:
-    return Program(f'python3 tests/packaging/{test}.py {BUILD}/roots {BUILD}/{packages} {suites}')
-
-
 def in_vm(name: str, minutes: int, about: str) -> Row:
     return Row(f'vm-{name}', minutes, about, [*HOSTS, b.kernel],
                [Program(f'python3 tests/vm/{name.replace("-", "_")}_vm.py {BUILD} {BUILD}/vm/kernel')])
@@ -49,7 +45,7 @@ REST = [
         [stories('suite/test_service suite/test_workers suite/test_defaults suite/test_setup suite/test_playbook '
                  'database/test_setup web/test_setup')]),
     Row('portable', 2, 'the package on two clean hosts with Debian 13, and every hactl command', HOSTS,
-        [on_hosts('hosts_test', 'trixie trixie')]),
+        [stories('packages/test_clean_hosts', '-k debs')]),
 ]
 
 JOBS = [
@@ -72,10 +68,12 @@ JOBS = [
     *Row('slow', 12, 'the longest stories of the lab', LAB, [Suites('slow', STORIES, is_sample=False)]).in_parts(2),
     *Row('repeats', 20, 'the stories of the lab with all their variants and repetitions', LAB,
          [Suites('lab', STORIES, is_sample=False)]).in_parts(2),
-    Row('year', 15, "a year of a PostgreSQL admin, with the manual's commands", HOSTS, [on_hosts('year_test')]),
-    *(Row(f'mariadb-{suite}', 10, "the manual's recipe for Galera", HOSTS, [on_hosts('mariadb_test', suite)])
+    Row('year', 15, "a year of a PostgreSQL admin, with the manual's commands", HOSTS,
+        [stories('database/test_year')]),
+    *(Row(f'mariadb-{suite}', 10, "the manual's recipe for Galera", HOSTS,
+          [stories('database/test_galera', f'-k {suite}')])
       for suite in ('bookworm', 'trixie')),
-    Row('services', 20, 'the recipes for containers and providers', HOSTS, [on_hosts('services_test')]),
+    Row('services', 20, 'the recipes for containers and providers', HOSTS, [stories('containers/test_services')]),
     Row('no-harm', 20, 'an ordinary year of a web pair, beside a host without the suite', HOSTS,
         [stories('web/test_nginx_year web/test_stack_year', '-k not(OnBoth) --maxfail=0')]),
     Row('no-harm-on-both', 15, 'the same year with nginx on both hosts', HOSTS,
@@ -88,7 +86,7 @@ JOBS = [
     Row('soak', 125, 'two hours of planned events lose no commit, raise no alarm and leak nothing', HOSTS,
         [stories('web/test_soak')]),
     Row('upgraded', 15, 'four kinds of pairs of 0.5.0 behave after the upgrade as before it', [*HOSTS, b.old_releases],
-        [on_hosts('upgraded_test', f'{BUILD}/releases/010415e6.deb')]),
+        [stories('packages/test_upgraded', '--maxfail=0')]),
 
     in_vm('watchdog', 3, "the kernel's software watchdog"),
     in_vm('serial', 3, 'heartbeats on a serial line'),
@@ -118,11 +116,9 @@ JOBS = [
 
     Row('package', 5, 'the package of dpkg-buildpackage, also over each release; needs Debian 12',
         [b.packages, b.old_releases, b.debian_package],
-        [Program(f'python3 tests/packaging/package_test.py {BUILD}/package {BUILD}/releases')]),
+        [stories('packages/test_package')]),
     Row('release-hosts', 15, 'the repositories of tools/release on clean hosts', [b.packages, b.release],
-        [Program(f'python3 tests/packaging/release_test.py {BUILD}/release'),
-         *(on_hosts('hosts_test', suites, 'release')
-           for suites in ('bookworm bookworm', 'trixie trixie', 'bookworm trixie'))]),
+        [stories('packages/test_release'), stories('packages/test_clean_hosts', '-k release')]),
     Row('release-arm64', 15, 'its arm64 package in an emulated machine', [b.packages, b.release],
         [Program(f'python3 tests/vm/arm64_vm.py {BUILD}/release/apt/pool/ha-suite_*_arm64.deb')]),
     *(port(f'debian{release}-readme', 55, f"the README's two commands on a fresh Debian {release}")

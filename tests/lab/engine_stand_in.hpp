@@ -1,5 +1,5 @@
 // A script that stands in for the command docker. It has one container, whose state is in a file
-// beside the script. tests/packaging/services_test.py uses the real engines.
+// beside the script. tests/stories/containers uses the real engines.
 #pragma once
 
 namespace hb::lab {

@@ -1,33 +1,27 @@
-#!/usr/bin/env python3
 """The Galera recipe of docs/guide/mariadb.md, on hosts with systemd and Debian's packages, while a client writes.
 
-    mariadb_test.py ROOTS PACKAGES SUITE [CASE]...
-
-SUITE names the Debian of the hosts. Each case goes on from the one before it. A host that loses power here
-keeps what was in the page cache. The last line is "N passed, N failed"; exit code 77, with the reason, where
-this machine cannot do it.
+A host that loses power here keeps what was in the page cache. Choose the Debian of the hosts with -k.
 """
-import concurrent.futures
 import contextlib
-import pathlib
 import re
-import sys
 import time
 
-from clean_hosts import PACKAGES, CleanHosts, c, machine, prepare_root
+import pytest
 
-import cases
-import recipes
-from cases import check
-from hosts_test import debs_in, printed
+from hosts import namespaces
+from hosts.clean_pair import PACKAGES, CleanPair, debs_in, prepare_root
+from hosts.host import run
+from hosts.pair import printed
+from hosts.systemd_pair import ADDRESS
+from hosts.waiting import PATIENCE
+from stories import recipes
 
 PAGE = 'docs/guide/mariadb.md'
 GALERA, RESTART = 'An address in front of Galera', 'Starting Galera after both servers were off'
-PATIENCE = 180
 SCHEMA = """create database shop; create table shop.orders (n int primary key);
 create user shop identified by 'secret'; grant all on shop.* to shop"""
 # A late client is killed, and its row counts as not acknowledged.
-CLIENT = f'timeout -s KILL 5 mariadb --host={c.ADDRESS} --user=shop --password=secret --connect-timeout=2 shop -Ne'
+CLIENT = f'timeout -s KILL 5 mariadb --host={ADDRESS} --user=shop --password=secret --connect-timeout=2 shop -Ne'
 WRITER = f'''n=$(cat /root/last || echo 0); while n=$((n + 1)); do echo $n >/root/next; mv /root/next /root/last
     ! {CLIENT} "insert into orders values ($n)" || echo $n >>/srv/test/acknowledged; sleep 0.1
 done 2>/dev/null'''
@@ -37,40 +31,27 @@ def manual(title, begins):
     return recipes.Recipe(title, PAGE).shows(begins).replace('10.0.0.', '10.77.0.')
 
 
-def shell(host, text):
-    return host.run('env', 'DEBIAN_FRONTEND=noninteractive', 'sh', '-ec', text)
-
-
 def galera_says(node, name):
     code, text = node.call('mariadb', '-Ne', f"show status like 'wsrep_{name}'")
     return text.partition('\t')[2].strip() if code == 0 else None
 
 
 def has_address(node):
-    return node.is_on() and bool(node.run('ip', '-o', 'address', 'show', 'to', c.ADDRESS))
+    return node.is_on() and bool(node.run('ip', '-o', 'address', 'show', 'to', ADDRESS))
 
 
-class Galera(CleanHosts):
+class Galera(CleanPair):
+    patience = 180
+
     def __init__(self, root, packages, scratch):
         super().__init__([root, root], packages, scratch)
         self.third = self.make_host('third', 3)
         (self.shared / 'acknowledged').touch()
 
-    def close(self):
-        self.third.power_off()
-        super().close()
-
-    def wait(self, holds, why):
-        return self.poll(lambda: holds() or None, PATIENCE, why)
-
-    def on_both(self, text):
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            return list(pool.map(lambda node: shell(node, text), self.nodes.values()))
-
     def roles(self):
         """Returns the node that has the address, and the other one."""
         owner = self.wait(lambda: next(filter(has_address, self.nodes.values()), None), 'a node has the address')
-        return owner, self.nodes[self.other(owner.name)]
+        return owner, self.other(owner)
 
     def acknowledged(self):
         return set((self.shared / 'acknowledged').read_text().split())
@@ -88,62 +69,60 @@ class Galera(CleanHosts):
     def judge(self, node):
         wanted = self.acknowledged()
         lost = wanted - set(node.run('mariadb', '-Ne', 'select n from shop.orders').split())
-        check(not lost, f'{node.name} lacks the rows {sorted(lost)}')
+        assert not lost, f'{node.name} lacks the rows {sorted(lost)}'
 
     def wait_well(self):
         for node in self.nodes.values():
             self.wait(lambda: galera_says(node, 'local_state_comment') == 'Synced'
                       and galera_says(node, 'cluster_size') == '3', f'{node.name} is one of three members')
-        for node in self.nodes.values():
-            node.run('hactl', 'status', '--check', '--wait', '--timeout', str(PATIENCE))
+        super().wait_well()
         owner, other = self.roles()
         self.serves(owner)
         self.judge(other)
 
     def check_never_got_address(self, node, since):
-        got = [e for e in self.watch.so_far() if (e.node, e.what) == (node.name, f'+{c.ADDRESS}') and e.at >= since]
-        check(not got, f'{node.name} got the address')
+        got = [e for e in self.watch.so_far() if (e.node, e.what) == (node.name, f'+{ADDRESS}') and e.at >= since]
+        assert not got, f'{node.name} got the address'
 
     @contextlib.contextmanager
     def cut_between_the_nodes(self):
         """Both nodes still reach the third machine."""
         def isolate(word):
             for name in self.nodes:
-                for cable in machine.CABLES:
-                    machine.run('bridge', 'link', 'set', 'dev', f'{name}-{cable}', 'isolated', word)
+                for cable in namespaces.CABLES:
+                    run('bridge', 'link', 'set', 'dev', f'{name}-{cable}', 'isolated', word)
         isolate('on')
         try:
             yield
         finally:
             isolate('off')
 
-    def switch_all_on(self):
-        hosts = [*self.nodes.values(), self.third]
-        for host in hosts:
-            host.boot()
-        for host in hosts:
-            self.wait_booted(host)
-        self.start_writer()
-
     def start_again(self):
         """Returns the node that the page has chosen."""
-        shell(self.third, manual(RESTART, 'systemctl stop garb'))
+        self.third.run(manual(RESTART, 'systemctl stop garb'))
         numbers = [int(re.search(r':(-?\d+)\S*\s*$', text)[1])
                    for text in self.on_both(manual(RESTART, 'systemctl stop mariadb'))]
         newest = list(self.nodes.values())[numbers.index(max(numbers))]
-        shell(newest, manual(RESTART, 'sed -i'))
+        newest.run(manual(RESTART, 'sed -i'))
         self.serves(newest)
-        shell(self.nodes[self.other(newest.name)], manual(RESTART, 'systemctl start mariadb'))
-        shell(self.third, manual(RESTART, 'systemctl start garb'))
+        self.other(newest).run(manual(RESTART, 'systemctl start mariadb'))
+        self.third.run(manual(RESTART, 'systemctl start garb'))
         self.wait_well()
         return newest
 
 
-def the_recipe_is_followed(galera):
+@pytest.fixture(scope='module', params=['bookworm', 'trixie'])
+def galera(request, build):
+    root = prepare_root(build / f'roots/mariadb-{request.param}', request.param, debs_in(build / 'debs'),
+                        ['mariadb-server', 'mariadb-backup', 'galera-arbitrator-4'])
+    with namespaces.private() as scratch, Galera(root, build / 'debs', scratch) as galera:
+        galera.boot(*galera.hosts)
+        yield galera
+
+
+def test_the_recipe_is_followed(galera):
     first, second = galera.nodes.values()
-    galera.third.boot()
-    galera.wait_booted(galera.third)
-    shell(galera.third, f'apt install {PACKAGES}/ha-suite-witness_*.deb mariadb-client')
+    galera.third.run(f'apt install {PACKAGES}/ha-suite-witness_*.deb mariadb-client')
     galera.on_both(f'apt install {PACKAGES}/ha-suite_*.deb')
     recipes.create_pair(galera, recipes.Recipe('Before you begin', PAGE))
     said = first.run('hactl', 'witness', 'add', '10.77.0.3')
@@ -151,34 +130,34 @@ def the_recipe_is_followed(galera):
     first.run(*printed('hactl apply', said).split())
 
     galera.on_both(manual(GALERA, 'apt install mariadb-server'))
-    shell(first, manual(GALERA, 'galera_new_cluster'))
+    first.run(manual(GALERA, 'galera_new_cluster'))
     first.run('mariadb', '-e', SCHEMA)
-    shell(second, manual(GALERA, 'systemctl start mariadb'))
-    shell(galera.third, manual(GALERA, 'apt install galera-arbitrator'))
+    second.run(manual(GALERA, 'systemctl start mariadb'))
+    galera.third.run(manual(GALERA, 'apt install galera-arbitrator'))
     first.write('/etc/ha.d/haresources', manual(GALERA, 'node1 db'))
-    recipes.append(first, '/etc/ha.d/ha.cf', manual(GALERA, 'health db'))
+    first.append('/etc/ha.d/ha.cf', manual(GALERA, 'health db'))
     first.run('hactl', 'apply')
     galera.third.write('/root/writer', WRITER)
     galera.start_writer()
     galera.wait_well()
 
 
-def a_planned_move_loses_no_row(galera):
+def test_a_planned_move_loses_no_row(galera):
     owner, other = galera.roles()
     owner.run('hactl', 'move', 'db', other.name)
     galera.serves(other)
     galera.wait_well()
 
 
-def a_power_failure_of_the_owner_loses_no_row(galera):
+def test_a_power_failure_of_the_owner_loses_no_row(galera):
     owner, other = galera.roles()
     owner.power_off()
     galera.serves(other)
-    galera.boot(owner.name)
+    galera.boot(owner)
     galera.wait_well()
 
 
-def the_address_leaves_a_stopped_server_and_stays_on_its_donor(galera):
+def test_the_address_leaves_a_stopped_server_and_stays_on_its_donor(galera):
     joiner, donor = galera.roles()
     began = time.monotonic()
     joiner.run('systemctl', 'stop', 'mariadb')
@@ -187,39 +166,39 @@ def the_address_leaves_a_stopped_server_and_stays_on_its_donor(galera):
     donor.run('systemd-run', '--quiet', '--unit=backup', 'sh', '-c',
               '{ echo "backup stage start; select 1;"; sleep infinity; } | mariadb -n >/run/backup')
     try:
-        galera.wait(lambda: donor.call('test', '-s', '/run/backup')[0] == 0, 'the backup has begun')
-        shell(joiner, 'rm /var/lib/mysql/grastate.dat; systemctl start --no-block mariadb')
+        galera.wait(lambda: donor.succeeds('test', '-s', '/run/backup'), 'the backup has begun')
+        joiner.run('rm /var/lib/mysql/grastate.dat; systemctl start --no-block mariadb')
         galera.wait(lambda: 'Donor' in galera_says(donor, 'local_state_comment'), f'{donor.name} is the donor')
         galera.serves(donor)
         donor.run('hactl', 'health', 'test')
-        check(donor.call('hactl', 'move', 'db', joiner.name)[0] == 3, 'the move to a joiner is not refused')
+        assert donor.call('hactl', 'move', 'db', joiner.name)[0] == 3, 'the move to a joiner is not refused'
         galera.serves(donor)
-        check('Donor' in galera_says(donor, 'local_state_comment'), 'the transfer has ended too early')
+        assert 'Donor' in galera_says(donor, 'local_state_comment'), 'the transfer has ended too early'
         galera.check_never_got_address(joiner, began)
     finally:
         donor.run('systemctl', 'stop', 'backup')
     galera.wait_well()
 
 
-def the_client_writes_on_after_a_cut_between_the_nodes(galera):
+def test_the_client_writes_on_after_a_cut_between_the_nodes(galera):
     owner, _ = galera.roles()
     began = time.monotonic()
     with galera.cut_between_the_nodes():
-        galera.journal(owner.name, 'node-dead', began)
+        galera.journal(owner, 'node-dead', began, PATIENCE)
         # Writes go on only when Galera has dealt with the cut, too.
         count = len(galera.acknowledged())
         galera.wait(lambda: len(galera.acknowledged()) > count + 100, 'the client writes')
         galera.serves(galera.roles()[0])
-    shell(owner, manual(GALERA, 'hactl cleanup'))
+    owner.run(manual(GALERA, 'hactl cleanup'))
     galera.wait_well()
 
 
-def the_address_follows_galera_when_the_witness_prefers_the_other_side(galera):
+def test_the_address_follows_galera_when_the_witness_prefers_the_other_side(galera):
     owner, other = galera.roles()
     rule = ['to', f'10.77.0.{owner.number}', 'ipproto', '6', 'blackhole']  # TCP; the witness uses UDP
     began = time.monotonic()
     with galera.cut_between_the_nodes():
-        galera.journal(owner.name, 'node-dead', began)
+        galera.journal(owner, 'node-dead', began, PATIENCE)
         galera.serves(owner)
         galera.third.run('ip', 'rule', 'add', *rule)
         try:
@@ -227,11 +206,11 @@ def the_address_follows_galera_when_the_witness_prefers_the_other_side(galera):
             galera.serves(other)
         finally:
             galera.third.run('ip', 'rule', 'del', *rule)
-    shell(owner, manual(GALERA, 'hactl cleanup'))
+    owner.run(manual(GALERA, 'hactl cleanup'))
     galera.wait_well()
 
 
-def the_newest_server_starts_after_all_hosts_lost_power(galera):
+def test_the_newest_server_starts_after_all_hosts_lost_power(galera):
     """The preferred node is the one that lacks rows."""
     stale, newest = galera.nodes.values()
     stale.power_off()
@@ -239,41 +218,19 @@ def the_newest_server_starts_after_all_hosts_lost_power(galera):
     newest.power_off()
     galera.third.power_off()
     began = time.monotonic()
-    galera.switch_all_on()
+    galera.boot(*galera.hosts)
+    galera.start_writer()
     for node in stale, newest:
-        galera.journal(node.name, 'start-failed', began, PATIENCE)
-        check(not has_address(node), f'{node.name} has the address without a server')
-    check(galera.start_again() is newest, 'the stale node has the higher position')
+        galera.journal(node, 'start-failed', began)
+        assert not has_address(node), f'{node.name} has the address without a server'
+    assert galera.start_again() is newest, 'the stale node has the higher position'
 
 
-def the_servers_start_after_both_were_shut_down(galera):
+def test_the_servers_start_after_both_were_shut_down(galera):
     """The arbitrator stays up, and is all that is left of the old cluster."""
     owner, other = galera.roles()
     owner.run('systemctl', 'stop', 'mariadb')
     galera.serves(other)
     other.run('systemctl', 'stop', 'mariadb')
     galera.wait(lambda: not any(map(has_address, galera.nodes.values())), 'no node has the address')
-    check(galera.start_again() is other, 'the stale node has the higher position')
-
-
-CASES = [the_recipe_is_followed, a_planned_move_loses_no_row, a_power_failure_of_the_owner_loses_no_row,
-         the_address_leaves_a_stopped_server_and_stays_on_its_donor,
-         the_client_writes_on_after_a_cut_between_the_nodes,
-         the_address_follows_galera_when_the_witness_prefers_the_other_side,
-         the_newest_server_starts_after_all_hosts_lost_power, the_servers_start_after_both_were_shut_down]
-
-
-def main():
-    roots, packages = (pathlib.Path(name).resolve() for name in sys.argv[1:3])
-    suite = sys.argv[3]
-    if reason := machine.why_not():
-        print(f'skipped: {reason}')
-        return 77
-    root = roots / f'mariadb-{suite}'
-    prepare_root(root, suite, debs_in(packages), ['mariadb-server', 'mariadb-backup', 'galera-arbitrator-4'])
-    machine.enter_namespaces()
-    return cases.run_all(Galera(root, packages, machine.scratch_directory()), CASES, sys.argv[4:])
-
-
-if __name__ == '__main__':
-    sys.exit(main())
+    assert galera.start_again() is other, 'the stale node has the higher position'

@@ -4,8 +4,6 @@ The commands are taken from hactl's help, so a new one fails here until it has a
 """
 import re
 
-from cases import check
-
 KEEPALIVED = '''vrrp_instance VI {
     interface eth0
     virtual_router_id 1
@@ -46,10 +44,10 @@ def commands_below(node, words):
 
 def play(node):
     commands = commands_below(node, [])
-    check(len(commands) > 30, f'the help names only {commands}')
+    assert len(commands) > 30, f'the help names only {commands}'
     text = node.run('hactl', '--help')
-    check(commands[0] == ['status'] and max(map(len, text.splitlines())) <= 80, text)
-    check('\n  status' in text and '\n  failback' not in text, "'hactl --help' lists an older form")
+    assert commands[0] == ['status'] and max(map(len, text.splitlines())) <= 80, text
+    assert '\n  status' in text and '\n  failback' not in text, "'hactl --help' lists an older form"
     wrong = [f'nothing runs {words}' for words in commands
              if not any(line.split()[:len(words)] == words for _, line in CALLS)]
     node.write('/root/keepalived.conf', KEEPALIVED)
@@ -58,4 +56,4 @@ def play(node):
                                'hactl', *line.split())
         if code != wanted:
             wrong.append(f'hactl {line} exits with {code} instead of {wanted}: {said}')
-    check(not wrong, '\n'.join(wrong))
+    assert not wrong, '\n'.join(wrong)

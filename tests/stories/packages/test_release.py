@@ -1,92 +1,73 @@
-#!/usr/bin/env python3
-"""The directory of tools/release, as gpg, dnf and rpm read it, and the guards of that command.
-
-    release_test.py DIRECTORY
-
-The last line is "N passed, N failed".
-"""
-import pathlib
+"""The directory of tools/release, as gpg, dnf and rpm read it, and the guards of that command."""
 import shutil
 import subprocess
-import sys
-import tempfile
 
-from clean_hosts import PACKAGES, TREE, machine
+import pytest
 
-import cases
-import recipes
-from cases import check
+from hosts.clean_pair import PACKAGES
+from hosts.host import TREE, run
+from hosts.namespaces import write
+from stories import recipes
 
-RELEASE = pathlib.Path(sys.argv[1]).resolve()
+
+@pytest.fixture
+def release(build):
+    return build / 'release'
 
 
 def refusal(*command):
     done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    check(done.returncode != 0, f'{command} succeeds')
+    assert done.returncode != 0, f'{command} succeeds'
     return done.stderr
 
 
-def the_checksums_are_signed_and_cover_every_package(scratch):
-    machine.run('gpg', '--homedir', scratch, '--output', scratch / 'key.gpg', '--dearmor', RELEASE / 'ha-suite.asc')
-    machine.run('gpgv', '--keyring', scratch / 'key.gpg', 'SHA256SUMS.asc', 'SHA256SUMS', cwd=RELEASE)
-    said = machine.run('sha256sum', '--check', 'SHA256SUMS', cwd=RELEASE)
+def test_the_checksums_are_signed_and_cover_every_package(release, tmp_path):
+    run('gpg', '--homedir', tmp_path, '--output', tmp_path / 'key.gpg', '--dearmor', release / 'ha-suite.asc')
+    run('gpgv', '--keyring', tmp_path / 'key.gpg', 'SHA256SUMS.asc', 'SHA256SUMS', cwd=release)
+    said = run('sha256sum', '--check', 'SHA256SUMS', cwd=release)
     for ending in 'amd64.deb', 'arm64.deb', 'x86_64.rpm', 'aarch64.rpm':
-        check(said.count(ending) == 2, f'there are not two packages *{ending}: {said}')
+        assert said.count(ending) == 2, f'there are not two packages *{ending}: {said}'
 
 
-def dnf_accepts_the_repository_only_as_it_was_signed(scratch):
-    copy = shutil.copytree(RELEASE, scratch / 'copy')
+def test_dnf_accepts_the_repository_only_as_it_was_signed(release, tmp_path):
+    copy = shutil.copytree(release, tmp_path / 'copy')
     lines = recipes.Recipe('With dnf', 'docs/guide/installing.md').shows('[ha-suite]')
-    machine.write(scratch / 'repos/ha-suite.repo', lines.replace(PACKAGES, str(copy)))
+    write(tmp_path / 'repos/ha-suite.repo', lines.replace(PACKAGES, str(copy)))
 
     def query(root):
-        return ['dnf', '--assumeyes', f'--installroot={scratch / root}', '--releasever=9',
-                f'--setopt=reposdir={scratch}/repos', '--setopt=skip_if_unavailable=0', 'repoquery']
-    check('ha-suite-witness' in machine.run(*query('good')), 'dnf does not list the packages')
+        return ['dnf', '--assumeyes', f'--installroot={tmp_path / root}', '--releasever=9',
+                f'--setopt=reposdir={tmp_path}/repos', '--setopt=skip_if_unavailable=0', 'repoquery']
+    assert 'ha-suite-witness' in run(*query('good')), 'dnf does not list the packages'
     with open(copy / 'rpm/repodata/repomd.xml', 'a', encoding='utf-8') as index:
         index.write('\n')
-    check('signature' in refusal(*query('bad')), 'dnf has another complaint')
+    assert 'signature' in refusal(*query('bad')), 'dnf has another complaint'
 
 
-def the_rpms_are_signed_and_fit_rhel(scratch):
-    rpm = ['rpm', '--dbpath', scratch / 'rpmdb']
-    machine.run(*rpm, '--import', RELEASE / 'ha-suite.asc')
-    for package in RELEASE.glob('rpm/*.rpm'):
-        check('signatures OK' in machine.run(*rpm, '--checksig', package), f'{package.name} is not signed')
-        files = machine.run(*rpm, '-qpl', package).split()
-        check(not [name for name in files if name.startswith(('/etc/init.d', '/lib/'))], f'it has {files}')
-        check(not {'/usr/bin', '/usr/lib', '/etc'} & set(files), 'it owns directories of the system')
-        check('bundled(libsodium) = 1.' in machine.run(*rpm, '-qp', '--provides', package), 'it records no version')
-        check('libsodium' in machine.run(*rpm, '-qp', '--licensefiles', package), 'it carries no notice')
-        check('GLIBC_2.34' in machine.run(*rpm, '-qp', '--requires', package), 'it asks for no libraries')
+def test_the_rpms_are_signed_and_fit_rhel(release, tmp_path):
+    rpm = ['rpm', '--dbpath', tmp_path / 'rpmdb']
+    run(*rpm, '--import', release / 'ha-suite.asc')
+    for package in release.glob('rpm/*.rpm'):
+        assert 'signatures OK' in run(*rpm, '--checksig', package), f'{package.name} is not signed'
+        files = run(*rpm, '-qpl', package).split()
+        assert not [name for name in files if name.startswith(('/etc/init.d', '/lib/'))], f'it has {files}'
+        assert not {'/usr/bin', '/usr/lib', '/etc'} & set(files), 'it owns directories of the system'
+        assert 'bundled(libsodium) = 1.' in run(*rpm, '-qp', '--provides', package), 'it records no version'
+        assert 'libsodium' in run(*rpm, '-qp', '--licensefiles', package), 'it carries no notice'
+        assert 'GLIBC_2.34' in run(*rpm, '-qp', '--requires', package), 'it asks for no libraries'
 
 
-def a_newer_c_library_or_another_library_is_refused(scratch):
-    machine.write(scratch / 'deb/DEBIAN/control',
-                  'Package: greedy\nVersion: 1\nArchitecture: all\nMaintainer: -\nDescription: -\n')
-    machine.write(scratch / 'greedy.cpp', '#include <stdlib.h>\nint main() { return arc4random(); }\n')
-    machine.run('g++', scratch / 'greedy.cpp', '-Wl,--no-as-needed', '-lfmt', '-o', scratch / 'deb/greedy')
-    machine.run('dpkg-deb', '--build', scratch / 'deb')
-    said = refusal(TREE / 'tools/packaging/check-portable', scratch / 'deb.deb')
-    check('GLIBC_2.36' in said and 'libfmt.so' in said, said)
+def test_a_newer_c_library_or_another_library_is_refused(tmp_path):
+    write(tmp_path / 'deb/DEBIAN/control',
+          'Package: greedy\nVersion: 1\nArchitecture: all\nMaintainer: -\nDescription: -\n')
+    write(tmp_path / 'greedy.cpp', '#include <stdlib.h>\nint main() { return arc4random(); }\n')
+    run('g++', tmp_path / 'greedy.cpp', '-Wl,--no-as-needed', '-lfmt', '-o', tmp_path / 'deb/greedy')
+    run('dpkg-deb', '--build', tmp_path / 'deb')
+    said = refusal(TREE / 'tools/packaging/check-portable', tmp_path / 'deb.deb')
+    assert 'GLIBC_2.36' in said and 'libfmt.so' in said, said
 
 
-def an_unknown_key_or_an_existing_directory_is_refused(scratch):
-    release = ['env', f'GNUPGHOME={scratch}', TREE / 'tools/release', '--key', 'nobody@example.org']
-    check('nobody@example.org' in refusal(*release, scratch / 'new'), 'the key is not named')
-    check(not (scratch / 'new').exists(), 'the directory was made')
-    check(str(RELEASE) in refusal(*release, RELEASE), 'the directory is not named')
-
-
-def main():
-    with tempfile.TemporaryDirectory() as scratch:
-        passed, failed = cases.run_cases(pathlib.Path(scratch), [
-            the_checksums_are_signed_and_cover_every_package, dnf_accepts_the_repository_only_as_it_was_signed,
-            the_rpms_are_signed_and_fit_rhel, a_newer_c_library_or_another_library_is_refused,
-            an_unknown_key_or_an_existing_directory_is_refused], [])
-    print(f'{passed} passed, {failed} failed')
-    return 1 if failed else 0
-
-
-if __name__ == '__main__':
-    sys.exit(main())
+def test_an_unknown_key_or_an_existing_directory_is_refused(release, tmp_path):
+    command = ['env', f'GNUPGHOME={tmp_path}', TREE / 'tools/release', '--key', 'nobody@example.org']
+    assert 'nobody@example.org' in refusal(*command, tmp_path / 'new'), 'the key is not named'
+    assert not (tmp_path / 'new').exists(), 'the directory was made'
+    assert str(release) in refusal(*command, release), 'the directory is not named'

@@ -1,27 +1,30 @@
-#!/usr/bin/env python3
-"""Pairs that an earlier release has set up must move and fail over after the upgrade as they did before it.
-
-    upgraded_test.py ROOTS PACKAGES OLD_PACKAGE [CASE]...
-
-Each case begins on fresh hosts. The last line is "N passed, N failed"; exit code 77, with the reason, where this
-machine cannot do it.
-"""
+"""Pairs that an earlier release has set up must move and fail over after the upgrade as they did before it."""
 import itertools
-import pathlib
 import shutil
-import sys
 import time
 
-from admin_hosts import (AFTERMATH, GATEWAY, OUTSIDE, PACKAGES, REMOTE, SUITE, AdminHosts, at_once, c, check,
-                         give_stack, install, machine, prepare, shell, status)
-from hosts_test import debs_in
-from services_test import STACK
-from year_test import sql
+import pytest
 
-import recipes
+from hosts import namespaces
+from hosts.admin_pair import (AFTERMATH, GATEWAY, OUTSIDE, PROGRAMS, REMOTE, SUITE, AdminPair, give_stack, install,
+                              prepare)
+from hosts.clean_pair import PACKAGES, prepare_root
+from hosts.pair import at_once
+from hosts.systemd_pair import ADDRESS
+from stories.containers.stacks import STACK
+from stories.database.postgresql import sql
 
 
-class Pair:
+@pytest.fixture(scope='module')
+def hosts(build):
+    root, old = prepare(build), build / 'releases/010415e6.deb'
+    prepare_root(root, 'trixie', [old], ['--no-install-recommends'], PROGRAMS)
+    with namespaces.private() as scratch, AdminPair(root, build / 'debs', scratch) as hosts:
+        shutil.copy(old, hosts.shared / 'old.deb')
+        yield hosts
+
+
+class Upgrade:
     """Its group is on node1 before and after each play."""
 
     def __init__(self, hosts, processes):
@@ -31,7 +34,7 @@ class Pair:
         at_once(hosts.nodes.values(), lambda node: install(node, '/srv/test/old.deb'))
 
     def server(self):
-        return self.hosts.outside.call('curl', '-sm5', '--interface', REMOTE, f'{c.ADDRESS}/name')[1].strip()
+        return self.hosts.outside.call('curl', '-sm5', '--interface', REMOTE, f'{ADDRESS}/name')[1].strip()
 
     def wait_served(self, node):
         self.hosts.wait(lambda: self.server() == node.name, f'{node.name} serves the client')
@@ -40,16 +43,16 @@ class Pair:
         """The node serves, nothing moves or restarts, and no problem lasts."""
         self.wait_served(node)
         self.hosts.wait_well()
-        began, before = time.monotonic(), shell(node, self.processes)
+        began, before = time.monotonic(), node.run(self.processes)
         work()
         time.sleep(AFTERMATH)
         self.hosts.wait_well()
         self.wait_served(node)
         self.hosts.check_no_move(began)
-        check(shell(node, self.processes) == before, f'the service on {node.name} has been restarted')
+        assert node.run(self.processes) == before, f'the service on {node.name} has been restarted'
 
     def move(self, where):
-        self.first.run('hactl', 'move', status(self.first)['groups'][0]['name'], where)
+        self.first.run('hactl', 'move', self.first.status()['groups'][0]['name'], where)
 
     def leave_second(self):
         self.move('node1')
@@ -63,7 +66,7 @@ class Pair:
         self.move('--back')
         self.first.power_off()
         self.wait_served(self.second)
-        self.hosts.boot('node1')
+        self.hosts.boot(self.first)
         self.come_back()
 
     def come_back(self):
@@ -74,13 +77,13 @@ class Pair:
 
     def upgrade(self):
         files = 'cd /etc/ha.d; cat ha.cf haresources'
-        before, old = self.hosts.on_both(files), status(self.first)['nodes'][0]['version']
+        before, old = self.hosts.on_both(files), self.first.status()['nodes'][0]['version']
         at_once(self.hosts.nodes.values(), lambda node: install(node, SUITE))
-        self.hosts.wait(lambda: all(node['restart_due'] for node in status(self.first)['nodes']), 'a restart is due')
+        self.hosts.wait(lambda: all(node['restart_due'] for node in self.first.status()['nodes']), 'a restart is due')
         self.first.run('hactl', 'upgrade', '--yes')
-        self.hosts.wait(lambda: not {old, None} & {node['version'] for node in status(self.first)['nodes']},
+        self.hosts.wait(lambda: not {old, None} & {node['version'] for node in self.first.status()['nodes']},
                         'both nodes run the new version')
-        check(self.hosts.on_both(files) == before, 'the upgrade has changed the configuration')
+        assert self.hosts.on_both(files) == before, 'the upgrade has changed the configuration'
 
     def compare(self):
         self.wait_served(self.first)
@@ -91,15 +94,15 @@ class Pair:
         self.play()
 
 
-class WebPair(Pair):
+class WebServers(Upgrade):
     def leave_second(self):
         """A certificate is renewed or a file is edited at some time."""
-        shell(self.second, 'echo "# an edit" >>/etc/nginx/nginx.conf; hactl apply')
-        check(len(set(self.hosts.on_both('cat /etc/nginx/nginx.conf'))) == 1, 'the edit has not travelled')
+        self.second.run('echo "# an edit" >>/etc/nginx/nginx.conf; hactl apply')
+        assert len(set(self.hosts.on_both('cat /etc/nginx/nginx.conf'))) == 1, 'the edit has not travelled'
         super().leave_second()
 
 
-class Routers(Pair):
+class Routers(Upgrade):
     def leave_second(self):
         self.second.run('touch', '/run/sick')
         self.wait_served(self.first)
@@ -107,7 +110,7 @@ class Routers(Pair):
         self.second.run('rm', '/run/sick')
 
 
-class Database(Pair):
+class Database(Upgrade):
     def __init__(self, hosts):
         super().__init__(hosts, 'head -1 /var/lib/postgresql/*/main/postmaster.pid')
         self.numbers, self.acknowledged = itertools.count(), set()
@@ -116,7 +119,7 @@ class Database(Pair):
         """The server has to commit. A late client is killed, so that it never cancels a commit."""
         number = next(self.numbers)
         code, said = self.hosts.outside.call(
-            'timeout', '--foreground', '-sKILL', '10', 'psql', '-h', c.ADDRESS, '-U', 'postgres', '-XAtqc',
+            'timeout', '--foreground', '-sKILL', '10', 'psql', '-h', ADDRESS, '-U', 'postgres', '-XAtqc',
             f"insert into orders values ({number}) returning pg_read_file('/etc/hostname')")
         if code == 0:
             self.acknowledged.add(str(number))
@@ -127,7 +130,7 @@ class Database(Pair):
         self.move('node1')
         self.wait_served(self.first)
         lost = self.acknowledged - set(sql(self.first, 'select n from orders').split())
-        check(not lost, f'the commits {lost} are lost')
+        assert not lost, f'the commits {lost} are lost'
 
     def writes_nothing(self):
         before = sql(self.first, 'select pg_current_wal_insert_lsn()')
@@ -135,36 +138,36 @@ class Database(Pair):
         return sql(self.first, 'select pg_current_wal_insert_lsn()') == before
 
 
-def a_web_pair(hosts):
-    pair = WebPair(hosts, 'cat /run/nginx.pid')
+def test_a_web_pair(hosts):
+    pair = WebServers(hosts, 'cat /run/nginx.pid')
     hosts.on_both('systemctl enable --now nginx')
     hosts.create_pair('nginx.service')
     pair.compare()
 
 
-def a_router_pair(hosts):
+def test_a_router_pair(hosts):
     """The default route belongs to the group. Both hosts run nginx, whose answer needs that route."""
     pair = Routers(hosts, 'cat /run/nginx.pid')
     hosts.on_both(f'rm {GATEWAY}; ip route del default; systemctl enable --now nginx')
     hosts.create_pair(f'VirtualRoute::default,via,{OUTSIDE}')
     hosts.wait_well()
-    recipes.append(pair.first, '/etc/ha.d/ha.cf', 'health all interval=2s timeout=2s script /bin/test ! -e /run/sick')
+    pair.first.append('/etc/ha.d/ha.cf', 'health all interval=2s timeout=2s script /bin/test ! -e /run/sick')
     pair.first.run('hactl', 'apply')
     pair.compare()
 
 
-def a_stack(hosts):
-    pair = Pair(hosts, 'docker inspect --format={{.State.Pid}} app-web-1 app-worker-1')
+def test_a_stack(hosts):
+    pair = Upgrade(hosts, 'docker inspect --format={{.State.Pid}} app-web-1 app-worker-1')
     at_once(hosts.nodes.values(), lambda node: give_stack(node, STACK.replace('/busybox', 'busybox')))
     hosts.create_pair('Compose::/srv/app')
     pair.compare()
-    check(not pair.second.run('docker', 'ps', '--quiet'), 'a container is left on the standby')
+    assert not pair.second.run('docker', 'ps', '--quiet'), 'a container is left on the standby'
 
 
-def a_database(hosts):
+def test_a_database(hosts):
     pair = Database(hosts)
     install(hosts.outside, f'{PACKAGES}/ha-suite-witness_*.deb')
-    shell(pair.second, 'pg_dropcluster 17 main; pg_createcluster 17 main')  # it was a clone of the first
+    pair.second.run('pg_dropcluster 17 main; pg_createcluster 17 main')  # it was a clone of the first
     hosts.on_both(f'echo host all postgres {OUTSIDE}/32 trust >>/etc/postgresql/17/main/pg_hba.conf; '
                   "pg_conftool set listen_addresses '*'; pg_conftool set autovacuum off; "
                   'systemctl enable --now postgresql')
@@ -172,20 +175,3 @@ def a_database(hosts):
     hosts.create_pair('--replicated', 'postgresql', '--witness', OUTSIDE)
     pair.compare()
     hosts.wait(pair.writes_nothing, 'the idle database has nothing to archive')
-
-
-def main():
-    roots, packages, old = (pathlib.Path(name).resolve() for name in sys.argv[1:4])
-    if reason := machine.why_not():
-        print(f'skipped: {reason}')
-        return 77
-    root = prepare(roots, debs_in(packages))
-    prepare(roots, [old])
-    machine.enter_namespaces()
-    hosts = AdminHosts(root, packages, machine.scratch_directory())
-    shutil.copy(old, hosts.shared / 'old.deb')
-    return hosts.play([a_web_pair, a_router_pair, a_stack, a_database], sys.argv[4:])
-
-
-if __name__ == '__main__':
-    sys.exit(main())

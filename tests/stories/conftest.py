@@ -20,6 +20,9 @@ outcomes = {'passed': [], 'failed': [], 'skipped': []}
 
 def pytest_addoption(parser):
     parser.addoption('--build', default=TREE / 'build-check', help='the build directory, as tools/check leaves it')
+    parser.addoption('--back-end', choices=['systemd', 'qemu'], default='systemd', help='of a story that takes either')
+    parser.addoption('--runs', type=int, default=3, help='of the benchmark for DRBD')
+    parser.addoption('--debian', default='trixie', help='of the hosts with MariaDB on DRBD')
     parser.addoption('--events', type=int, default=120, help='of the soak, at least 4')
     parser.addoption('--seconds', type=float, default=60, help='from one event of the soak to the next')
     parser.addoption('--minutes', type=float, default=60, help='of full load')

@@ -13,9 +13,8 @@ LAB = [b.programs, b.packages]
 HOSTS = [*LAB, b.debs]
 
 
-def in_vm(name: str, minutes: int, about: str) -> Row:
-    return Row(f'vm-{name}', minutes, about, [*HOSTS, b.kernel],
-               [Program(f'python3 tests/vm/{name.replace("-", "_")}_vm.py {BUILD} {BUILD}/vm/kernel')])
+def in_vm(name: str, minutes: int, about: str, files: str) -> Row:
+    return Row(f'vm-{name}', minutes, about, [*HOSTS, b.kernel], [stories(files, '--back-end=qemu')])
 
 
 def port(name: str, minutes: int, about: str) -> Row:
@@ -43,7 +42,7 @@ REST = [
         [Program(f'tests/packaging/staged-install {BUILD}')]),
     Row('systemd', 3, 'two hosts with the installed service', LAB,
         [stories('suite/test_service suite/test_workers suite/test_defaults suite/test_setup suite/test_playbook '
-                 'database/test_setup web/test_setup')]),
+                 'suite/test_failover database/test_setup web/test_setup')]),
     Row('portable', 2, 'the package on two clean hosts with Debian 13, and every hactl command', HOSTS,
         [stories('packages/test_clean_hosts', '-k debs')]),
 ]
@@ -88,21 +87,22 @@ JOBS = [
     Row('upgraded', 15, 'four kinds of pairs of 0.5.0 behave after the upgrade as before it', [*HOSTS, b.old_releases],
         [stories('packages/test_upgraded', '--maxfail=0')]),
 
-    in_vm('watchdog', 3, "the kernel's software watchdog"),
-    in_vm('serial', 3, 'heartbeats on a serial line'),
-    in_vm('interfaces', 3, 'bonds, VLANs and dummy interfaces'),
-    in_vm('disk', 3, 'a file system that becomes read-only'),
-    in_vm('nfs', 5, 'the recipe for NFS'),
-    in_vm('shared-disk', 15, 'a shared disk with a witness and watchdogs'),
-    in_vm('reservation', 15, "Heartbeat's tutorial with a shared disk, on storage with and without reservations"),
-    in_vm('lvs', 5, 'a pair of LVS directors'),
-    in_vm('web-pair', 10, "drains with Debian 12's kernel"),
-    in_vm('postgresql', 10, 'power failures of PostgreSQL'),
-    in_vm('sick', 5, 'sick hosts'),
-    in_vm('drbd', 20, 'DRBD 8.4'),
-    in_vm('mariadb', 15, 'MariaDB on DRBD'),
-    in_vm('application', 20, "the manual's application on two hosts, with MediaWiki"),
-    in_vm('stack', 15, "a running compose stack gets its database's volume onto DRBD"),
+    in_vm('watchdog', 3, "the kernel's software watchdog", 'suite/test_watchdog'),
+    in_vm('serial', 3, 'heartbeats on a serial line', 'network/test_serial'),
+    in_vm('interfaces', 3, 'bonds, VLANs and dummy interfaces', 'network/test_interfaces'),
+    in_vm('disk', 3, 'a file system that becomes read-only', 'storage/test_read_only'),
+    in_vm('nfs', 10, 'the recipe for NFS, and the failover of a new pair', 'storage/test_nfs suite/test_failover'),
+    in_vm('shared-disk', 15, 'a shared disk with a witness and watchdogs', 'storage/test_shared_disk'),
+    in_vm('reservation', 15, "Heartbeat's tutorial with a shared disk, on storage with and without reservations",
+          'storage/test_reservation'),
+    in_vm('lvs', 5, 'a pair of LVS directors', 'network/test_lvs'),
+    in_vm('web-pair', 10, "drains with Debian 12's kernel", 'web/test_kernel_drains'),
+    in_vm('postgresql', 10, 'power failures of PostgreSQL', 'database/test_power_failures'),
+    in_vm('sick', 5, 'sick hosts', 'database/test_sick_disk'),
+    in_vm('drbd', 20, 'DRBD 8.4', 'storage/test_drbd'),
+    in_vm('mariadb', 15, 'MariaDB on DRBD', 'database/test_mariadb_on_drbd'),
+    in_vm('application', 20, "the manual's application on two hosts, with MediaWiki", 'web/test_application'),
+    in_vm('stack', 15, "a running compose stack gets its database's volume onto DRBD", 'containers/test_stack_on_drbd'),
 
     Row('asan', 5, 'unit and golden tests under the sanitizers', [b.sanitized_unit_tests],
         [Suites('unit golden', SLOWER, SANITIZED)]),
@@ -120,7 +120,7 @@ JOBS = [
     Row('release-hosts', 15, 'the repositories of tools/release on clean hosts', [b.packages, b.release],
         [stories('packages/test_release'), stories('packages/test_clean_hosts', '-k release')]),
     Row('release-arm64', 15, 'its arm64 package in an emulated machine', [b.packages, b.release],
-        [Program(f'python3 tests/vm/arm64_vm.py {BUILD}/release/apt/pool/ha-suite_*_arm64.deb')]),
+        [stories('packages/test_arm64')]),
     *(port(f'debian{release}-readme', 55, f"the README's two commands on a fresh Debian {release}")
       for release in (12, 13)),
     port('debian13-slow', 45, 'the longest stories there'),

@@ -1,173 +1,158 @@
-"""Virtual machines with a Debian kernel that run the suite: what the tests here share."""
-import os
+"""What the guests of qemu.py boot: Debian's kernel with BusyBox in memory, or with a whole Debian on a disk."""
+import lzma
 import pathlib
-import queue
 import re
 import shutil
-import socket
-import subprocess
-import threading
-import time
 
-PROGRAMS = ['hb-master/hb-master', 'hb-comm/hb-comm', 'hb-membership/hb-membership', 'hb-resource/hb-resource',
-            'hb-resource/hb-agent', 'hb-ipfail/hb-ipfail']
-MODULES = ['softdog', 'dummy', 'virtio_pci', 'virtio_net', 'bonding', '8021q']
-PATIENCE = 400  # seconds for each thing that is waited for; emulated, on a busy machine
+from hosts import namespaces
+from hosts.host import TREE, run
 
+MODULES = ['virtio_pci', 'virtio_net', 'crc32c_generic', 'ext4']
+DAEMONS = ['hb-master/hb-master', 'hb-comm/hb-comm', 'hb-membership/hb-membership', 'hb-resource/hb-resource',
+           'hb-resource/hb-agent', 'hb-ipfail/hb-ipfail', 'guards/hb-fence/hb-fence']
+PACKAGES = ['systemd-sysv', 'udev', 'dbus', 'iproute2', 'kmod', 'e2fsprogs']
 
-class Machine:
-    """One that runs; what its console says arrives in `lines`, as (name, line)."""
-
-    def __init__(self, name, command, lines):
-        self.name = name
-        self.story = []
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                                        stderr=subprocess.STDOUT, text=True, errors='replace')
-        self.reader = threading.Thread(target=self.read, args=(lines,), daemon=True)
-        self.reader.start()
-
-    def read(self, lines):
-        for line in self.process.stdout:
-            self.story.append(line)
-            lines.put((self.name, line))
-
-    def type(self, order):
-        """On its console."""
-        self.process.stdin.write(order + '\n')
-        self.process.stdin.flush()
-
-    def off(self):
-        self.process.kill()
-        self.process.wait()
-
-
-def wait_for(lines, wanted, never=()):
-    """Until each of `wanted`, (name, text), was said; false when time is up or `never` is said."""
-    missing = set(wanted)
-    deadline = time.monotonic() + PATIENCE
-    while missing:
-        try:
-            name, line = lines.get(timeout=max(0, deadline - time.monotonic()))
-        except queue.Empty:
-            return False
-        if any(name == who and text in line for who, text in never):
-            return False
-        missing -= {(who, text) for who, text in missing if name == who and text in line}
-    return True
+# The other end of Guest.execute(). The output goes to a file, because a daemon would keep a pipe open.
+ORDERS = '''#!/bin/sh
+exec < "$1" > "$1"
+stty raw -echo
+echo "@@END 0 0"
+while read -r serial order; do
+    (eval "$(printf %b "$order")") < /dev/null > "/run/answer.$serial" 2>&1
+    code=$?
+    cat "/run/answer.$serial"
+    echo "@@END $serial $code"
+done
+'''
+# A saved machine has not looked at a disk and has no name, so it can go on as any host.
+IDENTIFY = '''#!/bin/sh -e
+hostname "$1"
+modprobe virtio_blk
+ip link set lo up
+for card in 0 1 2; do
+    ip link set "eth$card" address "$(printf 52:54:00:00:%02d:%02d "$2" $card)" up
+    ip address add "10.0.$card.$2/24" brd + dev "eth$card"
+done
+'''
+START_SUITE = '''#!/bin/sh
+/usr/lib/ha-suite/hb-master --config-dir /etc/ha.d --state-dir /var/lib/ha-suite --run-dir /run/ha-suite \\
+    --libexec-dir /usr/lib/ha-suite --log stderr > /run/log 2>&1 &
+echo $! > /run/master
+'''
+# The numbers are high, because files from this machine keep their owners.
+BUSYBOX_FILES = {
+    '/usr/sbin/orders': ORDERS, '/usr/sbin/identify': IDENTIFY, '/usr/sbin/start-suite': START_SUITE,
+    '/etc/passwd': 'root:x:0:0::/root:/bin/sh\nhacluster:x:64000:64000::/:/bin/false\n'
+                   'hareader:x:64001:64001::/:/bin/false\n',
+    '/etc/group': 'root:x:0:\nhaclient:x:64000:\nhareader:x:64001:\n',
+}
+DEBIAN_FILES = {
+    '/usr/local/bin/orders': ORDERS,
+    '/etc/systemd/system/orders.service': '[Service]\nExecStart=/usr/local/bin/orders /dev/ttyS1\n',
+    '/etc/systemd/journald.conf.d/console.conf': '[Journal]\nForwardToConsole=yes\nMaxLevelConsole=info\n',
+}
 
 
-def conclude(machines, passed, failed):
-    """What they said, if something failed; then the line that is counted. Returns the exit code."""
-    if failed:
-        for each in machines:
-            print(f'--- {each.name}', *each.story, sep='\n')
-    print(f'{passed} passed, {failed} failed')
-    return 1 if failed else 0
+def mode_of(name, text):
+    return 0o755 if text.startswith('#!') else 0o600 if name.endswith(('/authkeys', '.key')) else 0o644
 
 
-def play(story, machines, wires=None):
-    """Each step of it is (what, whether it was seen); none follows one that was not. Returns the exit code."""
-    passed = failed = 0
-    try:
-        for what, good in story:
-            print(f'{"ok    " if good else "FAILED"} {what}', flush=True)
-            passed += good
-            failed += not good
-            if not good:
-                break
-    finally:
-        for each in machines.values():
-            each.off()
-        if wires:
-            wires.kill()
-            wires.wait()
-    return conclude(machines.values(), passed, failed)
+def write_files(root, files):
+    for name, text in files.items():
+        namespaces.write(root / name.lstrip('/'), text, mode_of(name, text))
 
 
 def libraries(program):
     """What the dynamic loader wants, and the loader."""
-    text = subprocess.run(['ldd', program], capture_output=True, text=True, check=True).stdout
-    return {m.group(1) for m in re.finditer(r'(/[^ ]+) \(0x', text)}
+    return re.findall(r'(/[^ ]+) \(0x', run('ldd', program))
 
 
-def put(root, source, target):
-    path = root / target.lstrip('/')
-    path.parent.mkdir(parents=True, exist_ok=True)
-    shutil.copy2(source, path)
-    return path
+class Image:
+    """BusyBox, and what is put into `root` before the first boot. The `modules` are loaded at boot."""
+
+    def __init__(self, build, scratch, modules=(), files=None, kernel=None, architecture='amd64'):
+        self.build, self.kernel, self.architecture = build, kernel or build / 'vm/kernel', architecture
+        self.root, self.saved, self.linux = scratch / 'root', scratch / 'saved', scratch / 'linux'
+        for directory in ('usr/bin usr/sbin usr/lib usr/lib64 dev proc sys root run tmp var/lib/ha-suite var/lock '
+                          'var/log').split():
+            (self.root / directory).mkdir(parents=True)
+        for link in 'bin', 'sbin', 'lib', 'lib64':
+            (self.root / link).symlink_to(f'usr/{link}')
+        (self.root / 'var/run').symlink_to('../run')
+        self.put('/bin/busybox')
+        self.put(pathlib.Path(__file__).with_name('qemu_init.sh'), '/init').chmod(0o755)
+        write_files(self.root, {**BUSYBOX_FILES, '/etc/modules': '\n'.join([*MODULES, *modules, '']), **(files or {})})
+        self.put_modules([*MODULES, 'virtio_blk', *modules])
+        linux = next(self.kernel.glob('boot/vmlinuz-*')).read_bytes()
+        if self.architecture == 'amd64':  # an emulated machine would take long to unpack it
+            linux = lzma.LZMADecompressor().decompress(linux[linux.index(b'\xfd7zXZ\0'):])
+        self.linux.write_bytes(linux)
+
+    def put(self, source, target=None):
+        """Copies a file of this machine, by default to the same place."""
+        path = self.root / str(target or source).lstrip('/')
+        path.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy2(source, path)
+        return path
+
+    def put_program(self, source, target=None):
+        for library in libraries(source):
+            self.put(library)
+        return self.put(source, target)
+
+    def put_modules(self, missing):
+        """With what they depend on, where the guest's modprobe looks for them."""
+        directory = next(self.kernel.glob('lib/modules/*'))
+        found = set(re.findall(r'([^/]+)\.ko', (directory / 'modules.builtin').read_text()))
+        while missing:
+            if (name := missing.pop()) not in found:
+                found.add(name)
+                file = next(directory.rglob(f'{name}.ko*'))
+                self.put(file, f'/lib/modules/{directory.name}/{file.name}')
+                missing += re.findall(r'[^,\s]+', run('modinfo', '-F', 'depends', file))
+        run('busybox', 'depmod', '-b', self.root, directory.name)
+
+    def put_suite(self, *agents):
+        """Most daemons are names of one program, and stay so, because a guest has little memory."""
+        suite = self.root / 'usr/lib/ha-suite'
+        daemons = [*DAEMONS, *(f'agents/{agent}/{agent}' for agent in agents)]
+        for built in self.build / 'tools/hactl/hactl', *(self.build / 'daemons' / name for name in daemons):
+            program = suite / built.resolve().name
+            if not program.exists():
+                run('strip', self.put_program(built, f'/usr/lib/ha-suite/{program.name}'))
+            if program.name != built.name:
+                (suite / built.name).symlink_to(program.name)
+        (self.root / 'usr/sbin/hactl').symlink_to('../lib/ha-suite/hactl')
+        return self
+
+    def initramfs(self):
+        archive = self.root.with_name('initramfs')
+        if not archive.exists():
+            run('find . -mindepth 1 -print0 | cpio --quiet -0 -o -H newc -R 0:0 > ../initramfs', cwd=self.root)
+        return archive
 
 
-def put_modules(kernel, root, modules=MODULES):
-    """With what they depend on, where the guest's modprobe looks for them."""
-    version = next((kernel / 'lib/modules').iterdir()).name
-    missing, found = list(modules), set()
-    while missing:
-        name = missing.pop()
-        if name in found:
-            continue
-        found.add(name)
-        file = next((kernel / 'lib/modules').rglob(f'{name}.ko*'))
-        put(root, file, f'/lib/modules/{version}/{file.name}')
-        depends = subprocess.run(['modinfo', '-F', 'depends', file], capture_output=True, text=True,
-                                 check=True)
-        missing += re.findall(r'[^,\s]+', depends.stdout)
-    subprocess.run(['busybox', 'depmod', '-b', root, version], check=True)
+class DebianImage(Image):
+    """BusyBox hands over to the Debian in `debian`, which has systemd, the suite's package, and more `packages`.
 
+    The kernel loads the modules in the directories `more_modules` when it needs them.
+    """
 
-def make_initramfs(build, kernel, root, archive, init=None, modules=MODULES):
-    """Without a build directory without the suite."""
-    for directory in ('bin', 'dev', 'proc', 'sys', 'suite', 'etc', 'root'):
-        (root / directory).mkdir(parents=True, exist_ok=True)
-    put(root, '/bin/busybox', '/bin/busybox')
-    put(root, init or pathlib.Path(__file__).with_name('init.sh'), '/init').chmod(0o755)
-    wanted = set()
-    for name in PROGRAMS if build else ():
-        built = build / 'daemons' / name
-        program = put(root, built, f'/suite/{built.name}')
-        subprocess.run(['strip', program], check=True)
-        wanted |= libraries(built)
-    for library in wanted:
-        put(root, library, library)
-    put_modules(kernel, root, modules)
-    (root / 'etc/passwd').write_text('root:x:0:0::/root:/bin/sh\nhacluster:x:101:101::/:/bin/false\n')
-    (root / 'etc/group').write_text('root:x:0:\nhaclient:x:101:\n')
-    pack(root, archive)
+    def __init__(self, build, scratch, suite, packages=(), modules=(), more_modules=()):
+        super().__init__(build, scratch, modules)
+        self.debian = scratch / 'debian'
+        run(TREE / 'tools/packaging/make-root', self.debian, suite, 'amd64', *PACKAGES, *packages)
+        write_files(self.debian, DEBIAN_FILES)
+        source = next(self.kernel.glob('lib/modules/*'))
+        for directory in more_modules:
+            shutil.copytree(source / directory, self.debian / 'lib/modules' / source.name / directory)
+        if more_modules:
+            run('depmod', '--basedir', self.debian, source.name)
+        shutil.copy(next(build.glob('debs/ha-suite_*.deb')), self.debian / 'root/suite.deb')
+        self.chroot('''apt-get install --yes --no-install-recommends /root/suite.deb
+            apt-get clean; rm -r /var/lib/apt/lists/*
+            systemctl add-wants multi-user.target orders.service
+            systemctl mask serial-getty@ttyS0.service getty.target timers.target''')
 
-
-def pack(root, archive):
-    names = subprocess.run(['find', '.', '-print0'], cwd=root, capture_output=True, check=True)
-    with open(archive, 'wb') as out:
-        subprocess.run(['cpio', '--quiet', '-0', '-o', '-H', 'newc', '-R', '0:0'], cwd=root,
-                       input=names.stdout, stdout=out, check=True)
-
-
-def switch(scratch, ports):
-    """Each card has a socket there. It is of no machine, so it outlives each of them."""
-    line = ['qemu-system-x86_64', '-machine', 'none', '-nodefaults', '-display', 'none']
-    sockets = []  # made here: a machine can connect before the switch runs
-    for port in ports:
-        sockets.append(socket.socket(socket.AF_UNIX))
-        sockets[-1].bind(str(scratch / port))
-        sockets[-1].listen()
-        line += ['-netdev', f'stream,id={port},server=on,addr.type=fd,addr.str={sockets[-1].fileno()}',
-                 '-netdev', f'hubport,id=port-{port},hubid=0,netdev={port}']
-    return subprocess.Popen(line, stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-                            pass_fds=[each.fileno() for each in sockets])
-
-
-def cards(scratch, number, ports):
-    """Of the machine of that number, each at its port."""
-    options = []
-    for card, port in enumerate(ports):
-        options += ['-netdev', f'stream,id={port},server=off,addr.type=unix,addr.path={scratch}/{port}',
-                    '-device', f'virtio-net-pci,netdev={port},mac=52:54:00:00:0{number}:0{card},romfile=']
-    return options
-
-
-def command(kernel, archive, parameters, more=()):
-    """qemu's command line; the console is standard output, a reset ends it."""
-    image = next((kernel / 'boot').glob('vmlinuz-*'))
-    return ['qemu-system-x86_64', '-accel', os.environ.get('VM_ACCELERATOR', 'tcg'),
-            '-m', '512', '-nographic', '-no-reboot', '-nodefaults', '-serial', 'stdio', *more,
-            '-kernel', image, '-initrd', archive,
-            '-append', f'console=ttyS0 panic=-1 {parameters}']
+    def chroot(self, script):
+        run(TREE / 'tools/packaging/in-root', self.debian, 'sh', '-ec', script)

@@ -1,19 +1,11 @@
-#!/usr/bin/env python3
-"""PostgreSQL and nginx on two virtual machines, one of whose disks stops answering reads and writes.
-
-    sick_vm.py BUILD_DIRECTORY KERNEL_DIRECTORY
-
-The hosts are those of postgresql_vm.py. The times are printed, not judged.
-"""
+"""PostgreSQL and nginx on two virtual machines, one of whose disks stops answering reads and writes."""
 import http.client
-import socket
-import sys
 import time
 
-import machine
-import postgresql_clients
-import postgresql_vm
-from postgresql_vm import NODES, eventually
+import pytest
+
+from hosts.qemu_images import write_files
+from stories.database.postgresql_guests import HA_CF, HARESOURCES, PostgresqlPair, make_image
 
 WEB = '10.0.0.6'
 NGINX = """user root;
@@ -31,17 +23,14 @@ esac
 """
 
 
-def add_nginx(root):
-    for file in {'/usr/sbin/nginx', *machine.libraries('/usr/sbin/nginx')}:
-        machine.put(root, file, file)
-    (root / 'etc/nginx.conf').write_text(NGINX)
-    config = root / 'etc/ha.d'
-    (config / 'resource.d').mkdir()
-    (config / 'resource.d/web').write_text(SCRIPT)
-    (config / 'resource.d/web').chmod(0o755)
-    (config / 'haresources').write_text(f'{postgresql_vm.HARESOURCES}node1 {WEB}/24/eth0 web\n')
-    timers = (config / 'ha.cf').read_text().replace('deadtime 30s', 'deadtime 12s')
-    (config / 'ha.cf').write_text(timers)
+@pytest.fixture
+def pair(build, scratch):
+    image = make_image(build, scratch)
+    image.put_program('/usr/sbin/nginx')
+    write_files(image.root, {'/etc/nginx.conf': NGINX, '/etc/ha.d/resource.d/web': SCRIPT})
+    with PostgresqlPair(image, HA_CF.replace('deadtime 30s', 'deadtime 12s'),
+                        f'{HARESOURCES}node1 {WEB}/24/eth0 web\n') as pair:
+        yield pair
 
 
 def web_server():
@@ -55,48 +44,33 @@ def web_server():
         connection.close()
 
 
-def limit_disk(hosts, name, rate):
-    """At one byte a second, a request waits for hours. The rate 0 ends the limit."""
-    with socket.socket(socket.AF_UNIX) as monitor:
-        monitor.connect(f'{hosts.scratch}/{name}.monitor')
-        monitor.sendall(b'block_set_io_throttle virtio0 %d 0 0 0 0 0\n' % rate)
-        said = b''
-        while said.count(b'(qemu)') < 2:
-            said += monitor.recv(4096) or b'(qemu)'
-
-
-def times_until_served(clients):
+def times_until_served(pair):
     """Returns the seconds after which node2 served each of the two."""
     began, times, mark = time.monotonic(), {}, None
-    while len(times) < 2 and time.monotonic() < began + postgresql_vm.PATIENCE:
+
+    def serves_both():
+        nonlocal mark
         if web_server() == 'node2':
             times.setdefault('nginx', round(time.monotonic() - began))
         if mark is None and time.monotonic() > began + 5:  # the last commits on node1 have passed
-            mark = clients.mark()
-        if mark is not None and clients.acknowledged_after(mark):
+            mark = pair.clients.mark()
+        if mark is not None and pair.clients.acknowledged_after(mark):
             times.setdefault('PostgreSQL', round(time.monotonic() - began))
-        time.sleep(0.3)
+        return len(times) == 2
+    pair.wait(serves_both, 'node2 serves both', 0.3)
     return times
 
 
-def story(hosts, clients, programs):
-    def has_all_commits(name):
-        return set(clients.acknowledged) <= (postgresql_clients.read_rows(programs, NODES[name]) or set())
-
-    yield 'both hosts boot', hosts.boot(*NODES)
-    yield 'node1 is primary, and node2 gets a copy', eventually(lambda: hosts.have_two_copies('node1'))
-    clients.go.set()
-    yield 'node1 serves both', eventually(lambda: len(clients.acknowledged) >= 50 and web_server() == 'node1')
-    limit_disk(hosts, 'node1', 1)
-    times = times_until_served(clients)
-    yield f'the disk of node1 stops, and node2 serves after these seconds: {times}', len(times) == 2
-    clients.go.clear()
-    limit_disk(hosts, 'node1', 0)
-    yield 'the disk wakes up, and node1 rejoins by itself', eventually(lambda: hosts.have_two_copies('node2'))
-    yield 'its nginx is gone', hosts.ask('node1', 'pidof nginx || echo gone') == 'gone'
-    for name in NODES:
-        yield f'{name} has all {len(clients.acknowledged)} commits', eventually(lambda: has_all_commits(name))
-
-
-if __name__ == '__main__':
-    sys.exit(postgresql_vm.main(story, add_nginx))
+def test_the_groups_leave_a_host_whose_disk_stops(pair):
+    node1, node2 = pair.both
+    pair.boot()
+    pair.wait_for_two_copies(node1)
+    pair.let_clients_write()
+    pair.wait(lambda: web_server() == 'node1', 'node1 serves the page')
+    node1.limit_disk('var', 1)
+    print(f'node2 serves after these seconds: {times_until_served(pair)}')
+    pair.clients.go.clear()
+    node1.limit_disk('var', 0)
+    pair.wait_for_two_copies(node2)
+    assert not node1.succeeds('pidof nginx')
+    pair.wait_for_all_commits(node1, node2)

@@ -1,80 +1,70 @@
-#!/usr/bin/env python3
-"""Heartbeats and addresses on a bond, a VLAN device and a dummy interface, in virtual machines.
+"""Heartbeats and addresses on a bond of two cards, a VLAN device on it, and a dummy interface."""
+import pytest
 
-    interfaces_vm.py BUILD_DIRECTORY KERNEL_DIRECTORY
+from hosts.qemu import REPLICATION, SERVICE, ip
+from stories.things import TOGETHER, ThingPair
 
-Two machines have two cards each, all at one switch (a third qemu without a machine in it), and a bond
-of both. node1 gets three groups, each with an address on another kind of interface. It loses a card,
-which moves nothing; then it is switched off, and node2 takes over. The last line is
-"N passed, N failed".
-"""
-import pathlib
-import queue
-import sys
-import tempfile
-
-import machine
-from machine import Machine, wait_for
-
-GROUPS = ('on-bond', 'on-vlan', 'on-dummy')
+HARESOURCES = 'node1 10.1.1.100 on-bond\nnode1 10.1.2.100 on-vlan\nnode1 10.1.3.100/32/dummy0 on-dummy\n'
+STARTED = [f'VM: started on-{kind}' for kind in ('bond', 'vlan', 'dummy')]
 # As `ip -o address` says it.
 ADDRESSES = ('bond0    inet 10.1.1.100/24 ', 'bond0.10    inet 10.1.2.100/24 ', 'dummy0    inet 10.1.3.100/32 ')
 LINKS = ('bond0', 'bond0.10')
-CARDS = {'node1': ('a', 'b'), 'node2': ('c', 'd')}
+NETWORK = '''modprobe dummy numdummies=1
+modprobe bonding mode=active-backup miimon=100
+ip link set bond0 up
+for card in eth0 eth1; do ip address flush dev $card; ip link set $card down; ip link set $card master bond0; done
+ip link add link bond0 name bond0.10 type vlan id 10
+subnet=1
+for interface in bond0 bond0.10 dummy0; do
+    ip address add 10.1.$subnet.$(hostname | tr -dc 0-9)/24 brd + dev $interface
+    ip link set $interface up
+    subnet=$((subnet + 1))
+done
+'''
 
 
-def is_up(console, link):
-    """By what was said of it last."""
-    words = [line for line in console if f'Link {link} up.' in line or f'Link {link} dead.' in line]
-    return bool(words) and ' up.' in words[-1]
+@pytest.fixture(scope='module')
+def pair(build, scratch):
+    with ThingPair(build, scratch, TOGETHER + 'bcast bond0 bond0.10\n', HARESOURCES, ['8021q']) as pair:
+        pair.image.put_modules(['dummy', 'bonding'])
+        ip(*(f'link set {name}-{REPLICATION} master net{SERVICE}' for name in pair.nodes))
+        yield pair
 
 
-def story(machines, lines, start):
-    """What is to be, and whether it is; each step needs those before it."""
-    pairs = (('node1', 'node2'), ('node2', 'node1'))
-    for name in CARDS:
-        machines[name] = Machine(name, start(name), lines)
-    up = {(name, f'Link {peer}:{link} up.') for link in LINKS for name, peer in pairs}
-    started = {name: {(name, f'VM: started {group}') for group in GROUPS} for name in CARDS}
-    stopped = {('node1', f'VM: stopped {group}') for group in GROUPS}
-
-    def has_addresses(name):
-        machines[name].type('ip -o address')
-        return wait_for(lines, {(name, address) for address in ADDRESSES})
-
-    yield ('they hear each other over the bond and its VLAN, and node1 has all groups',
-           wait_for(lines, up | started['node1'], started['node2']))
-    yield 'the addresses are on the right interfaces', has_addresses('node1')
-
-    # Longer than the deadtime: what was lost would be missed by then.
-    machines['node1'].type('cd /sys/class/net/bond0/bonding; was=$(cat active_slave); ip link set $was down; '
-                           'sleep 45; [ $(cat active_slave) = $was ] || echo VM: another card carries')
-    yield ('a card of its bond is down, and nothing moves',
-           wait_for(lines, {('node1', 'VM: another card carries')}, started['node2'] | stopped)
-           and has_addresses('node1'))
-    yield 'they still hear each other on both ways', all(
-        is_up(machines[name].story, f'{peer}:{link}') for link in LINKS for name, peer in pairs)
-
-    machines['node1'].off()
-    yield 'node1 is off, and node2 takes over', wait_for(lines, started['node2'])
-    yield 'the addresses are on the right interfaces there', has_addresses('node2')
+def check_addresses(host):
+    shown = host.run('ip -o address')
+    assert all(address in shown for address in ADDRESSES), shown
 
 
-def main():
-    build, kernel = (pathlib.Path(a).resolve() for a in sys.argv[1:3])
-    machines = {}
-    with tempfile.TemporaryDirectory() as directory:
-        scratch = pathlib.Path(directory)
-        archive = scratch / 'initramfs'
-        machine.make_initramfs(build, kernel, scratch / 'root', archive)
-        wires = machine.switch(scratch, sum(CARDS.values(), ()))
-
-        def start(name):
-            return machine.command(kernel, archive, f'case=interfaces node={name}',
-                                   machine.cards(scratch, name[-1], CARDS[name]))
-
-        return machine.play(story(machines, queue.Queue(), start), machines, wires)
+def all_links_are_up(pair):
+    """By what was said of each one last."""
+    def is_up(host, link):
+        said = [line for line in host.console if f'Link {link} up.' in line or f'Link {link} dead.' in line]
+        return said and ' up.' in said[-1]
+    return all(is_up(node, f'{pair.other(node).name}:{link}') for node in pair.both for link in LINKS)
 
 
-if __name__ == '__main__':
-    sys.exit(main())
+def test_each_address_is_on_its_interface(pair):
+    pair.boot()
+    pair.on_both(NETWORK)
+    pair.on_both('start-suite')
+    pair.wait(lambda: all_links_are_up(pair), 'they hear each other over the bond and its VLAN')
+    pair.wait_said(pair.node1, *STARTED)
+    assert not pair.node2.has_said('VM: started')
+    check_addresses(pair.node1)
+
+
+def test_the_loss_of_a_card_moves_nothing(pair):
+    """It lasts longer than the deadtime, so what was lost would be missed by then."""
+    since = len(pair.node1.console)
+    pair.node1.run('cd /sys/class/net/bond0/bonding; was=$(cat active_slave); ip link set $was down; sleep 45; '
+                   '[ "$(cat active_slave)" != $was ]')
+    assert not pair.node2.has_said('VM: started') and not pair.node1.has_said('VM: stopped', since)
+    check_addresses(pair.node1)
+    assert all_links_are_up(pair)
+
+
+def test_node2_takes_over(pair):
+    pair.node1.power_off()
+    pair.wait_said(pair.node2, *STARTED)
+    check_addresses(pair.node2)

@@ -1,193 +1,89 @@
-#!/usr/bin/env python3
-"""The recipe for LVS (docs/guide/load-balancers.md): two directors with Debian, two real servers and a client.
+"""The recipe for LVS (docs/guide/load-balancers.md): two directors with Debian, two real servers and a client."""
+import pytest
 
-    lvs_vm.py BUILD_DIRECTORY KERNEL_DIRECTORY
+from hosts.qemu import DebianPair
+from hosts.qemu_images import DebianImage, Image
+from stories.guide import manual
 
-Each is a virtual machine with a shell on its console. The last line is "N passed, N failed".
-"""
-import itertools
-import pathlib
-import queue
-import re
-import shutil
-import subprocess
-import sys
-import tempfile
-
-import machine
-from machine import Machine, wait_for
-from nfs_vm import NETWORK, TREE
-
-PACKAGES = ['systemd-sysv', 'udev', 'dbus', 'iproute2', 'kmod', 'ldirectord']
-BOOT_MODULES = ['virtio_pci', 'virtio_net', 'virtio_blk', 'crc32c_generic', 'ext4']
-DIRECTORS = ['node1', 'node2']
-OTHERS = {'web1': '10.0.0.11', 'web2': '10.0.0.12', 'client': '10.0.0.9'}
-NAMES = [*DIRECTORS, *OTHERS]
-# With random addresses qemu would translate the libraries again for every process.
-KERNEL = 'quiet net.ifnames=0 norandmaps mitigations=off cryptomgr.notests no_timer_check'
+RECIPE = ('load-balancers.md', 'A pair of LVS directors')
 # Each call of ldirectord compiles its Perl, which can take an emulated processor more than a minute.
-EMULATED = '''agent_timeout start 300s
+HA_CF = '''node node1 node2
+bcast eth0
+keepalive 1s
+deadtime 10s
+initdead 120s
+auto_failback off
+agent_timeout start 300s
 agent_timeout stop 300s
 agent_timeout status 300s
 monitor 60s
 '''
-
-# The first process of each machine; a director goes on to Debian. The kernel's command line sets $name and $address.
-INIT = '''#!/bin/busybox sh
-/bin/busybox --install -s /bin
-mount -t proc proc /proc
-mount -t sysfs sys /sys
-mount -t devtmpfs dev /dev
-for module in MODULES; do modprobe $module; done
-if [ -z "$address" ]; then
-    mount -t ext4 /dev/vda /root
-    exec switch_root /root /sbin/init
-fi
-ip address add $address/24 dev eth0
-ip link set lo up
-ip link set eth0 up
-if [ $name != client ]; then
-    REAL_SERVER
-    mkdir -p /www/cgi-bin
-    echo $name > /www/index.html
-    echo alive > /www/alive.html
-    # The end of this download exceeds TCP's window: it arrives only if a director forwards the acknowledgements.
-    cat > /www/cgi-bin/download <<END
-#!/bin/sh
+# The end of this download exceeds TCP's window: it arrives only if a director forwards the acknowledgements.
+SITE = {'/www/alive.html': 'alive\n', '/www/cgi-bin/download': '''#!/bin/sh
 printf 'Content-Type: text/plain\\r\\n\\r\\n'
 until [ -e /finish ]; do seq 500; sleep 1; done
 seq 100000
 echo complete
-END
-    chmod +x /www/cgi-bin/download
-    httpd -h /www
-fi
-echo "VM: ready"
-exec sh
-'''
-HA_CF = 'node node1 node2\nbcast eth0\nkeepalive 1s\ndeadtime 10s\ninitdead 120s\nauto_failback off\n'
+'''}
 
 
-def recipe(begins):
-    """The block of the recipe that begins with these words."""
-    text = (TREE / 'docs/guide/load-balancers.md').read_text(encoding='utf-8').split('## A pair of LVS directors')[1]
-    return next(block for block in re.findall(r'```\n(.*?)```', text, re.S) if block.startswith(begins))
+@pytest.fixture(scope='module')
+def pair(build, scratch):
+    image = DebianImage(build, scratch, 'bookworm', ['ldirectord'],
+                        more_modules=['kernel/net', 'kernel/lib', 'kernel/crypto'])
+    image.chroot('systemctl disable ldirectord; systemctl mask e2scrub_reap')
+    others = Image(build, scratch / 'others', files=SITE)
+    files = {'/etc/ha.d/ha.cf': HA_CF, '/etc/ha.d/ldirectord.cf': manual(*RECIPE, 'checkinterval'),
+             '/etc/ha.d/haresources': manual(*RECIPE, 'node1').replace('Delay::2::', 'Delay::20::'),  # for emulation
+             '/etc/default/ipvsadm': manual(*RECIPE, 'AUTO')}
+    with DebianPair(image, files) as pair:
+        pair.patience = 400
+        pair.servers = [pair.make_host(f'web{number}', 10 + number, others) for number in (1, 2)]
+        pair.client = pair.make_host('client', 8, others)
+        yield pair
 
 
-def make_director(build, kernel, scratch):
-    """A disk with Debian, the suite and the files of the recipe."""
-    root = scratch / 'director'
-    subprocess.run(['mmdebstrap', '--quiet', '--variant=minbase', f'--include={",".join(PACKAGES)}', 'bookworm', root],
-                   check=True)
-    subprocess.run(['meson', 'install', '-C', build, '--no-rebuild', '--quiet', '--destdir', root], check=True)
-    for program in ('usr/lib/ha-suite/hb-suite', 'usr/bin/hactl'):
-        for library in machine.libraries(root / program):
-            if not (root / library[1:]).exists():
-                machine.put(root, library, library)
-        subprocess.run(['strip', root / program], check=True)
-    machine.put_modules(kernel, root, ['ip_vs', 'ip_vs_rr'])
-    files = {
-        'etc/ha.d/ha.cf': HA_CF + EMULATED,
-        'etc/ha.d/haresources': recipe('node1').replace('Delay::2::', 'Delay::20::'),  # emulation is slower
-        'etc/ha.d/ldirectord.cf': recipe('checkinterval'),
-        'etc/default/ipvsadm': recipe('AUTO'),
-        'etc/ha.d/authkeys': 'auth 1\n1 hmac-sha256 a-key-of-the-virtual-machine-4f9c27d1e8b3065a\n',
-        'etc/systemd/system/address.service': NETWORK,
-        # The sync daemons need eth0, and are ordered after this target.
-        'etc/systemd/system/address.service.d/online.conf': '[Unit]\nBefore=network-online.target\n',
-        'etc/systemd/journald.conf.d/console.conf': '[Journal]\nForwardToConsole=yes\nMaxLevelConsole=info\n',
-    }
-    for name, text in files.items():
-        (root / name).parent.mkdir(parents=True, exist_ok=True)
-        (root / name).write_text(text, encoding='utf-8')
-    (root / 'etc/ha.d/authkeys').chmod(0o600)
-    version = next((kernel / 'lib/modules').iterdir()).name
-    for words in (['depmod', version], ['systemd-sysusers'], ['systemctl', 'disable', 'ldirectord'],
-                  ['systemctl', 'mask', 'getty.target', 'serial-getty@ttyS0', 'e2scrub_reap', 'timers.target'],
-                  ['systemctl', 'enable', 'ha-suite', 'address']):
-        subprocess.run(['chroot', root, *words], check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    disk = scratch / 'director.img'
-    subprocess.run(['mke2fs', '-q', '-t', 'ext4', '-d', root, disk, '1500M'], check=True)
-    shutil.rmtree(root)
-    return disk
+def wait_until(pair, host, condition):
+    pair.wait(lambda: host.succeeds(condition), f'{host.name}: {condition}', 3)
 
 
-class Consoles:
-    """Runs commands in the shells of the machines."""
-
-    def __init__(self, machines, lines):
-        self.machines = machines
-        self.lines = lines
-        self.numbers = itertools.count()
-
-    def run(self, name, command):
-        """Whether the command succeeds. The quotes keep the console's echo from counting as the answer."""
-        mark = f'VM: command {next(self.numbers)}'
-        self.machines[name].type(f'{command} && echo "{mark}" passed || echo "{mark}" failed')
-        return wait_for(self.lines, {(name, f'{mark} passed')}, {(name, f'{mark} failed')})
-
-    def wait(self, name, condition):
-        return self.run(name, f'until {condition}; do sleep 3; done')
-
-    def spreads(self, director, servers):
-        """Waits until the director is ready. Then each of the servers has to answer its share of six requests."""
-        answers = ' '.join(sorted(servers * (6 // len(servers))))
-        return (self.wait(director, 'ip address show eth0 | grep -qF 10.0.0.5/')
-                and self.wait(director, f'[ $(ipvsadm -Ln | grep -c "Route *1 ") = {len(servers)} ]')
-                and self.run('client', 'got=$(for i in $(seq 6); do wget -qO- http://10.0.0.5/; done | sort | xargs); '
-                                       f'echo $got; [ "$got" = "{answers}" ]'))
+def check_spreads(pair, director, servers):
+    """Waits until the director is ready. Then each of the servers has to answer its share of six requests."""
+    wait_until(pair, director, 'ip address show eth0 | grep -qF 10.0.0.5/')
+    wait_until(pair, director, f'[ $(ipvsadm -Ln | grep -c "Route *1 ") = {len(servers)} ]')
+    answers = pair.client.run('for i in $(seq 6); do wget -qO- http://10.0.0.5/; done').split()
+    assert sorted(answers) == sorted([server.name for server in servers] * (6 // len(servers)))
 
 
-def story(machines, lines, start):
-    """Yields each step and whether it was seen; each step needs those before it."""
-    for name in NAMES:
-        machines[name] = Machine(name, start(name), lines)
-    shell = Consoles(machines, lines)
-    both = ['web1', 'web2']
-    yield 'node1 becomes the director', wait_for(
-        lines, {('node1', 'lvs runs on node1'), *((name, 'VM: ready') for name in OTHERS)})
-    yield 'hactl check accepts the files', shell.run('node1', 'hactl check')
-    yield 'node1 spreads requests over both servers', shell.spreads('node1', both)
-    yield 'a dead server is taken out', shell.run('web1', 'killall httpd') and shell.spreads('node1', ['web2'])
-    yield 'the repaired server is used again', shell.run('web1', 'httpd -h /www') and shell.spreads('node1', both)
-
-    yield 'node2 spreads requests after a planned move', (
-        shell.run('node1', 'hactl move --timeout 300 lvs node2') and shell.spreads('node2', both))
-    yield 'node1 has emptied its table', shell.wait('node1', '! ipvsadm -Ln | grep -qF 10.0.0.5:80')
-
-    yield 'a download begins, and node1 learns of its connection', (
-        shell.run('client', '(wget -qO /download http://10.0.0.5/cgi-bin/download &)')
-        and shell.wait('client', '[ "$(grep -cx 500 /download)" -ge 5 ]')
-        and shell.wait('node1', 'ipvsadm -Lnc | grep ESTABLISHED'))
-    machines['node2'].off()
-    yield 'node2 is off, and node1 spreads requests', shell.spreads('node1', both)
-    yield 'the download survives the failover', (
-        all(shell.run(name, 'touch /finish') for name in both) and shell.wait('client', 'grep complete /download'))
+def test_requests_are_spread_over_both_servers(pair):
+    pair.boot(*pair.servers, pair.client)
+    for server in pair.servers:
+        server.run(manual(*RECIPE, 'sysctl') + 'hostname > /www/index.html; httpd -h /www')
+    pair.boot()
+    pair.wait_said(pair.node1, 'lvs runs on node1')
+    pair.node1.run('hactl check')
+    check_spreads(pair, pair.node1, pair.servers)
 
 
-def main():
-    build, kernel = (pathlib.Path(a).resolve() for a in sys.argv[1:3])
-    machines = {}
-    with tempfile.TemporaryDirectory() as directory:
-        scratch = pathlib.Path(directory)
-        disk = make_director(build, kernel, scratch)
-        archive = scratch / 'initramfs'
-        init = scratch / 'init'
-        init.write_text(INIT.replace('MODULES', ' '.join(BOOT_MODULES)).replace('REAL_SERVER', recipe('sysctl')),
-                        encoding='utf-8')
-        machine.make_initramfs(None, kernel, scratch / 'root', archive, init, BOOT_MODULES)
-        wires = machine.switch(scratch, NAMES)
-
-        def start(name):
-            card = machine.cards(scratch, NAMES.index(name) + 1, [name])
-            if name in OTHERS:
-                return machine.command(kernel, archive, f'name={name} address={OTHERS[name]} {KERNEL}', card)
-            return machine.command(
-                kernel, archive, f'systemd.hostname={name} systemd.debug_shell=ttyS0 {KERNEL}',
-                [*card, '-drive', f'file={disk},if=virtio,format=raw,snapshot=on'])
-
-        return machine.play(story(machines, queue.Queue(), start), machines, wires)
+def test_a_dead_server_is_taken_out_until_it_is_repaired(pair):
+    pair.servers[0].run('killall httpd')
+    check_spreads(pair, pair.node1, pair.servers[1:])
+    pair.servers[0].run('httpd -h /www')
+    check_spreads(pair, pair.node1, pair.servers)
 
 
-if __name__ == '__main__':
-    sys.exit(main())
+def test_a_planned_move(pair):
+    pair.node1.run('hactl move --timeout 300 lvs node2')
+    check_spreads(pair, pair.node2, pair.servers)
+    wait_until(pair, pair.node1, '! ipvsadm -Ln | grep -qF 10.0.0.5:80')
+
+
+def test_a_download_survives_a_failover(pair):
+    pair.client.run('wget -qO /download http://10.0.0.5/cgi-bin/download &')
+    wait_until(pair, pair.client, '[ "$(grep -cx 500 /download)" -ge 5 ]')
+    wait_until(pair, pair.node1, 'ipvsadm -Lnc | grep ESTABLISHED')
+    pair.node2.power_off()
+    check_spreads(pair, pair.node1, pair.servers)
+    for server in pair.servers:
+        server.run('touch /finish')
+    wait_until(pair, pair.client, 'grep complete /download')

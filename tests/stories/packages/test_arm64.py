@@ -1,68 +1,59 @@
-#!/usr/bin/env python3
-"""The package for arm64 fails over in an emulated machine. qemu's user emulation could not run its seccomp filters.
+"""The release's package for arm64 fails over in emulated machines. qemu's user emulation has no seccomp filters."""
+import pytest
 
-    arm64_vm.py PACKAGE
+from hosts.host import run
+from hosts.qemu import QemuPair
+from hosts.qemu_images import Image
 
-The last line is "N passed, N failed".
-"""
-import pathlib
-import queue
-import shutil
-import subprocess
-import sys
-import tempfile
-
-import machine
-
-ACCOUNTS = {'passwd': 'root:x:0:0::/root:/bin/sh\nhacluster:x:101:101::/:/bin/false\n'
-                      'hareader:x:102:102::/:/bin/false\n',
-            'group': 'root:x:0:\nhaclient:x:101:\nhareader:x:102:\n'}
-
-
-def unpack_debian(directory, packages):
-    subprocess.run(['mmdebstrap', '--quiet', '--variant=extract', '--architectures=arm64', '--skip=check/qemu',
-                    f'--include={",".join(packages)}', 'bookworm', directory], check=True)
+FILES = {'/etc/ha.d/haresources': 'node1 web = 10.0.0.5/24/eth0\n', '/etc/ha.d/ha.cf': '''node node1 node2
+keepalive 1s
+deadtime 15s
+initdead 60s
+bcast eth0
+status_page 0.0.0.0:9694
+health all interval=10s timeout=8s tcp 127.0.0.1:9694
+'''}
+FILTERED = 'for p in /proc/[0-9]*; do ! grep -qs "Seccomp:.2" $p/status || cat $p/comm || :; done'
+# The kernel logs each call that a filter has refused, with the signal that it sent.
+KILLED = 'dmesg | grep "type=1326.*sig=31"'
 
 
-def make_machine(package, scratch):
-    """Returns qemu's command line."""
-    root, kernel, archive = scratch / 'root', scratch / 'kernel', scratch / 'initramfs'
-    depends = subprocess.check_output(['dpkg-deb', '--field', package, 'Depends'], text=True).split(', ')
-    libraries = [entry.split()[0] for entry in depends if entry.startswith('lib')]
-    unpack_debian(root, ['busybox-static', 'iproute2', *libraries])
-    unpack_debian(kernel, ['linux-image-cloud-arm64'])
-    subprocess.run(['dpkg-deb', '-x', package, root], check=True)
-    shutil.rmtree(root / 'usr/share')
-    for directory in 'proc', 'sys', 'dev', 'run':
-        (root / directory).mkdir(exist_ok=True)
-    for name, text in ACCOUNTS.items():
-        (root / 'etc' / name).write_text(text)
-    machine.put(root, pathlib.Path(__file__).with_name('arm64_init.sh'), '/init').chmod(0o755)
-    machine.put_modules(kernel, root, ['veth', 'bridge', 'tcp_diag'])
-    machine.pack(root, archive)
-    return ['qemu-system-aarch64', '-machine', 'virt', '-cpu', 'cortex-a72', '-m', '1024', '-nographic', '-no-reboot',
-            '-nodefaults', '-serial', 'stdio', '-kernel', next(kernel.glob('boot/vmlinuz-*')), '-initrd', archive,
-            '-append', 'console=ttyAMA0 quiet panic=-1']
+def unpack_debian(directory, *packages):
+    run('mmdebstrap', '--quiet', '--variant=extract', '--architectures=arm64', '--skip=check/qemu',
+        f'--include={",".join(packages)}', 'bookworm', directory)
 
 
-def story(lines):
-    def says(*texts):
-        return machine.wait_for(lines, [('arm64', f'VM: {text}') for text in texts],
-                                never=[('arm64', 'VM: killed'), ('arm64', 'Kernel panic')])
-    yield 'the first node serves a client', says('node1 serves on aarch64')
-    yield 'the second node takes over', says('node2 serves on aarch64')
-    yield 'the filters are on', says(*(f'hb-{name} is filtered' for name in ('comm', 'membership', 'web')))
-    yield 'no filter has killed a daemon', says('no filter has killed')
+@pytest.fixture
+def pair(build, scratch):
+    package, = build.glob('release/apt/pool/ha-suite_*_arm64.deb')
+    depends = run('dpkg-deb', '--field', package, 'Depends').split(', ')
+    unpack_debian(scratch / 'files', 'busybox-static', *(each.split()[0] for each in depends if each.startswith('lib')))
+    unpack_debian(scratch / 'kernel', 'linux-image-cloud-arm64')
+    run('dpkg-deb', '-x', package, scratch / 'files')
+    image = Image(build, scratch, ['tcp_diag'], kernel=scratch / 'kernel', architecture='arm64')
+    run('tar -C files --exclude=./usr/share -c . | tar -C root --keep-directory-symlink -x', cwd=scratch)
+    with QemuPair(image, FILES) as pair:
+        pair.patience = 400
+        yield pair
 
 
-def main():
-    lines = queue.Queue()
-    with tempfile.TemporaryDirectory() as directory:
-        scratch = pathlib.Path(directory)
-        scratch.chmod(0o755)  # apt downloads as another user
-        command = make_machine(sys.argv[1], scratch)
-        return machine.play(story(lines), {'arm64': machine.Machine('arm64', command, lines)})
+def wait_serves(pair, host):
+    pair.wait(lambda: host.succeeds('ip address | grep -q 10.0.0.5/; timeout 10 wget -qO- http://10.0.0.5:9694/'),
+              f'{host.name} serves its status page')
 
 
-if __name__ == '__main__':
-    sys.exit(main())
+def test_a_failover_with_the_filters_on(pair):
+    node1, node2 = pair.both
+    pair.boot()
+    assert pair.on_both('uname -m') == ['aarch64\n'] * 2
+    node1.run('rm /etc/ha.d/authkeys; hactl keygen --output /etc/ha.d/authkeys')
+    node2.write('/etc/ha.d/authkeys', node1.run('cat /etc/ha.d/authkeys'), 0o600)
+    pair.on_both('start-suite')
+    wait_serves(pair, node1)
+    node2.run('timeout 10 wget -qO- http://10.0.0.5:9694/')
+    pair.wait(lambda: node2.succeeds('hactl status --check'), 'all is well', 2)
+    assert not node1.succeeds(KILLED)
+    node1.power_off()
+    wait_serves(pair, node2)
+    assert {'hb-comm', 'hb-membership', 'hb-web'} <= set(node2.run(FILTERED).split())
+    assert not node2.succeeds(KILLED)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# A fence agent for the hosts of drbd_vm.py. The test is the power switch, and answers ON or OFF.
+# A fence agent for the hosts of test_drbd.py. The test is the power switch, and answers ON or OFF.
 while IFS='=' read -r key value; do
     case $key in
     action) action=$value ;;

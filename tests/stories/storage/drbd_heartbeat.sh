@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts Heartbeat 3.0.6 on a host of drbd_pair.py, or stops it and gives the suite its place back.
+# Starts Heartbeat 3.0.6 on a host of drbd.py, or stops it and gives the suite its place back.
 # Heartbeat's own agents need more than BusyBox, so two short scripts mount and add the address.
 set -e
 agents=/etc/ha.d/resource.d

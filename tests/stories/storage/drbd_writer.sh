@@ -1,5 +1,5 @@
 #!/bin/sh
-# The service of drbd_pair.py. It appends records to a file, and tells the test of each one after fsync.
+# The service of drbd.py. It appends records to a file, and tells the test of each one after fsync.
 # Like a database it ends only when its last write has returned, and its stop waits for that.
 runs() { [ -s /run/writer ] && kill -0 "$(cat /run/writer)" 2> /dev/null; }
 

@@ -1,64 +1,46 @@
-#!/usr/bin/env python3
-"""The watchdog with a kernel of its own: softdog in a virtual machine.
+"""The kernel's softdog. Each story boots a node that is alone, and what is judged is whether the kernel resets it."""
+import pytest
 
-    watchdog_vm.py BUILD_DIRECTORY KERNEL_DIRECTORY
+from hosts.waiting import wait
+from stories.things import ALONE, ThingPair
 
-KERNEL_DIRECTORY is an unpacked linux-image package of Debian. Each case boots a machine whose first
-process starts the suite, with the programs of the build, and then breaks it; what is judged is
-whether the kernel reset the machine. The last line is "N passed, N failed".
-"""
-import pathlib
-import subprocess
-import sys
-import tempfile
-
-import machine
-
-# name: does the machine have to be reset?
-CASES = {
-    'runs': False,
-    'clock': False,
-    'stop': False,
-    'killed': True,
-    'master': True,
-    'hangs': True,
-    'stuck-stop': True,
+HARMLESS = {
+    'runs': ':',
+    'clock': "date -s '2031-01-01 00:00:00'; sleep 5; date -s '2001-01-01 00:00:00'; sleep 5; [ -e /run/thing ]; "
+             'ip address show dev eth0 | grep -q 10.0.0.5/',
+    'stop': 'kill $(cat /run/master); while [ -e /proc/$(cat /run/master) ]; do sleep 1; done',
 }
-PATIENCE = 300  # seconds; emulated, a boot alone is half a minute on a busy machine
+FATAL = {
+    'killed': 'kill -9 $(pidof hb-master hb-comm hb-membership hb-resource)',
+    'master': 'kill -9 $(cat /run/master)',
+    'hangs': 'killall -STOP hb-resource',
+    'stuck-stop': ': > /run/stuck; kill $(cat /run/master)',
+}
 
 
-def run_machine(case, kernel, archive):
-    """Boots it and returns what its console said; a reset ends it."""
-    command = machine.command(kernel, archive, f'case={case}')
-    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                          errors='replace', timeout=PATIENCE, check=False)
-    return done.stdout + done.stderr
+@pytest.fixture(scope='module')
+def pair(build, scratch):
+    with ThingPair(build, scratch, ALONE + 'watchdog /dev/watchdog\n') as pair:
+        pair.node1.save()
+        yield pair
 
 
-def main():
-    build, kernel = (pathlib.Path(a).resolve() for a in sys.argv[1:3])
-    passed = failed = 0
-    with tempfile.TemporaryDirectory() as scratch:
-        archive = pathlib.Path(scratch) / 'initramfs'
-        machine.make_initramfs(build, kernel, pathlib.Path(scratch) / 'root', archive)
-        for case, has_to_be_reset in CASES.items():
-            try:
-                console = run_machine(case, kernel, archive)
-            except subprocess.TimeoutExpired as late:
-                console = (late.stdout or b'').decode(errors='replace') + '\n(it did not end)'
-            began = f'VM: case {case} begins' in console
-            alive = 'VM: still alive' in console
-            good = began and alive != has_to_be_reset and '(it did not end)' not in console
-            print(f'{"ok    " if good else "FAILED"} {case}: the machine was '
-                  f'{"not reset" if alive else "reset"}', flush=True)
-            if good:
-                passed += 1
-            else:
-                failed += 1
-                print(console)
-    print(f'{passed} passed, {failed} failed')
-    return 1 if failed else 0
+def boot_and_run(pair, script):
+    pair.node1.power_off()
+    pair.boot(pair.node1)
+    pair.node1.run('start-suite')
+    wait(lambda: pair.node1.has_said('VM: started thing'), 'the suite starts its group')
+    pair.node1.run(script)
 
 
-if __name__ == '__main__':
-    sys.exit(main())
+@pytest.mark.parametrize('case', HARMLESS)
+def test_the_machine_is_not_reset(pair, case):
+    boot_and_run(pair, HARMLESS[case])
+    pair.node1.run('sleep 30')
+
+
+@pytest.mark.parametrize('case', FATAL)
+def test_the_machine_is_reset(pair, case):
+    """The device runs off after eleven seconds, and a stop that fails is tried for some ten more."""
+    boot_and_run(pair, FATAL[case])
+    wait(lambda: not pair.node1.is_on(), 'the machine is reset', 90)

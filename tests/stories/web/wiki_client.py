@@ -8,7 +8,7 @@ import time
 import urllib.parse
 import zlib
 
-from drbd_pair import eventually
+from hosts.waiting import wait
 
 SITE, PASSWORD = 'wiki.example.org', 'a-password-of-the-test'
 BOUNDARY = 'next-field-of-the-form'
@@ -31,9 +31,6 @@ class WikiClient:
         self.times = []
         self.done = threading.Event()
         self.thread = threading.Thread(target=self.work, daemon=True)
-
-    def close(self):
-        self.done.set()
 
     def request(self, path, body=None):
         connection = http.client.HTTPConnection(self.address, timeout=3)
@@ -70,12 +67,12 @@ class WikiClient:
         said = self.ask(action='login', lgname='Admin', lgpassword=PASSWORD, lgtoken=token('login'))
         self.token = token('csrf') if said['login']['result'] == 'Success' else ''
 
-    def logs_in(self):
+    def log_in(self):
         """Only the client's thread asks meanwhile, because the cookies of another request would spoil the session."""
         self.token = ''
         if not self.thread.is_alive():
             self.thread.start()
-        return eventually(lambda: self.token, 1, self.patience)
+        wait(lambda: self.token, 'the client logs in', self.patience)
 
     def write(self, number):
         if number % 2:
@@ -98,9 +95,9 @@ class WikiClient:
             if self.done.wait(3):  # an emulated host needs the time for its own work
                 return
 
-    def writes(self):
+    def wait_writes(self):
         count = len(self.acknowledged)
-        return eventually(lambda: len(self.acknowledged) >= count + 4, patience=self.patience)
+        wait(lambda: len(self.acknowledged) >= count + 4, 'the client writes', self.patience)
 
     def pause(self):
         """Says how long the longest time without a write has been since the last call."""

@@ -83,6 +83,14 @@ class InstalledPair(SystemdPair):
     def image_for(self, _number):
         return self.image
 
+    def fresh_host(self, name, number):
+        """A further host, booted, which has the suite but is in no cluster."""
+        host = self.make_host(name, number)
+        (host.root / 'etc/ha.d/ha.cf').unlink()
+        self.boot(host)
+        host.run('systemctl', 'start', 'test-network.service')
+        return host
+
     def settle(self):
         """Starts the suite where it does not run. Returns the owner and the standby."""
         self.on_both('systemctl', 'start', UNIT)

@@ -1,28 +1,25 @@
 """The traps that a default must not lead into: open secrets, lines of fstab, local data and harmful drains."""
-import json
-
-import cluster as c
-import recipes
-from cases import check
-from everyday import WAIT_UNTIL_WELL
-from web_pair import owner_and_standby, problems
+from hosts.host import UNIT
+from hosts.installed_pair import AUTHKEYS, DAEMON, HA_CF, HARESOURCES
+from hosts.systemd_pair import ADDRESS
+from hosts.waiting import wait
 
 AS_NOBODY = ('setpriv', '--reuid=nobody', '--regid=nogroup', '--clear-groups')
-LINE = c.HARESOURCES.strip()
+LINE = HARESOURCES.strip()
 SHOP = '[Service]\nStateDirectory=shop\nExecStart=/bin/sleep infinity\n'
 BROKER = '[Service]\nExecStart=python3 -m http.server -b {address} 1883\n'
 
 
-def restore(cluster):
-    first = cluster.nodes['node1']
-    first.write('/etc/ha.d/ha.cf', c.HA_CF)
-    first.write('/etc/ha.d/haresources', c.HARESOURCES)
+def restore(pair):
+    first = pair.nodes['node1']
+    first.write('/etc/ha.d/ha.cf', HA_CF)
+    first.write('/etc/ha.d/haresources', HARESOURCES)
     first.run('hactl', 'apply', '--restart')
-    first.run(*WAIT_UNTIL_WELL)
+    first.wait_well()
 
 
-def wait_for_problem(cluster, node, name, is_wanted=True):
-    cluster.poll(lambda: (name in problems(node)) == is_wanted or None, c.PATIENCE, f'{name} is {is_wanted}')
+def wait_for_problem(pair, node, name, is_wanted=True):
+    wait(lambda: (name in node.problems()) == is_wanted, f'{name} is {is_wanted}')
 
 
 def edit(node, name, line):
@@ -31,30 +28,30 @@ def edit(node, name, line):
     return node.call('env', 'VISUAL=sh /usr/local/bin/append', 'hactl', 'edit', name)
 
 
-def a_secret_is_closed_on_both_hosts_and_any_user_still_knows_where_the_group_is(cluster):
-    cluster.settle()
-    owner, standby = owner_and_standby(cluster)
+def test_a_secret_is_closed_on_both_hosts_and_any_user_still_knows_where_the_group_is(pair):
+    pair.settle()
+    owner, standby = pair.owner_and_standby()
     for name, line in ('ha.cf', 'notify /bin/true https://127.0.0.1/T0/hunter2'), ('haresources', '# password=hunter2'):
         code, said = edit(owner, name, line)
-        check(code == 0, f'{code}: {said}')
+        assert code == 0, f'{code}: {said}'
     for node, code in (owner, 0), (standby, 3):
         node.run('grep', '-q', 'hunter2', '/etc/ha.d/ha.cf')
         readable = node.call(*AS_NOBODY, 'grep', '-rls', 'hunter2', '/etc/ha.d', '/run/ha-suite')[1]
-        check(not readable, f'{node.name}: {readable}')
-        check(node.call(*AS_NOBODY, 'hactl', 'here', c.ADDRESS)[0] == code, f'{node.name} does not know')
+        assert not readable, f'{node.name}: {readable}'
+        assert node.call(*AS_NOBODY, 'hactl', 'here', ADDRESS)[0] == code, f'{node.name} does not know'
     # The next boot, without the suite.
-    standby.run('sh', '-ec', f'systemctl stop {c.UNIT}; rm /run/ha-suite/here; systemd-tmpfiles --create ha-suite.conf')
-    check(standby.call(*AS_NOBODY, 'hactl', 'here', c.ADDRESS)[0] == 3, 'a boot has lost the answer')
+    standby.run(f'systemctl stop {UNIT}; rm /run/ha-suite/here; systemd-tmpfiles --create ha-suite.conf')
+    assert standby.call(*AS_NOBODY, 'hactl', 'here', ADDRESS)[0] == 3, 'a boot has lost the answer'
     # The first start of this version.
-    standby.run('sh', '-ec', f'chmod 644 /etc/ha.d/ha*; rm /var/lib/ha-suite/here; systemctl start {c.UNIT}')
-    check(standby.run('stat', '-c', '%a', '/etc/ha.d/ha.cf', '/etc/ha.d/haresources').split() == ['600'] * 2, 'open')
-    owner.run(*WAIT_UNTIL_WELL)
-    restore(cluster)
+    standby.run(f'chmod 644 /etc/ha.d/ha*; rm /var/lib/ha-suite/here; systemctl start {UNIT}')
+    assert standby.run('stat', '-c', '%a', '/etc/ha.d/ha.cf', '/etc/ha.d/haresources').split() == ['600'] * 2, 'open'
+    owner.wait_well()
+    restore(pair)
 
 
-def a_key_that_might_be_guessed_carries_no_file_and_is_replaced_while_the_group_runs(cluster):
-    owner, standby = owner_and_standby(cluster)
-    run = owner.show(c.DAEMON, 'InvocationID')
+def test_a_key_that_might_be_guessed_carries_no_file_and_is_replaced_while_the_group_runs(pair):
+    owner, standby = pair.owner_and_standby()
+    run = owner.show(DAEMON, 'InvocationID')
 
     def change_key(old, new):
         both = f'{old}\n{new}\n'
@@ -63,17 +60,17 @@ def a_key_that_might_be_guessed_carries_no_file_and_is_replaced_while_the_group_
                 node.write('/etc/ha.d/authkeys', text, 0o600)
                 node.run('hactl', 'reload')
 
-    strong, weak = c.AUTHKEYS.splitlines()[1], '5 sha1 SecretKey'
+    strong, weak = AUTHKEYS.splitlines()[1], '5 sha1 SecretKey'
     change_key(strong, weak)
-    wait_for_problem(cluster, owner, 'weak-key')
-    check(edit(standby, 'ha.cf', 'debug 1')[0] == 3, 'a file has travelled')
+    wait_for_problem(pair, owner, 'weak-key')
+    assert edit(standby, 'ha.cf', 'debug 1')[0] == 3, 'a file has travelled'
     change_key(weak, strong)
-    owner.run(*WAIT_UNTIL_WELL)
-    check(owner.show(c.DAEMON, 'InvocationID') == run, 'the service was restarted')
+    owner.wait_well()
+    assert owner.show(DAEMON, 'InvocationID') == run, 'the service was restarted'
 
 
-def a_line_of_fstab_gets_noauto_or_is_a_problem(cluster):
-    owner, standby = owner_and_standby(cluster)
+def test_a_line_of_fstab_gets_noauto_or_is_a_problem(pair):
+    owner, standby = pair.owner_and_standby()
     # The group is stopped, because these hosts have no such disk.
     for node in owner, standby:
         node.write('/etc/fstab', '/dev/lun /srv/data ext4 nofail 0 0\n')
@@ -81,86 +78,80 @@ def a_line_of_fstab_gets_noauto_or_is_a_problem(cluster):
     owner.call('hactl', 'apply', '--force')
     owner.run('hactl', 'stop', 'disk')
     for node in owner, standby:
-        cluster.poll(lambda: 'nofail,noauto 0 0' in node.run('cat', '/etc/fstab') or None, c.PATIENCE, 'the edit')
-        check('noauto' not in node.run('cat', '/etc/fstab.before-ha-suite'), 'the old file is not kept')
-    check('mounted-at-boot' not in problems(owner), problems(owner))
+        wait(lambda: 'nofail,noauto 0 0' in node.run('cat', '/etc/fstab'), 'the edit')
+        assert 'noauto' not in node.run('cat', '/etc/fstab.before-ha-suite'), 'the old file is not kept'
+    assert 'mounted-at-boot' not in owner.problems(), owner.problems()
     standby.run('sed', '-i', 's/noauto 0/noauto,x-systemd.automount 0/', '/etc/fstab')
-    wait_for_problem(cluster, owner, 'mounted-at-boot')
+    wait_for_problem(pair, owner, 'mounted-at-boot')
     for node in owner, standby:
         node.write('/etc/fstab', '')
-    wait_for_problem(cluster, owner, 'mounted-at-boot', is_wanted=False)
-    restore(cluster)
+    wait_for_problem(pair, owner, 'mounted-at-boot', is_wanted=False)
+    restore(pair)
 
 
-def a_service_with_local_data_needs_a_line(cluster):
-    owner, standby = owner_and_standby(cluster)
+def test_a_service_with_local_data_needs_a_line(pair):
+    owner, standby = pair.owner_and_standby()
     for node in owner, standby:
         node.write('/etc/systemd/system/shop.service', SHOP)
     owner.write('/var/lib/shop/order', '1\n')
     init = ['hactl', 'init', '--address', '10.77.0.101/24', '--peer', 'other', '--dry-run', 'shop.service']
-    owner.run('sh', '-ec', 'systemctl daemon-reload; mkdir /run/aside; mount --bind /run/aside /etc/ha.d')
+    owner.run('systemctl daemon-reload; mkdir /run/aside; mount --bind /run/aside /etc/ha.d')
     refusal = owner.call(*init, '--run-dir', '/run/aside')
     consent = owner.call(*init, '--run-dir', '/run/aside', '--local-data', '/var/lib/shop')
     owner.write('/etc/systemd/system/mq.service', '[Service]\nExecStart=/bin/sleep infinity\n')
     owner.write('/var/lib/mq/messages.db', '1\n')
-    owner.run('sh', '-ec', 'chown nobody /var/lib/mq; systemctl daemon-reload')
+    owner.run('chown nobody /var/lib/mq; systemctl daemon-reload')
     by_name = owner.call(*init[:-1], 'mq.service', '--run-dir', '/run/aside')
     owner.run('umount', '/etc/ha.d')
-    check(by_name[0] == 3 and '/var/lib/mq' in by_name[1], by_name)
-    check(refusal[0] == 3 and '/var/lib/shop' in refusal[1] and consent[0] == 0, f'{refusal} {consent}')
+    assert by_name[0] == 3 and '/var/lib/mq' in by_name[1], by_name
+    assert refusal[0] == 3 and '/var/lib/shop' in refusal[1] and consent[0] == 0, f'{refusal} {consent}'
 
     owner.write('/etc/ha.d/haresources', f'{LINE} shop.service\n')
-    check(owner.call('hactl', 'apply', '--yes', '--force')[0] == 3, 'the service was added')
+    assert owner.call('hactl', 'apply', '--yes', '--force')[0] == 3, 'the service was added'
     owner.run('sh', '-c', 'echo yes | script -qec "hactl apply haresources" /dev/null')
     standby.run('grep', '-qx', 'local_data /var/lib/shop', '/etc/ha.d/ha.cf')
-    owner.run(*WAIT_UNTIL_WELL)
+    owner.wait_well()
 
     run = owner.show('shop.service', 'InvocationID')
-    owner.run('sh', '-ec', 'sed -i /^local_data/d /etc/ha.d/ha.cf; hactl apply')
-    wait_for_problem(cluster, standby, 'local-data')
-    remedy = json.loads(standby.run('hactl', 'status', '--json'))['problems'][0]['remedy']
-    check(edit(standby, 'ha.cf', remedy.split("add the line '")[1].split("'")[0])[0] == 0, remedy)
-    owner.run(*WAIT_UNTIL_WELL)
-    check(owner.show('shop.service', 'InvocationID') == run != '', 'the service was restarted')
-    restore(cluster)
+    owner.run('sed -i /^local_data/d /etc/ha.d/ha.cf; hactl apply')
+    wait_for_problem(pair, standby, 'local-data')
+    remedy = standby.status()['problems'][0]['remedy']
+    assert edit(standby, 'ha.cf', remedy.split("add the line '")[1].split("'")[0])[0] == 0, remedy
+    owner.wait_well()
+    assert owner.show('shop.service', 'InvocationID') == run != '', 'the service was restarted'
+    restore(pair)
 
 
-def is_drained(cluster, port):
+def is_drained(pair, port):
     """Moves the group away from a client that is connected, and back."""
-    owner, standby = owner_and_standby(cluster)
+    owner, standby = pair.owner_and_standby()
     standby.run('systemd-run', '--quiet', '--collect', '--unit=client', 'bash', '-c',
-                f'exec 3</dev/tcp/{c.ADDRESS}/{port}; sleep 60')
-    cluster.poll(lambda: f'{c.ADDRESS}:{port}' in owner.run('ss', '-tn') or None, c.PATIENCE, 'the client connects')
+                f'exec 3</dev/tcp/{ADDRESS}/{port}; sleep 60')
+    wait(lambda: f'{ADDRESS}:{port}' in owner.run('ss', '-tn'), 'the client connects')
     skipped = owner.run('journalctl', '-q', 'HB_EVENT=drain-skipped')
-    owner.run('hactl', 'move', c.ADDRESS, standby.name)
+    owner.run('hactl', 'move', ADDRESS, standby.name)
     skipped = owner.run('journalctl', '-q', 'HB_EVENT=drain-skipped').removeprefix(skipped)
     print(skipped, end='')
     standby.call('systemctl', 'stop', 'client')
     return not skipped
 
 
-def only_a_service_that_clients_can_reach_forbids_a_drain(cluster):
-    first = cluster.nodes['node1']
-    group = f'{c.ADDRESS}/24/eth0'
+def test_only_a_service_that_clients_can_reach_forbids_a_drain(pair):
+    first = pair.nodes['node1']
+    group = f'{ADDRESS}/24/eth0'
     first.write('/etc/ha.d/haresources', f'node1 {group}\n')
-    for node in cluster.nodes.values():
+    for node in pair.nodes.values():
         node.run('systemctl', 'start', 'nginx')
     for address, named, wanted in ('0.0.0.0', '', False), ('0.0.0.0', group, True), ('127.0.0.1', '', True):
-        for node in cluster.nodes.values():
+        for node in pair.nodes.values():
             node.write('/etc/systemd/system/broker.service', BROKER.format(address=address))
-            node.run('sh', '-ec', 'systemctl daemon-reload; systemctl restart broker')
-            cluster.poll(lambda: f'{address}:1883' in node.run('ss', '-ltn') or None, c.PATIENCE, 'it listens')
-        first.write('/etc/ha.d/ha.cf', c.HA_CF)
-        recipes.append(first, '/etc/ha.d/ha.cf', f'health all service broker.service\ndrain 2s {named}')
+            node.run('systemctl daemon-reload; systemctl restart broker')
+            wait(lambda: f'{address}:1883' in node.run('ss', '-ltn'), 'it listens')
+        first.write('/etc/ha.d/ha.cf', HA_CF)
+        first.append('/etc/ha.d/ha.cf', f'health all service broker.service\ndrain 2s {named}')
         first.run('hactl', 'apply')
-        first.run(*WAIT_UNTIL_WELL)
-        check(is_drained(cluster, 80) == wanted, f'a broker on {address}, and "drain 2s {named}"')
-    restore(cluster)
-    for node in cluster.nodes.values():
+        first.wait_well()
+        assert is_drained(pair, 80) == wanted, f'a broker on {address}, and "drain 2s {named}"'
+    restore(pair)
+    for node in pair.nodes.values():
         node.run('systemctl', 'stop', 'nginx', 'broker')
-
-
-CASES = [a_secret_is_closed_on_both_hosts_and_any_user_still_knows_where_the_group_is,
-         a_key_that_might_be_guessed_carries_no_file_and_is_replaced_while_the_group_runs,
-         a_line_of_fstab_gets_noauto_or_is_a_problem, a_service_with_local_data_needs_a_line,
-         only_a_service_that_clients_can_reach_forbids_a_drain]

@@ -1,15 +1,13 @@
 """The playbook and the command of docs/guide/ansible.md, as the page has them."""
-import json
 import os
-import pathlib
 import re
 import subprocess
 
-import cluster as c
-from cases import check
-from everyday import WAIT_UNTIL_WELL, fresh_host
+from hosts.host import TREE, UNIT
+from hosts.installed_pair import DAEMON_UNIT
+from hosts.systemd_pair import ADDRESS
 
-PAGE = pathlib.Path(__file__).resolve().parents[2] / 'docs/guide/ansible.md'
+PAGE = TREE / 'docs/guide/ansible.md'
 SERVICE = 'test-site.service'
 NEW_ADDRESS = '10.77.0.101'
 # The hosts have no ssh. Ansible passes the host and the command last.
@@ -52,18 +50,13 @@ class Controller:
         done = subprocess.run(['ansible-playbook', '-i', 'hosts', 'ha.yml', *options], cwd=self.directory,
                               env={**os.environ, 'HOME': str(self.directory), 'LC_ALL': 'C.UTF-8'}, text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
-        check((done.returncode == 0) == succeeds, done.stdout)
+        assert (done.returncode == 0) == succeeds, done.stdout
         return sum(map(int, re.findall(r'changed=(\d+)', done.stdout)))
-
-
-def clear(node):
-    node.run('sh', '-c', f'systemctl stop {c.UNIT}; cd /etc/ha.d; rm -rf ha.cf* haresources* authkeys witness.key '
-                         '/var/lib/ha-suite/* /root/files')
 
 
 def write_first_files(controller, node):
     command = re.search(r'^hactl init .*', PAGE.read_text(encoding='utf-8'), re.M)[0]
-    for example, real in ('10.0.0.5', c.ADDRESS), ('10.0.0.9', '10.77.0.3'), ('nginx.service', SERVICE):
+    for example, real in ('10.0.0.5', ADDRESS), ('10.0.0.9', '10.77.0.3'), ('nginx.service', SERVICE):
         command = command.replace(example, real)
     node.run(*command.split())
     for name in 'authkeys', 'witness.key', 'ha.cf', 'haresources':
@@ -75,50 +68,35 @@ def configuration(nodes):
     return [node.run('cat', '/etc/ha.d/ha.cf', '/etc/ha.d/haresources') for node in nodes]
 
 
-def set_up_and_change(controller, nodes):
+def test_the_playbook_of_the_manual_sets_a_pair_up_and_changes_it(pair):
+    nodes = list(pair.nodes.values())
+    third = pair.fresh_host('arbiter', 3)
+    for node in nodes:
+        node.write(f'/etc/systemd/system/{SERVICE}', DAEMON_UNIT + '[Install]\nWantedBy=multi-user.target\n')
+        node.run(f'systemctl stop {UNIT}; cd /etc/ha.d; rm -rf ha.cf* haresources* authkeys /var/lib/ha-suite/*; '
+                 'systemctl daemon-reload')
+    controller = Controller(pair.scratch / 'play', [*nodes, third])
     first = nodes[0]
     write_first_files(controller, first)
-    check(controller.play() > 0, 'the first run has changed nothing')
-    status = json.loads(first.run('hactl', 'status', '--json'))
-    check(status['witness'] and not status['problems'], f'{status}')
+    assert controller.play() > 0, 'the first run has changed nothing'
+    status = first.status()
+    assert status['witness'] and not status['problems'], f'{status}'
     for node in nodes:
-        check(node.show(SERVICE, 'UnitFileState') == 'enabled' and node.show(SERVICE, 'Restart') != 'no',
-              f'the service is not prepared on {node.name}')
-    check(controller.play() == 0, 'the second run has changed something')
+        assert node.show(SERVICE, 'UnitFileState') == 'enabled' and node.show(SERVICE, 'Restart') != 'no', \
+            f'the service is not prepared on {node.name}'
+    assert controller.play() == 0, 'the second run has changed something'
 
     only_the_change = '--limit=ha', '--start-at-task=Install the configuration'
     services = [node.show(SERVICE, 'MainPID') for node in nodes]
-    controller.edit('haresources', c.ADDRESS, NEW_ADDRESS)
+    controller.edit('haresources', ADDRESS, NEW_ADDRESS)
     controller.edit('ha.cf', '^node ', 'accept_files off\nudpport 695\nnode ')  # the port needs a restart
     controller.play(*only_the_change)
     addresses = ''.join(node.run('ip', '-o', 'address') for node in nodes)
-    check(addresses.count(NEW_ADDRESS) == 1 and c.ADDRESS not in addresses, addresses)
-    check([node.show(SERVICE, 'MainPID') for node in nodes] == services, 'the service was restarted')
+    assert addresses.count(NEW_ADDRESS) == 1 and ADDRESS not in addresses, addresses
+    assert [node.show(SERVICE, 'MainPID') for node in nodes] == services, 'the service was restarted'
 
     before = configuration(nodes)
     controller.edit('haresources', NEW_ADDRESS, '10.77.0.3')  # only `apply` finds out that it is in use
     controller.play(*only_the_change, succeeds=False)
-    check(configuration(nodes) == before, 'a refused change has stayed on disk')
-    first.run(*WAIT_UNTIL_WELL)
-
-
-def play_the_playbook(cluster):
-    cluster.settle()
-    nodes = list(cluster.nodes.values())
-    former = {name: nodes[0].run('cat', f'/etc/ha.d/{name}') for name in ('authkeys', 'ha.cf', 'haresources')}
-    third = fresh_host(cluster, 'arbiter', 3)
-    try:
-        for node in nodes:
-            clear(node)
-            node.write(f'/etc/systemd/system/{SERVICE}', c.DAEMON_UNIT + '[Install]\nWantedBy=multi-user.target\n')
-            node.run('systemctl', 'daemon-reload')
-        set_up_and_change(Controller(cluster.scratch / 'play', [*nodes, third]), nodes)
-    finally:
-        for node in nodes:
-            clear(node)
-            node.run('sh', '-c', f'systemctl disable --now {SERVICE}; rm -r /etc/systemd/system/{SERVICE}*; '
-                                 'systemctl daemon-reload')
-            for name, text in former.items():
-                node.write(f'/etc/ha.d/{name}', text, 0o600 if name == 'authkeys' else 0o644)
-        third.power_off()
-    cluster.settle()
+    assert configuration(nodes) == before, 'a refused change has stayed on disk'
+    first.wait_well()

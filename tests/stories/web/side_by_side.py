@@ -1,27 +1,18 @@
 """Pairs that mostly wait play side by side, each in a process and a network of its own. The tests report on them."""
 import collections
 import contextlib
+import functools
 import io
 import multiprocessing
 import signal
-import sys
 import time
 import traceback
 
 import pytest
 
-from hosts.namespaces import PR_SET_PDEATHSIG, system_call
+from hosts.namespaces import die_with_parent
 
 Outcome = collections.namedtuple('Outcome', 'printed failure value')
-
-
-def end_with_parent():
-    def end(*_):
-        signal.signal(signal.SIGTERM, signal.SIG_IGN)  # while the hosts are switched off
-        sys.exit(1)
-
-    signal.signal(signal.SIGTERM, end)
-    system_call('prctl', PR_SET_PDEATHSIG, signal.SIGTERM)
 
 
 def attempt(pair, story, *arguments):
@@ -47,13 +38,35 @@ def side_by_side(request, play, at_once, *arguments):
         if item.module is request.module and 'story' in item.fixturenames:
             plans[item.callspec.params['name']].append(item.callspec.params['story'])
 
+    def work(name, sender):
+        die_with_parent()
+        with turn:
+            outcomes = play(name, plans[name], *arguments)
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)  # the hosts are off
+        sender.send(outcomes)
+
+    @functools.cache
+    def outcomes_of(name):
+        assert name in plans, f'no test of the pair {name} is chosen'
+        with contextlib.suppress(EOFError):  # its process has printed why
+            return receivers[name].recv()
+        return {}
+
     def value_of(name, story):
-        outcome = pending[name].get().get(story, Outcome('', 'the pair did not get this far', None))
+        outcome = outcomes_of(name).get(story, Outcome('', 'the pair did not get this far', None))
         print(f'\n{outcome.printed}', end='')
         if outcome.failure:
             pytest.fail(outcome.failure, pytrace=False)
         return outcome.value
 
-    with multiprocessing.get_context('fork').Pool(at_once, end_with_parent, maxtasksperchild=1) as pool:
-        pending = {name: pool.apply_async(play, (name, stories, *arguments)) for name, stories in plans.items()}
+    forking = multiprocessing.get_context('fork')
+    turn, receivers = forking.Semaphore(at_once), {}
+    with contextlib.ExitStack() as stack:
+        for name in plans:
+            receivers[name], sender = forking.Pipe(duplex=False)
+            with sender:
+                process = forking.Process(target=work, args=(name, sender))
+                process.start()
+            stack.callback(process.join)
+            stack.callback(process.terminate)
         yield value_of

@@ -94,15 +94,15 @@ def test_a_service_with_local_data_needs_a_line(pair):
     for node in owner, standby:
         node.write('/etc/systemd/system/shop.service', SHOP)
     owner.write('/var/lib/shop/order', '1\n')
-    init = ['hactl', 'init', '--address', '10.77.0.101/24', '--peer', 'other', '--dry-run', 'shop.service']
-    owner.run('systemctl daemon-reload; mkdir /run/aside; mount --bind /run/aside /etc/ha.d')
-    refusal = owner.call(*init, '--run-dir', '/run/aside')
-    consent = owner.call(*init, '--run-dir', '/run/aside', '--local-data', '/var/lib/shop')
     owner.write('/etc/systemd/system/mq.service', '[Service]\nExecStart=/bin/sleep infinity\n')
     owner.write('/var/lib/mq/messages.db', '1\n')
     owner.run('chown nobody /var/lib/mq; systemctl daemon-reload')
-    by_name = owner.call(*init[:-1], 'mq.service', '--run-dir', '/run/aside')
-    owner.run('umount', '/etc/ha.d')
+    # Only this command sees a host without a cluster. The running suite needs its resource scripts.
+    init = ['unshare', '--mount', 'sh', '-ec', 'mount -t tmpfs tmpfs /etc/ha.d; exec "$@"', 'sh', 'hactl', 'init',
+            '--address', '10.77.0.101/24', '--peer', 'other', '--dry-run', '--run-dir', '/etc/ha.d']
+    refusal = owner.call(*init, 'shop.service')
+    consent = owner.call(*init, 'shop.service', '--local-data', '/var/lib/shop')
+    by_name = owner.call(*init, 'mq.service')
     assert by_name[0] == 3 and '/var/lib/mq' in by_name[1], by_name
     assert refusal[0] == 3 and '/var/lib/shop' in refusal[1] and consent[0] == 0, f'{refusal} {consent}'
 

@@ -169,8 +169,12 @@ TEST_F(ComposeStack, says_that_a_start_would_replace_a_container_unless_a_file_h
     EXPECT_FALSE(check().contains("/etc/app/.env"));
 
     put(1, "made", "2999-01-01T00:00:00Z");
-    edit();
-    wait_problem(2, "stack-differs");
+    // The stand-in's new container has the old id, so a comparison that has begun with the old
+    // one would stand for both. An edit makes the agent compare again.
+    cluster().wait("the status names stack-differs", [&] {
+        edit();
+        return has_problem(2, "stack-differs");
+    });
     put(1, "plan", " Container app Running\n");  // the hash alone proves nothing
     edit();
     cluster().wait("the problem is gone", [&] { return lacks_problem(2, "stack-differs"); });

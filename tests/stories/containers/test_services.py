@@ -26,7 +26,7 @@ SHELL_STACK = '''services:
     pull_policy: always
     command: /busybox httpd -f -p 80 -h /site
     environment: {RELEASE: "${RELEASE:-1}"}
-    volumes: ["$PWD/site:/site"]
+    volumes: ["$PWD/site:/site:ro"]
     healthcheck: {test: [CMD, /busybox, test, "!", -e, /site/slow], start_period: 5m, interval: 2s}
     ports: ["80:80"]
     stop_signal: SIGKILL

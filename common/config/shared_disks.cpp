@@ -13,12 +13,15 @@ std::vector<SharedDisk> shared_disks(const Group& group) {
     bool needs_group = false;
     for (const Resource& resource : group.resources) {
         const ResourceRole role = role_of(resource);
-        if (role == ResourceRole::kReplicated || role == ResourceRole::kDrbdScript) return {};
+        if (role == ResourceRole::kReplicated) return {};
         const std::optional<Mount> mount = mount_of(resource);
         const bool is_disk = mount && mount->is_exclusive();
-        if (is_disk && !mount->device.starts_with("/dev/drbd"))
+        // Opening a device of DRBD fails on a secondary, or else promotes it.
+        if (is_disk && mount->device.starts_with("/dev/drbd"))
+            disks.push_back({mount->device, "", true, resource.position});
+        else if (is_disk)
             disks.push_back({mount->device, mount->device_path(), needs_group, resource.position});
-        else if (role == ResourceRole::kVolumes)
+        else if (role == ResourceRole::kVolumes || role == ResourceRole::kDrbdScript)
             disks.push_back({resource.word, "", true, resource.position});
         needs_group = needs_group || !(is_disk || is_address(resource));
     }
@@ -33,7 +36,8 @@ std::string why_not_reserved(const Settings& settings, const Group& group) {
         return "a cluster with fence devices or 'watchdog_evidence' reserves no disks";
     for (const SharedDisk& disk : shared_disks(group))
         if (disk.path.empty() || disk.needs_group)
-            return "the disk belongs to LVM or RAID, or follows a resource that may provide it";
+            return "the disk belongs to LVM, RAID or DRBD, or follows a resource that may provide "
+                   "it";
     return {};
 }
 

@@ -19,7 +19,8 @@ struct SharedDisk {
     // udev links a label only once it has seen it, and mount(8) finds the disk without the link.
     [[nodiscard]] bool may_lack_path() const { return needs_group || path != name; }
 };
-// A group with replicated data has none, because each node has a disk of its own.
+// A group with replicated data has none, because the rules for its copies ask for their own proofs.
+// DRBD that no built-in driver runs has no such rules, so it counts as a shared disk.
 [[nodiscard]] std::vector<SharedDisk> shared_disks(const Group& group);
 
 // G19. Why the files rule out a reservation for a group with shared disks; empty: they do not.

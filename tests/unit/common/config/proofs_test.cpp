@@ -48,9 +48,18 @@ TEST(Proofs, AResetProvesNothingAboutReplicatedData) {
 
 TEST(SharedDisks, AreNotThoseThatManyHostsMayMountOrThatAreReplicated) {
     for (const Resource& other : {mount_of("server:/export", "nfs"), mount_of("/dev/sdb", "gfs2"),
-                                  mount_of("/dev/drbd0"), mount_of("tmpfs", "tmpfs")})
+                                  mount_of("tmpfs", "tmpfs")})
         EXPECT_TRUE(shared_disks(group_with({other})).empty()) << other.args.front();
-    EXPECT_TRUE(shared_disks(group_with({{.type = "drbddisk"}, mount_of("UUID=1")})).empty());
+    EXPECT_TRUE(
+        shared_disks(group_with({{.type = "drbddisk", .is_drbd = true}, mount_of("UUID=1")}))
+            .empty());
+}
+
+TEST(SharedDisks, IncludeDrbdWithoutTheBuiltInDriverAndNeverOpenIt) {
+    for (const Resource& drbd : {Resource{.type = "drbddisk"}, mount_of("/dev/drbd0")}) {
+        EXPECT_EQ(kind_of(group_with({drbd})), GroupKind::kSharedDisk);
+        EXPECT_EQ(shared_disks(group_with({drbd})).at(0).path, "");
+    }
 }
 
 TEST(SharedDisks, AreVisibleOnAStandbyUnlessAnEarlierResourceMayProvideThem) {

@@ -93,6 +93,8 @@ Profile profiles::mixed_with_losses() {
         c.witness = true;
         c.keepalive = c.deadtime / 6;
         c.has_mirrors = false;
+        // This option was drawn for DRBD.
+        if (auto& options = c.groups.back().data) std::erase(*options, "failover=risky");
         c.groups.front().data.emplace();
         c.groups.front().disk.reset();
         c.groups.front().storage = Storage::kWithout;

@@ -7,12 +7,14 @@ namespace hb::sim {
 
 void FilesChecker::reported(NodeId node, const Report& report) {
     MembershipProcess* const membership = cluster_.node(node).membership();
-    if (membership != nullptr && membership->accepted()) {
-        if (membership->accepted()->members.size() > 1 &&
-            joined_[node] < cluster_.node(node).born_at(Kind::kMembership))
+    if (membership != nullptr && membership->accepted() &&
+        membership->accepted()->members.size() > 1) {
+        if (joined_[node] < cluster_.node(node).born_at(Kind::kMembership))
             joined_[node] = cluster_.world().now();
         return;
     }
+    // F5: a node that runs a group does not wait for files, even if it has started it alone.
+    if (joined_[node] >= cluster_.node(node).born_at(Kind::kMembership)) return;
     for (const auto& [name, group] : report.groups)
         if (group.state != GroupState::kStopped && group.state != GroupState::kUnknown)
             held_before_view_[node] = cluster_.world().now();

@@ -46,7 +46,11 @@ void TruthChecker::reported(NodeId node, const Report& report) {
                 died_at = std::max(died_at, store->last_death(node).value_or(died_at));
         const bool just_died =
             cluster_.world().now() - died_at <= 2 * cluster_.config().agents.timeout;
-        const bool cannot_know = (g.maintenance.on && !g.conditions.remarks().empty()) ||
+        // A driver's status gives no answer while its volume hangs.
+        const bool had_no_answer =
+            cluster_.config().groups[group].data && g.conditions.has(ConditionKind::kUnconfirmed);
+        const bool cannot_know = had_no_answer ||
+                                 (g.maintenance.on && !g.conditions.remarks().empty()) ||
                                  cluster_.world().now() - n.kernel().last_bad_status(group) <=
                                      cluster_.config().agents.timeout;
         const bool has_primary = std::ranges::any_of(cluster_.stores(), [&](const SimStore* store) {

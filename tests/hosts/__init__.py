@@ -1,1 +1,1 @@
-"""The kit for Python tests with hosts. docs/hacking.md has the recipe for such a test."""
+"""The kit for Python tests with hosts. docs/internals/hacking.md has the recipe for such a test."""

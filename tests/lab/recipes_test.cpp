@@ -1,5 +1,5 @@
 // docs/guide/recipes.md, as it stands there, with the lab's addresses in place of its own. The
-// recipes that need systemd are played by tests/systemd/recipes.py.
+// recipes that need systemd are played in tests/stories/web.
 #include "tests/ha-lab/lab/replicated_postgresql.hpp"
 #include "tests/lab/database_test.hpp"
 #include "tests/lab/recipe.hpp"

@@ -21,12 +21,14 @@ HEARTBEATS = REPLICATION  # the tutorial has 'bcast eth1'
 DEADTIME = 8
 TIMERS = {'keepalive': 1, 'warntime': 4, 'deadtime': DEADTIME, 'initdead': 2 * DEADTIME, 'failback_delay': 5}
 MODULES = ['virtio_scsi', 'tcp_diag', 'softdog', 'sd_mod', 'iscsi_tcp']
+TARGET_MODULES = ['target_core_iblock', 'iscsi_target_mod']
 NAME, PORTAL = 'iqn.2027-01.test.lab', '10.0.2.3'
 FIRST_SECTOR = 4096  # of /dev/sdb5
 COUNT_MOUNTS = 'dmesg | grep -c "sdb5.*: mounted"'
 
 # It does not load the saved keys, so it is storage that forgets them in a restart.
 TARGET = f'''mkdir -p /etc/target/pr
+modprobe -a {' '.join(TARGET_MODULES)}
 mount -t configfs none /sys/kernel/config
 cd /sys/kernel/config/target
 disk=$PWD/core/iblock_0/disk group=$PWD/iscsi/{NAME}:disk/tpgt_1
@@ -76,7 +78,9 @@ def tutorial():
 @pytest.fixture(scope='module')
 def pair(build, scratch):
     image = DebianImage(build, scratch, 'bookworm', ['fdisk', 'open-iscsi', 'sg3-utils'], MODULES)
-    with StoragePair(image, Image(build, scratch / 'target', ['target_core_iblock', 'iscsi_target_mod'])) as pair:
+    target = Image(build, scratch / 'target')
+    target.put_modules([*TARGET_MODULES])
+    with StoragePair(image, target) as pair:
         yield pair
 
 

@@ -327,7 +327,7 @@ def pair(image, request):
 
 
 @pytest.mark.parametrize('pair, fault', [(name, fault) for name, (_, _, faults) in PAIRS.items() for fault in faults],
-                         indirect=['pair'])
+                         indirect=['pair'], scope='module')
 def test_fault(pair, fault):
     if not pair.acknowledged:
         pair.first_steps(pair, *pair.both)

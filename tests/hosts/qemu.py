@@ -235,6 +235,7 @@ class QemuPair(Pair):
     address = '10.0.0.5'
     patience = PATIENCE
     memory = 512  # megabytes
+    signature = 'hmac-sha256'
 
     def __init__(self, image, files=None, witness=None):
         self.image, self.files, self.witness = image, dict(files or {}), None
@@ -248,7 +249,7 @@ class QemuPair(Pair):
         ip(*(f'link add net{card} up address 52:54:00:00:09:0{card} type bridge' for card in CARDS),
            f'address add {CLIENT}/24 dev net{SERVICE}', f'address add {WITNESS}/24 dev net{OUTSIDE}')
         if '/etc/ha.d/ha.cf' in self.files:
-            self.files['/etc/ha.d/authkeys'] = f'auth 1\n1 hmac-sha256 {secrets.token_hex(32)}\n'
+            self.files['/etc/ha.d/authkeys'] = f'auth 1\n1 {self.signature} {secrets.token_hex(32)}\n'
         if witness:
             self.add_witness(witness)
         self.nodes = {f'node{number}': self.make_host(f'node{number}', number) for number in (1, 2)}

@@ -100,6 +100,7 @@ class DrbdPair(QemuPair):
     """Unless the disks are to be `empty`, both hosts get the same file system, with room for DRBD behind it."""
 
     memory = 256
+    signature = 'sha1'  # Heartbeat has no better one
 
     def __init__(self, image, files, witness=None, empty=False):
         super().__init__(image, files, witness)

@@ -275,6 +275,7 @@ static config::FileSet finish_files(const Options& options, log::Logger& log) {
         cannot(set.error().text);
         return {};
     }
+    take_converted_texts(host_disk(), options.config_dir, *set);
     if (is_in_place(*set)) return std::move(*set);
     if (const auto done = store_files(host_disk(), options.state_dir, options.config_dir, *set);
         !done)

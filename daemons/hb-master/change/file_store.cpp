@@ -159,6 +159,14 @@ Result<config::FileSet> read_stored_files(const Disk& disk, const std::string& s
     return set;
 }
 
+void take_converted_texts(const Disk& disk, const std::string& config_dir, config::FileSet& set) {
+    for (SharedFile& file : set.files) {
+        const std::string path = fmt::format("{}/{}", config_dir, file.name);
+        if (disk.read(path + ".before-utf8").value_or(std::nullopt) != file.text) continue;
+        if (auto text = disk.read(path).value_or(std::nullopt)) file.text = std::move(*text);
+    }
+}
+
 Result<void> store_files(Disk& disk, const std::string& state_dir, const std::string& config_dir,
                          config::FileSet set) {
     if (auto kept = disk.replace(stored_files_path(state_dir), to_text(set)); !kept) return kept;
@@ -205,6 +213,8 @@ Result<config::ClusterChange> read_change(const Disk& disk, const std::string& s
 Result<std::string> follow_change_on_disk(Disk& disk, const std::string& state_dir,
                                           const std::string& config_dir,
                                           config::ClusterChange& change, const std::string& self) {
+    take_converted_texts(disk, config_dir, change.before);
+    take_converted_texts(disk, config_dir, change.after);
     const Result<void> done = put_change_in_place(disk, state_dir, config_dir, change, self);
     if (done) return std::string();
     if (change.phase == ChangePhase::kSwitched) {  // N4

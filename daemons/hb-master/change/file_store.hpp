@@ -65,6 +65,11 @@ class Disk {
 [[nodiscard]] Result<config::FileSet> read_stored_files(const Disk& disk,
                                                         const std::string& state_dir);
 
+// Release 0.5.0 has stored files as they were saved, also in UTF-16 or Latin-1. The package
+// converts such a file and keeps the original beside it, so a stored original stands for the
+// converted file.
+void take_converted_texts(const Disk& disk, const std::string& config_dir, config::FileSet& set);
+
 // Returns when all is on disk. Interrupted at any moment, the next call with what is stored then
 // goes on. What a file said before is kept beside it, as NAME.before-apply; a key rotation keeps no
 // such copy, and removes the earlier ones.

@@ -336,6 +336,22 @@ def test_installing_over_each_release_keeps_the_group_running(pair):
         assert not pair.scripts(began), f'over {release}, the service was told {pair.scripts(began)}'
 
 
+def test_hactl_upgrade_goes_on_with_the_files_that_the_package_has_converted(pair):
+    for node in pair.nodes.values():
+        node.run('dpkg', '--no-triggers', '--purge', 'ha-suite')
+        node.run('dpkg', '--no-triggers', '-i', f'/srv/test/{RELEASES[OLDEST_PEER]}.deb')
+        (node.root / 'etc/ha.d/ha.cf').write_text(HA_CF, encoding='utf-16')
+        (node.root / 'etc/ha.d/haresources').write_text(HARESOURCES.replace('::service', '::büro'), encoding='latin-1')
+    owner, _ = pair.settle()
+    began = time.monotonic()
+    for node in pair.nodes.values():
+        upgrade(node, 'later', NEW)
+    owner.run('timeout', pair.patience, 'hactl', 'upgrade', '--yes')
+    assert pair.wait_for_owner() is owner and not in_maintenance(pair)
+    assert pair.on_both('cat /etc/ha.d/ha.cf') == [HA_CF] * 2
+    assert not pair.scripts(began), f'the service was told {pair.scripts(began)}'
+
+
 def test_removal_hands_over_first(pair):
     node, heir = pair.settle()
     began = time.monotonic()

@@ -242,6 +242,23 @@ TEST_F(FileStore, ReadsEachFileWithItsTimeAndItsReaders) {
               "/etc/authkeys: must be a regular file");
 }
 
+TEST_F(FileStore, AnUpgradeThatBeganWithAFileInUtf16GoesOnWithTheConvertedOne) {
+    FileSet running;
+    running.put({.name = "ha.cf", .text = "wide ha.cf"});
+    running.put({.name = "haresources", .text = "running haresources"});
+    config::ClusterChange change = config::prepare_change({}, running, {});
+    change.phase = ChangePhase::kSwitched;
+    disk_.texts["/etc/ha.cf.before-utf8"] = "wide ha.cf";
+    disk_.texts["/etc/haresources.before-utf8"] = "another text";
+    const auto on_disk = disk_.texts;
+    EXPECT_EQ(follow_change_on_disk(disk_, "/state", "/etc", change, "a").value(), "");
+    for (const FileSet& set : {change.before, change.after}) {
+        EXPECT_EQ(set.find("ha.cf")->text, "old ha.cf");
+        EXPECT_EQ(set.find("haresources")->text, "running haresources");
+    }
+    EXPECT_EQ(disk_.texts, on_disk);
+}
+
 TEST_F(FileStore, NoStoredSetIsAnEmptyOneAndADamagedOneIsAnError) {
     EXPECT_EQ(read_stored_files(disk_, "/state").value(), FileSet{});
     disk_.texts["/state/files"] = "rubbish";

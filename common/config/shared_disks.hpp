@@ -31,8 +31,8 @@ struct SharedDisk {
 [[nodiscard]] std::string why_disk_waits(const std::string& group, const std::string& disk);
 inline constexpr const char* kHowToProtectDisks =
     "add fence devices ('stonith_host') to ha.cf, or else a witness and watchdogs with "
-    "'watchdog_evidence on'. If the disk is not shared, or to risk its destruction, write "
-    "'accept_disk_risk on'";
+    "'watchdog_evidence on'. To fail over without a proof, at the risk that both hosts write and "
+    "data is lost, write 'accept_disk_risk on'";
 
 // Whether the group mounts any file system, also one over the network.
 [[nodiscard]] bool mounts_file_system(const Group& group);

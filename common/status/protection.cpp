@@ -118,8 +118,10 @@ void note_protection(ClusterStatus& status, const StatusView& view,
                 std::ranges::all_of(status.nodes, waits_for_proof, &NodeSummary::release);
             if (group.waits_for_proof) {
                 group.may_run_twice = false;
-                group.no_reservation = config::why_not_reserved(settings, line);
-                if (group.no_reservation.empty()) note_reservation(status, view, group);
+                if (const std::string why = config::why_not_reserved(settings, line); why.empty())
+                    note_reservation(status, view, group);
+                else if (!config::shared_disks(line).front().path.empty())  // or none is possible
+                    group.no_reservation = why;
             }
         }
         if (group.owner) group.no_proof = why_no_proof(status, view, settings, *group.owner, kind);

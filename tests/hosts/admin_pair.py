@@ -99,6 +99,10 @@ class AdminPair(CleanPair):
         """Many of these questions are costly."""
         return super().wait(look, why, pause)
 
+    def report(self, since):
+        """If `hactl init` has refused something, the journal does not say why."""
+        return f'{super().report(since)}\n{self.nodes["node1"].call("cat", "/run/init")[1]}'
+
     def reboot(self, host):
         host.call('systemctl', 'reboot')  # the shutdown may end this command too
         self.wait(lambda: not host.is_on(), f'{host.name} shuts down')

@@ -56,7 +56,7 @@ class Stack(Site):
 
     def set_up_pair(self):
         at_once([self.owner, self.standby], lambda node: give_stack(node, STACK))
-        self.pair.create_pair('Compose::/srv/app')
+        self.pair.create_pair('Compose::/srv/app', '--local-data', '/srv/runs')
 
     def wait_whole(self, host):
         def is_whole():

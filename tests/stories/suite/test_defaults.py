@@ -101,7 +101,7 @@ def test_a_service_with_local_data_needs_a_line(pair):
     init = ['unshare', '--mount', 'sh', '-ec', 'mount -t tmpfs tmpfs /etc/ha.d; exec "$@"', 'sh', 'hactl', 'init',
             '--address', '10.77.0.101/24', '--peer', 'other', '--dry-run', '--run-dir', '/etc/ha.d']
     refusal = owner.call(*init, 'shop.service')
-    consent = owner.call(*init, 'shop.service', '--local-data', '/var/lib/shop')
+    consent = owner.call(*init, '--local-data', '/var/lib/shop', 'shop.service')
     by_name = owner.call(*init, 'mq.service')
     assert by_name[0] == 3 and '/var/lib/mq' in by_name[1], by_name
     assert refusal[0] == 3 and '/var/lib/shop' in refusal[1] and consent[0] == 0, f'{refusal} {consent}'

@@ -43,8 +43,10 @@ class Table(unittest.TestCase):
 
     def test_every_program_with_hosts_is_run(self):
         lines = ' '.join(test.line for test in self.TESTS if isinstance(test, Program))
-        for pattern in 'vm/*_vm.py', 'packaging/*_test.py', 'systemd/*_test.py':
-            for path in HERE.parent.glob(pattern):
+        stories = list(HERE.parent.glob('stories/*/test_*.py'))
+        self.assertTrue(stories)
+        for path in stories:
+            if not path.name.startswith('test_driver'):  # Meson runs those
                 self.assertIn(str(path.relative_to(HERE.parent)), lines)
 
 

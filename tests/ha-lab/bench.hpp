@@ -25,7 +25,7 @@
 //     ratio, promised       of the two medians; `more_is_better` says which way the promise goes;
 //                           `promised` is 0 if the other is a release (--beside), but for the idle
 //                           database beside 0.3.0
-//   web_pair      the README's pair beside keepalived, as tests/packaging/web_bench.py describes
+//   web_pair      the README's pair beside keepalived, as tests/stories/web/web_bench.py describes
 //   it;
 //                 null if it was not measured
 #pragma once

@@ -16,8 +16,9 @@ void measure_web_pair(BenchTable& table) {
             "name their directory with --packages",
             packages));
     const std::string said =
-        run_command({"python3", source_path("tests/packaging/web_bench.py"), build_path("roots"),
-                     packages, "--json", "--runs", std::to_string(table.runs())})
+        run_command({"env", "PYTHONPATH=" + source_path("tests"), "/usr/bin/python3", "-m",
+                     "stories.web.web_bench", build_path("roots"), packages, "--json", "--runs",
+                     std::to_string(table.runs())})
             .out;
     table.keep_web_pair(nlohmann::json::parse(said));
 }

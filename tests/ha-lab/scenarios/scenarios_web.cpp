@@ -1,6 +1,6 @@
 // The README's pair as a client sees it. The hosts of the lab have no systemd, so the story writes
 // the lines of `hactl init --on-both` itself, with a check of the port, and starts the web servers.
-// They are no nginx, so the story has no clients that keep their connections: see web_pair_test.py.
+// They are no nginx, so the story has no clients that keep their connections: see test_moves.py.
 #include <fmt/format.h>
 
 #include "tests/ha-lab/lab/python_server.hpp"

@@ -246,7 +246,10 @@ TEST_F(ArticleLogs, of_two_nodes_with_a_ping_node) {
 }
 
 TEST_F(ArticleLogs, of_a_serial_line) {
-    prepare(quick("054-article-drbd-0.4.9", {{"0.4.9f", ""}, {"generation: 17", "generation: "}}));
+    // A node that boots alone would otherwise wait for a proof before it runs DRBD's script.
+    prepare(quick("054-article-drbd-0.4.9", {{"0.4.9f", ""},
+                                             {"generation: 17", "generation: "},
+                                             {"hopfudge 1", "hopfudge 1\naccept_disk_risk on"}}));
     cluster().start(1);
     wait_runs_only_on(1);
     cluster().start(2);

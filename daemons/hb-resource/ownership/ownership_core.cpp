@@ -241,8 +241,10 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     if (const std::optional<Memory> memory = maintenance.news())
         out.emplace_back(
             ipc::Store{StateFile::kMaintenance, memory_text(*memory, known.s.config.nodes)});
-    const bool rows_may_follow = publication.publish(std::move(report), out);
+    // A claim ends before the report says so. The next owner may ask for the address at once, and
+    // an answer would keep it waiting for a deadtime.
     claims.tell_comm(now, sickness.silent_until(), out);
+    const bool rows_may_follow = publication.publish(std::move(report), out);
     stop_times.save_news(out);
     outbox.release_after(out);
 

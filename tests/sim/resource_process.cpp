@@ -165,7 +165,12 @@ void ResourceProcess::says(const ipc::Message& message) {
     if (const auto* to_comm = std::get_if<ipc::ResourceToComm>(&message)) {
         watch_ = std::get<ipc::Watch>(*to_comm);
         trace_watch(*watch_);
-        return cluster.tell([&](Checker& c) { c.watches(node().id()); });
+        // The report that belongs to these claims follows in the same step.
+        cluster.world().after(Duration{}, [&host = node(), life = node().life(Kind::kResource)] {
+            if (host.resource() == nullptr || host.life(Kind::kResource) != life) return;
+            host.cluster().tell([&](Checker& c) { c.watches(host.id()); });
+        });
+        return;
     }
     const auto* to_membership = std::get_if<ipc::ResourceToMembership>(&message);
     if (to_membership == nullptr) return;

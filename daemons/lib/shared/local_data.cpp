@@ -79,18 +79,26 @@ bool is_home_with_data(const std::string& directory) {
                                });
 }
 
-std::vector<DataPlace> places_of_unit(const std::string& unit) {
+std::vector<DataPlace> places_of_unit(const std::string& unit, const config::Group& group) {
     UnitProperties said = properties_of_unit(unit, "ControlGroup,StateDirectory,User");
     std::vector<DataPlace> all;
     for (std::string_view name : split(said["StateDirectory"], ' ')) {
         const std::string path = fmt::format("/var/lib/{}", take_until(name, ':'));
         if (!path.ends_with('/')) all.push_back({path, path, {}, true});
     }
+    const auto processes = processes_in_cgroup(said["ControlGroup"]);
+    for (const std::filesystem::path& process : processes)
+        std::ranges::move(places_open_in(process), std::back_inserter(all));
+    // The data may have been copied to a disk of the group, which shows only while the unit runs.
+    const auto may_have_data = [&](const config::Mount& mount) {
+        return processes.empty() || std::ranges::any_of(all, [&](const DataPlace& place) {
+                   return config::is_below(place.path, without_links(mount.directory));
+               });
+    };
+    if (std::ranges::any_of(mounts_in(group), may_have_data)) return all;
     for (const std::string& name : {unit.substr(0, unit.find_first_of("@.")), said["User"]})
         if (const std::string home = "/var/lib/" + name; is_home_with_data(home))
             all.push_back({home, home});
-    for (const std::filesystem::path& process : processes_in_cgroup(said["ControlGroup"]))
-        std::ranges::move(places_open_in(process), std::back_inserter(all));
     return all;
 }
 
@@ -142,7 +150,7 @@ std::vector<DataPlace> places_of_service(const config::Resource& resource,
         agent && !unit.empty() &&
         (agent->kind == config::AgentKind::kUnit || config::is_init_script(*agent, directories)) &&
         std::filesystem::exists(directories.systemd_runs, absent);
-    return is_unit ? places_of_unit(unit) : std::vector<DataPlace>();
+    return is_unit ? places_of_unit(unit, group) : std::vector<DataPlace>();
 }
 
 // A replicated database has its own rules, and its server may be among these processes.

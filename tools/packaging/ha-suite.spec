@@ -10,8 +10,8 @@ Release: 1
 Summary: High availability of addresses and services on a few hosts
 # The project has not chosen a licence. The notices of the libraries are in linked-in/.
 License: LicenseRef-none-chosen
-Requires: iproute, procps-ng, systemd, /usr/bin/flock, libcurl.so.4()(64bit)
-Recommends: ca-certificates, dbus, nftables
+Requires: dbus, iproute, procps-ng, systemd, /usr/bin/flock, libcurl.so.4()(64bit)
+Recommends: ca-certificates, nftables
 Suggests: curl, fence-agents-all, kmod, resource-agents
 Conflicts: heartbeat
 Provides: %{ha_bundled}

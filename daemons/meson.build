@@ -320,6 +320,7 @@ daemon_sources += files(
   'hb-resource/observers/engine_events.cpp',
   'hb-resource/observers/host_tests.cpp',
   'hb-resource/observers/mount_watch.cpp',
+  'hb-resource/observers/neighbour_watch.cpp',
   'hb-resource/observers/own_networks.cpp',
   'hb-resource/observers/route_lookup.cpp',
   'hb-resource/observers/routing_watch.cpp',

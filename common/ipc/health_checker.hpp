@@ -24,11 +24,10 @@ struct CheckMade {
     std::string problem;   // empty: it passed
     bool is_known = true;  // false: the problem kept it from being made
     std::string output;    // of a program that passed
-    bool lacks_port = false;
     std::uint32_t http_status = 0;
     health::Stall stall = health::Stall::kNone;
     HB_MESSAGE(CheckMade, check_made, HB_F(id, Given{}), HB_F(problem), HB_F(is_known),
-               HB_F(output), HB_F(lacks_port), HB_F(http_status), HB_F(stall))
+               HB_F(output), HB_F(http_status), HB_F(stall))
 };
 using CheckerToHealth = std::variant<CheckMade>;
 

@@ -22,12 +22,11 @@ struct GroupIll {
 // A check with `on=owner` fails.
 struct RunFailed {
     GroupName group;
-    MonoTime run{};              // as in GroupRun: the failure says nothing of a later run
-    std::string why;             // for people
-    bool only_restarts = false;  // when the restarts are used up, the group goes on running
-    bool is_timeout = false;     // as in GroupIll
+    MonoTime run{};         // as in GroupRun: the failure says nothing of a later run
+    std::string why;        // for people
+    std::string unit = {};  // of a `service` or `unit` check
     HB_FIELDS(RunFailed, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(run), HB_F(why),
-              HB_F(only_restarts), HB_F(is_timeout))
+              HB_F(unit))
 };
 
 struct GroupsHealth {
@@ -51,7 +50,8 @@ struct GroupRun {
     HB_FIELDS(GroupRun, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(run), HB_F(is_found))
 };
 
-// The groups that have a check with `on=owner`. One that is in neither list is not to be checked.
+// The groups that have a check with `on=owner`, and one for each front page that is asked here. One
+// that is in neither list is not to be checked.
 struct GroupRuns {
     std::vector<GroupRun> running;   // and not in maintenance
     std::vector<GroupName> unknown;  // hb-resource is finding out

@@ -23,15 +23,15 @@ struct CheckState {
     std::string stale = {};   // why the check has no fresh result; empty: it has one
     bool idle = false;        // `on=owner`, and the group does not run there or is in maintenance
     bool is_untried = false;  // `on=owner`, and it has never passed anywhere, so it stops nothing
-    bool lacks_port = false;  // a `service` check passes only because its unit runs
     bool is_full = false;     // its server takes no new connection, but does not hang
     // How long before `since` the service stopped or began to work: the time since the last pass if
     // the check fails, and since the first of the passes otherwise. An idle check keeps a
     // failure's.
     Duration decided_in = {};
+    std::uint32_t page_error = 0;  // the 5xx status that the server's front page keeps answering
     HB_FIELDS(CheckState, HB_F(check), HB_F(answered), HB_F(fails), HB_F(since), HB_F(took),
-              HB_F(said), HB_F(stale), HB_F(idle), HB_F(is_untried), HB_F(lacks_port),
-              HB_F(is_full), HB_F(decided_in))
+              HB_F(said), HB_F(stale), HB_F(idle), HB_F(is_untried), HB_F(is_full),
+              HB_F(decided_in), HB_F(page_error))
 };
 
 // Topic `checks`, by hb-health.

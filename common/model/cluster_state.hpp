@@ -204,7 +204,7 @@ struct GroupReport {
     std::string gate_reason;     // while we own the row and may not start it: why, for people
     std::string gate_rule;       // ... and the rule of the gate; empty: one of T9
     bool weak_evidence = false;  // started without a control on its interface (G8)
-    bool given_up = false;       // with kStartFailed: so often that it is tried ever more slowly
+    bool given_up = false;       // with kStartFailed: so often that the group counts as failed
     unsigned failures = 0;       // starts that failed here in a row, for our own successor
     // A move asked for at this node: one-shot. `move_back`: and pinned no longer.
     std::optional<NodeId> move_to;

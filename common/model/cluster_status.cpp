@@ -429,9 +429,9 @@ class Story {
         }
         if (!given_up) return;
         summary.state = GroupState::kFailed;
-        summary.reason += fmt::format(
-            ". The start is retried every few minutes. To retry now, run 'hactl cleanup {}'",
-            shell_word(group_.shown()));
+        summary.reason +=
+            fmt::format(". The start is retried every minute. To retry now, run 'hactl cleanup {}'",
+                        shell_word(group_.shown()));
     }
 
     void name_unfit_nodes(GroupSummary& summary) const {

@@ -108,7 +108,9 @@ struct FailingCheck {
     std::string unit = {};  // that it asks for; empty: it is of another kind
     // It runs on all nodes, but evidently asks a resource that runs only on the owner.
     bool lacks_on_owner = false;
-    HB_FIELDS(FailingCheck, HB_F(node), HB_F(check), HB_F(said), HB_F(unit), HB_F(lacks_on_owner))
+    std::uint32_t line = 0;  // of ha.cf
+    HB_FIELDS(FailingCheck, HB_F(node), HB_F(check), HB_F(said), HB_F(unit), HB_F(lacks_on_owner),
+              HB_F(line))
 };
 
 // As in common/config/services.hpp.

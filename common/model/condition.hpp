@@ -70,10 +70,14 @@ enum class ConditionKind : std::uint8_t {
     kNotDrained,     // its last planned move from the node had to do without that, or without K7
     kUnlikeFiles,    // a start would replace a running container, though no file has changed
     kOtherAccount,   // a service's account has another number here than on the owner
-    kWorkerFails,    // like kRestarting, but for a unit that no client connects to
+    kLacksUnit,      // a unit has failed on every fit node, and the group runs without it
     kLettingGo,      // during a drain, the node has yet to reload its web server (K7)
+    kCheckFails,     // a check with on=owner fails, and neither a restart nor a move is possible
+    kUnanswered,     // a spare node gets no ARP or NDP answer for an address of the group (H7)
+    kFull,           // a server takes no new client; the status takes this from the node's checks
+    kErrorPages,     // a web server answers with 5xx; likewise
 };
-HB_VALUES(ConditionKind, kUnknown, kLettingGo)
+HB_VALUES(ConditionKind, kUnknown, kErrorPages)
 
 [[nodiscard]] inline bool is_of_provider(ConditionKind kind) {
     return kind == ConditionKind::kProviderFails || kind == ConditionKind::kNotRouted;

@@ -22,7 +22,21 @@ struct ConditionWording {
 
 constexpr ConditionWording kConditionWordings[] = {
     {ConditionKind::kRestarting, "resource-restarting", "run 'journalctl -u ha-suite' on {node}"},
-    {ConditionKind::kWorkerFails, "resource-restarting", "run 'journalctl -u ha-suite' on {node}"},
+    {ConditionKind::kLacksUnit, "resource-restarting", "run 'journalctl -u ha-suite' on {node}"},
+    {ConditionKind::kCheckFails, "health-fails",
+     "repair the service on {node}. If another node would serve it again, run 'hactl cleanup "
+     "{word}' there"},
+    {ConditionKind::kFull, "service-full",
+     "raise the server's limit of connections or workers, or find out what keeps them busy. A move "
+     "or a restart would disconnect its clients",
+     "a server of {group} on {node} is full: {detail}"},
+    {ConditionKind::kErrorPages, "error-pages",
+     "repair the application on {node}, or run 'hactl move {word}'. To fail over for such errors, "
+     "add 'health {group} {check}' to ha.cf"},
+    {ConditionKind::kUnanswered, "address-unanswered",
+     "allow the address on the network ports of all nodes. Port security is a likely cause; in "
+     "OpenStack, add an allowed address pair",
+     "{group} runs on {owner}, but {node} reports that {detail}"},
     {ConditionKind::kCrashed, "resource-restarting",
      "look for the cause in the server's log on {node}"},
     {ConditionKind::kFailed, "resource-failed",
@@ -139,18 +153,23 @@ void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeI
     const ConditionWording* const wording =
         wording_of(one, node == group.owner, status.nodes.size() == 2);
     const bool is_restart =
-        one.kind == ConditionKind::kRestarting || one.kind == ConditionKind::kWorkerFails;
+        one.kind == ConditionKind::kRestarting || one.kind == ConditionKind::kLacksUnit;
     if (wording == nullptr || (is_restart && !runs)) return;
     // Without a holder in sight, this is the silence of the address, which `group-down` names.
     if (one.kind == ConditionKind::kFailed && group.cause.kind == CauseKind::kOwnerSilent) return;
     const auto name = [&](NodeId id) { return status.nodes.at(rank(id)).name; };
     const std::vector<NodeId> away = unheard_nodes(status);
+    // The detail of error pages begins with their URL.
+    const bool moves = !std::ranges::all_of(group.services, &ServiceSummary::runs_on_all_hosts);
+    const std::string check =
+        fmt::format("{}interval=5s status=200-499 http {}", moves ? "on=owner delay=1min " : "",
+                    one.detail.substr(0, one.detail.find(' ')));
     const auto filled = [&](const char* text) {
         return fmt::format(
             fmt::runtime(text), fmt::arg("group", group.shown()), fmt::arg("node", name(node)),
             fmt::arg("word", shell_word(group.shown())),
             fmt::arg("detail", one.detail.empty() ? "it " + in_words(one) : one.detail),
-            fmt::arg("words", to_string(one.kind)),
+            fmt::arg("words", to_string(one.kind)), fmt::arg("check", check),
             fmt::arg("owner", group.owner ? name(*group.owner) : "the affected node"),
             fmt::arg("away", away.empty() ? "" : name(away.front())),
             fmt::arg("cleanup", command_for(status, node, "cleanup " + shell_word(group.shown()))));
@@ -158,10 +177,7 @@ void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeI
     Problem problem =
         make_problem(wording->id, wording->is_of_host ? name(node) : group.name,
                      filled(wording->text), filled(fitting_remedy(*wording, status, group)));
-    if (one.kind == ConditionKind::kWorkerFails) {
-        problem.is_outage = false;
-        problem.harm = Harm::kWeakened;
-    }
+    problem.is_partial = one.kind == ConditionKind::kLacksUnit;
     problem.on(node, runs && node != group.owner);
     if (problem.is_outage) problem.explain(group.reason);
     if (is_restart)

@@ -34,8 +34,7 @@ std::string short_name_of(const config::HealthCheck& check) {
 // start has ended, however that ends.
 bool is_to_blame(const config::HealthCheck& line, const CheckState& check,
                  const GroupSummary& group, NodeId node) {
-    if (!line.on_owner || (line.kind == config::CheckKind::kService && !check.idle))
-        return check.fails && group.on(node).has(ConditionKind::kIll);
+    if (!line.on_owner) return check.fails && group.on(node).has(ConditionKind::kIll);
     return check.idle && !check.said.empty() && !check.is_untried &&
            (group.on(node).has(ConditionKind::kStartFailed) ||
             group.on(node).has(ConditionKind::kFailedBefore));
@@ -54,7 +53,23 @@ void blame_check(ClusterStatus& status, const config::Settings& settings,
         if (is_to_blame(line, check, group, node) && std::ranges::count(groups, group.name) > 0 &&
             std::ranges::count(group.failing_checks, node, &FailingCheck::node) == 0)
             group.failing_checks.push_back({node, name, check.said, config::checked_unit(line),
-                                            !config::managed_resource_of(settings, line).empty()});
+                                            !config::managed_resource_of(settings, line).empty(),
+                                            static_cast<std::uint32_t>(line.position.line)});
+}
+
+// Neither finding moves anything, so hb-resource does not report them.
+void note_server(ClusterStatus& status, const config::Settings& settings,
+                 const config::HealthCheck& line, const CheckState& check, NodeId node) {
+    const std::vector<GroupName> groups = settings.groups_of(line);
+    const std::string server = config::server_of(line).value_or(config::CheckedServer{}).endpoint();
+    for (GroupSummary& group : status.groups) {
+        if (std::ranges::count(groups, group.name) == 0) continue;
+        if (check.is_full) group.conditions[node].add({ConditionKind::kFull, check.said});
+        if (check.page_error != 0 && node == group.owner && !group.maintenance)
+            group.conditions[node].add(
+                {ConditionKind::kErrorPages,
+                 fmt::format("http://{}/ answers with the status {}", server, check.page_error)});
+    }
 }
 
 }  // namespace
@@ -75,18 +90,22 @@ std::vector<std::string> names_of_checks(const std::vector<config::HealthCheck>&
 }
 
 void note_failing_checks(ClusterStatus& status, const config::Settings& settings) {
-    if (std::ranges::all_of(status.groups, [](const GroupSummary& group) {
-            return !group.has(ConditionKind::kIll) && !group.has(ConditionKind::kStartFailed) &&
-                   !group.has(ConditionKind::kFailedBefore);
-        }))
-        return;
+    const auto has_news = [](const CheckState& check) {
+        return check.fails || check.is_full || check.page_error != 0 ||
+               (check.idle && !check.said.empty());
+    };
+    const auto has_any = [&](const NodeSummary& node) {
+        return std::ranges::any_of(node.checks, has_news);
+    };
+    if (std::ranges::none_of(status.nodes, has_any)) return;
     const std::vector<std::string> names = names_of_checks(settings.health);
     for (std::size_t r = 0; r < status.nodes.size(); ++r) {
         const std::vector<CheckState>& checks = status.nodes[r].checks;
         for (std::size_t i = 0; i < names.size(); ++i) {
             const auto check = std::ranges::find(checks, names[i], &CheckState::check);
-            if (check != checks.end() && (check->fails || check->idle))
-                blame_check(status, settings, settings.health[i], *check, node_id(r));
+            if (check == checks.end() || !has_news(*check)) continue;
+            note_server(status, settings, settings.health[i], *check, node_id(r));
+            blame_check(status, settings, settings.health[i], *check, node_id(r));
         }
     }
 }

@@ -264,9 +264,15 @@ class GroupSearch {
                                               "on {}, repair what the check tests. "
                                               "'hactl health test' tries it there",
                                               name(node));
+        const bool fails_everywhere = group_.failing_checks.size() == status_.nodes.size();
         return fmt::format(
-            "on {}, find the cause with 'systemctl status {}', and repair the service", name(node),
-            fmt::join(units, " "));
+            "on {}, find the cause with 'systemctl status {}', and repair the service{}",
+            name(node), fmt::join(units, " "),
+            fails_everywhere && check.line > 0
+                ? fmt::format(
+                      ". If it has another port now, correct line {} with 'hactl edit ha.cf'",
+                      check.line)
+                : "");
     }
 
     // One sentence then speaks of both nodes.

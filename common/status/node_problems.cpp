@@ -197,20 +197,6 @@ class NodeSearch {
                                 check.check, node_.name, check.said),
                     "correct its line with 'hactl edit ha.cf', or repair the service");
         for (const CheckState& check : node_.checks)
-            if (check.lacks_port)
-                out_.add("health-port-gone", fmt::format("on {}, {}", node_.name, check.said),
-                         "give the service that port again, or write its new port into the "
-                         "'health' line with 'hactl edit ha.cf'");
-        for (const CheckState& check : node_.checks)
-            if (check.is_full)
-                out_.add("service-full",
-                         fmt::format("a server on {} is full: {}", node_.name, check.said),
-                         "raise the server's limit of connections or workers, or find out what "
-                         "keeps them busy")
-                    .explain(
-                        "ha-suite neither moves nor restarts a full server, because that "
-                        "would disconnect its clients");
-        for (const CheckState& check : node_.checks)
             if (!check.stale.empty())
                 out_.add("health-stale",
                          fmt::format("the health check '{}' has no recent result on {}: {}",

@@ -52,6 +52,7 @@ struct Problem {
     Duration grace{};
     std::string progress = {};
     bool is_suspicion = false;  // within the grace, nothing shows that clients suffer
+    bool is_partial = false;    // an outage of one unit, while the rest of its group is served
     std::string details = {};   // shown on request: the whole reason, and other ways out
 
     [[nodiscard]] bool is_critical() const { return harm <= Harm::kTwoOwners; }

@@ -101,7 +101,7 @@ Verdict judge(const ClusterStatus& status, Problems findings) {
     for (Problem& finding : findings) {
         const bool passes = is_passing(finding, status);
         const auto group = verdict.groups.find(finding.about);
-        if (finding.is_outage && group != verdict.groups.end() &&
+        if (finding.is_outage && !finding.is_partial && group != verdict.groups.end() &&
             !(passes && finding.is_suspicion)) {
             if (group->second.outage.empty()) group->second.outage = finding.id;
             if (!passes) group->second.is_explained = true;

@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <utility>
 
 #include "common/base/assert.hpp"
 #include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
+#include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
 
 namespace hb::resource {
@@ -190,11 +192,15 @@ void GroupAgents::look(const GroupName& group, std::size_t resource) {
 // ---- health checks on the owner
 
 void GroupAgents::note_checks(const config::Settings& settings) {
-    checked_.clear();
+    const std::set<GroupName> before = std::exchange(checked_, {});
+    with_pages_.clear();
     for (const config::HealthCheck& check : settings.health)
         if (check.on_owner)
-            for (GroupName& group : settings.groups_of(check))
-                checked_.insert(std::move(group));
+            std::ranges::move(settings.groups_of(check), std::inserter(checked_, checked_.end()));
+        else if (config::asks_front_page(check))
+            with_pages_.push_back(settings.groups_of(check));
+    for (const GroupName& name : before)
+        if (!checked_.contains(name)) checks_fail(name, {});
 }
 
 ipc::GroupRuns GroupAgents::runs() const {
@@ -208,6 +214,16 @@ ipc::GroupRuns GroupAgents::runs() const {
         else if (runner.is_undecided() || runner.has_failed_start())
             runs.unknown.push_back(name);
     }
+    // One group is enough for a front page, and a check may cover a thousand.
+    for (const std::vector<GroupName>& names : with_pages_)
+        for (const GroupName& name : names) {
+            const auto group = groups_.find(name);
+            const auto run =
+                group == groups_.end() ? std::nullopt : group->second.runner->checked_run();
+            if (!run) continue;
+            if (!checked_.contains(name)) runs.running.push_back({name, run->began, run->is_found});
+            break;
+        }
     return runs;
 }
 
@@ -218,12 +234,17 @@ void GroupAgents::tell_runs() {
     sink_(told_runs_);
 }
 
-void GroupAgents::check_failed(const ipc::RunFailed& failure) {
-    const auto group = groups_.find(failure.group);
-    if (group == groups_.end() || !checked_.contains(failure.group)) return;
-    if (failure.only_restarts && !group->second.runner->has_restart_left(clock_.now())) return;
+void GroupAgents::checks_fail(const std::vector<ipc::RunFailed>& all) {
+    for (const GroupName& name : checked_)
+        checks_fail(name, all);
+}
+
+void GroupAgents::checks_fail(const GroupName& name, std::vector<ipc::RunFailed> all) {
+    const auto group = groups_.find(name);
+    if (group == groups_.end()) return;
+    std::erase_if(all, [&](const ipc::RunFailed& one) { return one.group != name; });
     std::vector<RunnerAction> actions;
-    group->second.runner->check_failed(failure.run, failure.why, clock_.now(), actions);
+    group->second.runner->checks_fail(std::move(all), clock_.now(), actions);
     carry_out(actions);
 }
 

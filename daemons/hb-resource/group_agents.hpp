@@ -71,9 +71,9 @@ class GroupAgents {
     // Takes the file `restarts`, so that a new hb-resource gives a failing service no more tries.
     void recall_restarts(std::string_view text);
 
-    // The groups that have a health check with `on=owner`, for hb-health.
+    // For hb-health: the groups whose checks depend on where they run.
     [[nodiscard]] ipc::GroupRuns runs() const;
-    void check_failed(const ipc::RunFailed& failure);
+    void checks_fail(const std::vector<ipc::RunFailed>& all);
 
     // ---- addresses that a provider moves
     void may_take_back(bool on);
@@ -172,6 +172,7 @@ class GroupAgents {
     [[nodiscard]] std::vector<GroupDone> next_results();
     void note_checks(const config::Settings& settings);
     void tell_runs();
+    void checks_fail(const GroupName& name, std::vector<ipc::RunFailed> all);
     void note_restarts();
     void wake_runners() noexcept;
     void arm_timer();
@@ -188,6 +189,8 @@ class GroupAgents {
     std::deque<News> results_;            // not told yet
     MonoTime told_at_ = kNever;
     std::set<GroupName> checked_;  // by a health check with `on=owner`
+    std::vector<std::vector<GroupName>>
+        with_pages_;  // the groups of each other check that asks one
     ipc::GroupRuns told_runs_;
     std::string kept_restarts_;
     runtime::Timer work_;

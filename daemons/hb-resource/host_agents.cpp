@@ -277,10 +277,7 @@ GroupCgroups HostAgents::cgroups_of(const GroupName& name) {
         const std::string path = resource->cgroup(name);
         if (config::is_replicated(resource->written()) && !path.empty()) of_database = path;
         if (path.empty() || !found.of_services.insert(path).second) continue;
-        for (const std::uint64_t id : cgroup_ids(path)) {
-            found.of_sockets.insert(id);
-            found.words[id] = resource->written().word;
-        }
+        found.of_sockets.merge(cgroup_ids(path));
     }
     found.of_services.erase(of_database);
     return found;

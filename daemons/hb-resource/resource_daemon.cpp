@@ -160,8 +160,7 @@ void ResourceDaemon::say_what_was_found() {
 void ResourceDaemon::on_neighbour(Program neighbour) noexcept {
     if (neighbour == Program::kMembership) handle(MembershipHere{});
     if (neighbour == Program::kFence) handle(FenceHere{});
-    if (neighbour == Program::kHealth &&
-        std::ranges::any_of(setup_.settings.health, &config::HealthCheck::on_owner))
+    if (neighbour == Program::kHealth)
         host_.send(Program::kHealth, ipc::ResourceToHealth(agents_->runs()));
     // hb-comm speaks first: CommReady.
 }
@@ -199,18 +198,8 @@ void ResourceDaemon::from_host(HostNews news) {
 
 // The core comes first: a group that it stops is not restarted.
 void ResourceDaemon::from_health(const ipc::GroupsHealth& health) {
-    failed_checks_ = health.failed;
     handle(health);
-    pass_on_failed_checks();
-}
-
-void ResourceDaemon::pass_on_failed_checks() {
-    for (const ipc::RunFailed& failure : failed_checks_) {
-        const auto& groups = core_.report().groups;
-        const auto own = groups.find(failure.group);
-        const bool is_latched = own != groups.end() && own->second.is_latched;
-        if (!failure.is_timeout || !is_latched) agents_->check_failed(failure);
-    }
+    agents_->checks_fail(health.failed);
 }
 
 std::string ResourceDaemon::prepare_settings(const ipc::Setup& fresh) noexcept {
@@ -365,10 +354,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](RemoveAddresses& m) { agents_->remove_addresses(m.group); },
             [&](AskGroup& m) { agents_->ask(m.group); },
             [&](KillGroup& m) { agents_->kill(m.group); },
-            [&](HoldRestarts& m) {
-                agents_->hold_restarts(m.group, m.on);
-                if (!m.on) pass_on_failed_checks();
-            },
+            [&](HoldRestarts& m) { agents_->hold_restarts(m.group, m.on); },
             [&](HasFitPeer& m) { agents_->has_fit_peer(m.group, m.has); },
             [&](GroupReleased& m) {
                 agents_->release(m.group);

@@ -50,7 +50,6 @@ class ResourceDaemon final
     void from_host(HostNews news);
     void say_what_was_found();
     void from_health(const ipc::GroupsHealth& health);
-    void pass_on_failed_checks();
     // Why the groups cannot be changed so now; empty: they can.
     [[nodiscard]] std::string may_regroup(const config::Regrouping& change) const;
     void write_groups();
@@ -70,7 +69,6 @@ class ResourceDaemon final
     std::set<GroupName> untried_;  // H8
     OwnershipSettings basis_;
     std::unique_ptr<GroupAgents> agents_;
-    std::vector<ipc::RunFailed> failed_checks_;  // as hb-health said last
     std::vector<config::FailbackWindow> failback_windows_;
     std::optional<bool> failback_now_;
     runtime::Timer clock_;  // looks at the wall clock: it may be set at any time

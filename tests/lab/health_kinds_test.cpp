@@ -97,13 +97,15 @@ TEST_F(HealthKinds, probes_leave_a_server_in_peace_until_a_client_waits) {
              line("name=absent probe=queue", "10.77.0.99:7003"),
              line("name=open probe=listen", "127.0.0.1:7002"),
              line("name=closed probe=listen", "127.0.0.1:7009"),
-             line("name=names probe=dns", "127.0.0.1:7053"), line("name=local", "/run/own.sock")});
+             line("name=refused", "127.0.0.1:7009"), line("name=names probe=dns", "127.0.0.1:7053"),
+             line("name=local", "/run/own.sock")});
     node(1).write_file("/tmp/server.py", kCountingServer);
     const auto server = node(1).spawn({"python3", "/tmp/server.py"}, "server");
     cluster().wait("the server listens", [&] { return node(1).has_file("/run/listens"); });
     EXPECT_THAT(test(1, 7), AllOf(has_passed_check("port"), has_passed_check("absent"),
                                   has_passed_check("open"), has_failed_check("closed"),
-                                  has_passed_check("names"), has_passed_check("local")));
+                                  has_failed_check("refused"), has_passed_check("names"),
+                                  has_passed_check("local")));
     EXPECT_FALSE(node(1).has_file("/run/connected"));
 
     node(1).write_file("/run/hang", "");
@@ -117,6 +119,73 @@ ip address del 10.77.0.99/32 dev lo)");
     EXPECT_THAT(test(1, 7), AllOf(has_failed_check("port"), has_failed_check("absent"),
                                   has_passed_check("open"), has_failed_check("names"),
                                   has_failed_check("local")));
+}
+
+constexpr const char* kSiteWithBackend = R"py(import http.server, os
+class Site(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(502 if os.path.exists("/run/broken") else 200)
+        self.end_headers()
+        open("/run/asked", "w")
+server = http.server.ThreadingHTTPServer(("127.0.0.1", 80), Site)
+open("/run/listens", "w")
+server.serve_forever()
+)py";
+
+TEST_F(HealthKinds, error_pages_are_reported_and_dropped_connections_are_no_full_server) {
+    prepare({"health all interval=500ms timeout=2s fall=4 service site 127.0.0.1:80"});
+    std::vector<std::shared_ptr<Process>> servers;
+    for (const unsigned n : {1U, 2U}) {
+        node(n).write_file("/tmp/site.py", kSiteWithBackend);
+        servers.push_back(node(n).spawn({"python3", "/tmp/site.py"}, "site"));
+        cluster().wait("the server listens", [&] { return node(n).has_file("/run/listens"); });
+    }
+    start_cluster();
+    cluster().wait("the owner asks for the page", [&] { return node(1).has_file("/run/asked"); });
+    node(1).write_file("/run/broken", "");
+    cluster().wait("the errors are reported", [&] { return has_problem(2, "error-pages"); }, 100s);
+    node(1).remove_file("/run/broken");
+    cluster().wait("the report ends", [&] { return lacks_problem(2, "error-pages"); });
+    EXPECT_FALSE(node(2).has_file("/run/asked"));
+    nothing_moved();
+
+    const auto idle = node(1).spawn({"python3", "-c", R"(import socket, time
+kept = socket.create_connection(("127.0.0.1", 80))
+open("/run/connected", "w")
+time.sleep(1000))"},
+                                    "idle");
+    cluster().wait("a client is connected", [&] { return node(1).has_file("/run/connected"); });
+    shell(
+        1,
+        "nft 'table ip t { chain c { type filter hook input priority 0; tcp dport 80 drop; }; }'");
+    cluster().wait_owner(2);
+}
+
+// node3 is on a port that is isolated from the owner's.
+TEST_F(HealthKinds, a_standby_reports_addresses_that_answer_no_arp_or_ndp) {
+    config_.nodes = 3;
+    config_.groups = {{}, {.resources = "IPv6addr::fd77::100/64/eth0"}};
+    prepare({});
+    const auto drop = [&](unsigned n, const std::string& rules) {
+        shell(n,
+              "nft 'table netdev t { chain c { type filter hook ingress device eth0 priority 0; " +
+                  rules + "; }; }'");
+    };
+    drop(2, "arp saddr ip 10.77.0.100 drop; ip6 saddr fd77::100 drop");
+    drop(3, "ether saddr " + node(1).mac(Cable::kService) + " drop");
+    shell(2, "python3 -c 'import socket; socket.socket().connect_ex((\"10.77.0.1\", 9))'");
+    start_cluster();
+    const auto says = [&](const char* text) {
+        return cluster().hactl(1, {"status"}).out.contains(text);
+    };
+    cluster().wait(
+        "both are reported", [&] { return says("answers no ARP") && says("answers no NDP"); },
+        100s);
+    EXPECT_TRUE(has_problem(1, "address-unanswered"));
+    EXPECT_TRUE(stays([&] { return !says("node3 reports"); }));
+    shell(2, "nft delete table netdev t");
+    cluster().wait("the reports end", [&] { return lacks_problem(1, "address-unanswered"); }, 100s);
+    nothing_moved();
 }
 
 TEST_F(HealthKinds, programs_and_processes_follow_their_conventions) {
@@ -136,7 +205,8 @@ TEST_F(HealthKinds, programs_and_processes_follow_their_conventions) {
     cluster().wait("it runs", [&] { return node(1).pid_of("a-very-long-nam").has_value(); });
     EXPECT_THAT(test(1, 7), AllOf(has_failed_check("plugin", "FULL (exited with return code 2)"),
                                   has_passed_check("home"), has_failed_check("closed"),
-                                  has_passed_check("whole"), has_failed_check("other")));
+                                  has_failed_check("refused"), has_passed_check("whole"),
+                                  has_failed_check("other")));
     EXPECT_THAT(hactl(1, {"check"}), AllOf(HasSubstr("hacluster cannot execute /run/of-root"),
                                            Not(HasSubstr("root cannot"))));
 }

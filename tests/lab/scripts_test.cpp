@@ -166,7 +166,7 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
         1, "thing::stalls has failed (killed by signal 15 (Terminated) after it timed out");
     wait_group("stalls", 2, "running");
 
-    // It dies again and again: it moves, and where that happens everywhere it has failed.
+    // It dies again and again: it moves once, and the last node goes on restarting it.
     for (unsigned n : {1U, 2U}) {
         for (int i = 1; i <= 3; i++) {
             wait_until_it_has_stayed_up(n, "worn");
@@ -176,9 +176,7 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
             cluster().wait_log(n, "thing::worn has failed (not running)", mark);
         }
     }
-    wait_group(
-        "worn", 0, "failed",
-        "The start is retried every few minutes. To retry now, run 'hactl cleanup thing::worn'");
+    wait_group("worn", 2, "running", "was restarted (no other node is fit)");
     hactl(1, {"cleanup", "thing::worn"});
     wait_group("worn", 1, "running");
 

@@ -68,6 +68,9 @@ class Cluster {
     void repair(bool keep_start_failures = false);
     void set_ill(NodeId n, bool ill);
     void set_load(Load load);
+    // Checks with on=owner then fail on every node, whatever is restarted.
+    void set_backend_down(bool is_down) { is_backend_down_ = is_down; }
+    [[nodiscard]] bool is_backend_down() const { return is_backend_down_; }
     [[nodiscard]] Load load() const { return load_; }
     [[nodiscard]] bool has_choked_since(WorldTime then) const {
         return load_ == Load::kChokes || (choked_until_ && *choked_until_ >= then);
@@ -143,6 +146,7 @@ class Cluster {
     WorldTime last_disturbance_{};
     WorldTime last_fault_{};
     Load load_ = Load::kUsual;
+    bool is_backend_down_ = false;
     std::optional<WorldTime> choked_until_;
 };
 

@@ -89,6 +89,9 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
         s.health.push_back(s.health.front());
         s.health.back().groups = {c.groups[0].name};
         s.health.back().on_owner = true;
+        s.health.back().kind = c.owner_check_kind;
+        if (c.owner_check_kind == config::CheckKind::kService)
+            s.health.back().target = c.groups[0].word(1) + " 127.0.0.1:81";
     }
     s.fencing.delay = c.fence_delay();
     s.fencing.timeout = c.fence.longest() + c.fence_lag;

@@ -124,6 +124,7 @@ struct ClusterConfig {
     bool always_one_owner = false;
     bool health = false;       // every node checks the services of all groups
     bool owner_check = false;  // with `health`: the owner asks the first service of the first group
+    config::CheckKind owner_check_kind = config::CheckKind::kTcp;
     bool has_mirrors = false;  // all replicated data is DRBD
     bool driver_tells_history = true;      // false: it keeps the contract of release 0.2.0
     bool data_has_own_link = false;        // replication goes on while the heartbeats are cut

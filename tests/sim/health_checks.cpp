@@ -13,6 +13,7 @@ void HealthChecks::start(const config::HealthCheck& check, Done done) {
     const bool counts = node_.cluster().config().drop_world.t4_made;
     const auto fails = [&node = node_, on_owner = check.on_owner] {
         if (!on_owner) return node.is_ill();
+        if (node.cluster().is_backend_down()) return true;
         return node.kernel().service_hangs(0) && !node.cluster().config().drop_world.owner_check;
     };
     if (const Load load = node_.cluster().load();

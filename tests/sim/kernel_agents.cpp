@@ -136,7 +136,8 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
                  agents.copies_are_watched ? resource::Copies::kAsked : resource::Copies::kIgnored,
              .is_address = is_address,
              .is_unit = !is_address && !agents.are_scripts && !config::mount_of(r),
-             .needs_whole_group = is_address ? r.type != kAddressType : agents.are_scripts});
+             .is_script = !is_address && agents.are_scripts,
+             .is_routed = is_address && r.type != kAddressType});
     }
     return s;
 }

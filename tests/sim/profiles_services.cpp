@@ -77,22 +77,6 @@ Profile database_keeps_crashing() {
     });
 }
 
-Profile owner_dies_after_crashes() {
-    return database_and_worker([](Cluster& cluster) {
-        constexpr const char* kProperty = "T10 a database that starts well is not paused";
-        while (!cluster.world().stopped() &&
-               await_writer(cluster, kProperty) == &cluster.node(kPrimaryNode)) {
-            wait_until(cluster, [&] { return !not_at_rest(cluster); });
-            cluster.disturbed();
-            cluster.data().front().kill_backend(kPrimaryNode);
-        }
-        wait_until(cluster, [&] { return !not_at_rest(cluster); });
-        pass(cluster, 4);
-        cluster.node(kReplicaNode).power_off();
-        await_writer(cluster, kProperty);
-    });
-}
-
 Profile address_follows_a_role() {
     Profile p;
     p.nodes_low = p.nodes_high = 2;

@@ -10,7 +10,6 @@ namespace hb::sim::profiles {
 // The database crashes more often than both nodes together would restart it.
 [[nodiscard]] Profile database_keeps_crashing();
 // Its crashes have moved the database, and then its new node loses power.
-[[nodiscard]] Profile owner_dies_after_crashes();
 // The check of a group of addresses passes on one node at a time, as with a database's primary.
 [[nodiscard]] Profile address_follows_a_role();
 // Clients fill the owner's server, and then choke it. At last the server dies.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/base/text.hpp"
+
 namespace hb::health {
 
 void WordSearch::take(std::string_view piece) {
@@ -16,6 +18,11 @@ bool is_accepted(long status, const std::vector<config::StatusRange>& accepted) 
         return std::cmp_greater_equal(status, range.from) && std::cmp_less_equal(status, range.to);
     };
     return accepted.empty() ? has_it({200, 399}) : std::ranges::any_of(accepted, has_it);
+}
+
+std::uint32_t status_in(std::string_view answer) {
+    if (!take_until(answer, ' ').starts_with("HTTP/1.")) return 0;
+    return whole_number<std::uint32_t>(answer.substr(0, 3)).value_or(0);
 }
 
 std::string_view plugin_text(std::string_view line) {

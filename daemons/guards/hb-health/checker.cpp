@@ -52,8 +52,8 @@ int run_checker() {
                  "it is new or has changed, and the process that runs the checks has not loaded it",
                  false});
         checks.start(check->second, [id, answer](const CheckResult& result) {
-            answer({id, result.problem, result.is_known, result.output, result.lacks_port,
-                    result.http_status, result.stall});
+            answer({id, result.problem, result.is_known, result.output, result.http_status,
+                    result.stall});
         });
     };
     channel = std::make_unique<runtime::Channel>(

@@ -9,6 +9,7 @@
 
 #include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
+#include "common/config/check_target.hpp"
 
 namespace hb::health {
 
@@ -21,8 +22,8 @@ constexpr Duration kLeastStale = 5s;  // longer than it takes to replace a proce
 
 // The part of the memory that a successor must have exactly.
 auto counters_of(const ipc::CheckMemory& m) {
-    return std::tuple(m.against, m.not_made, m.is_awaited, m.waits_since, m.without_port,
-                      m.is_timeout, m.full, m.with_room);
+    return std::tuple(m.against, m.not_made, m.is_awaited, m.waits_since, m.is_timeout, m.full,
+                      m.with_room);
 }
 
 // No verdict, and no count towards one.
@@ -31,7 +32,8 @@ ipc::CheckMemory begun_anew(const ipc::CheckMemory& m) {
             .question = m.question,
             .idle = m.idle,
             .run = m.run,
-            .delay_from = m.delay_from};
+            .delay_from = m.delay_from,
+            .had_good_page = m.had_good_page};
 }
 
 }  // namespace
@@ -85,10 +87,19 @@ void HealthCore::handle(const HealthInput& input, MonoTime now, std::vector<Heal
         if (std::erase(settings_.untried, passed->question) > 0) tell_all(now, out);
         return;
     }
+    if (const auto* answer = std::get_if<PageAnswered>(&input)) {
+        State& state = states_.at(answer->check);
+        const std::pair before(state.page.error(), state.kept.had_good_page);
+        state.page.answered(answer->status, state.kept.had_good_page, now);
+        if (before != std::pair(state.page.error(), state.kept.had_good_page)) tell_all(now, out);
+        return;
+    }
     if (const auto* runs = std::get_if<ipc::GroupRuns>(&input)) {
         bool has_news = false;
-        for (std::size_t i = 0; i < states_.size(); ++i)
+        for (std::size_t i = 0; i < states_.size(); ++i) {
             has_news = follow(i, *runs, now) || has_news;
+            has_news = follow_page(i, *runs, now) || has_news;
+        }
         if (has_news) tell_all(now, out);
         return;
     }
@@ -116,7 +127,6 @@ bool HealthCore::follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime 
     const bool is_idle = run == runs.running.end();
     if (is_idle ? kept.idle : !kept.idle && kept.run == run->run) return false;
     state.is_outdated = state.running;
-    state.fails_on = false;
     const bool was_idle = std::exchange(kept.idle, is_idle);
     if (is_idle) {
         kept.stale.clear();
@@ -137,6 +147,16 @@ bool HealthCore::follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime 
     return true;
 }
 
+bool HealthCore::follow_page(std::size_t check, const ipc::GroupRuns& runs, MonoTime now) {
+    if (!config::asks_front_page(settings_.checks[check].line)) return false;
+    const auto run = std::ranges::find_first_of(runs.running, settings_.checks[check].groups, {},
+                                                &ipc::GroupRun::group);
+    FrontPage& page = states_[check].page;
+    const std::uint32_t before = page.error();
+    page.follow(run == runs.running.end() ? kNever : run->run, now);
+    return page.error() != before;
+}
+
 void HealthCore::done(CheckDone m, MonoTime now, std::vector<HealthAction>& out) {
     State& state = states_.at(m.check);
     ipc::CheckMemory& kept = state.kept;
@@ -154,7 +174,6 @@ void HealthCore::done(CheckDone m, MonoTime now, std::vector<HealthAction>& out)
         kept.not_made = 0;
         const bool was_stale = !std::exchange(kept.stale, {}).empty();
         has_news = note_stall(m, out) || has_news;
-        has_news = note_service(m) || has_news;
         note_time(m, now);
         has_news = judge(m, now, out) || was_stale || has_news;
     } else {
@@ -191,20 +210,6 @@ bool HealthCore::note_stall(CheckDone& m, std::vector<HealthAction>& out) {
                                            "no failure: {}",
                                            to_string(line), kept.said),
                                {{"HB_REASON", kept.said}}});
-    return news() != before;
-}
-
-// A port that is missing only once says nothing: the unit may have started just after the attempt.
-bool HealthCore::note_service(const CheckDone& m) {
-    const config::HealthCheck& line = settings_.checks[m.check].line;
-    if (line.kind != config::CheckKind::kService) return false;
-    State& state = states_[m.check];
-    std::uint32_t& count = state.kept.without_port;
-    const auto news = [&] { return std::tuple(count > 0, count >= line.fall, state.fails_on); };
-    const auto before = news();
-    count = m.result.lacks_port ? std::min(count + 1, line.fall) : 0;
-    state.fails_on =
-        line.on_owner && state.kept.fails && (state.fails_on || !m.result.problem.empty());
     return news() != before;
 }
 
@@ -347,8 +352,7 @@ void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
                                                         .said = kept.said,
                                                         .stale = kept.stale});
         say.checks.back().is_untried = is_untried(kept);
-        say.checks.back().lacks_port =
-            !kept.idle && kept.without_port >= settings_.checks[i].line.fall;
+        say.checks.back().page_error = states_[i].page.error();
         say.checks.back().is_full = is_full(i);
         if (is_full(i)) say.checks.back().said = kept.problem;
         // The status explains by this why the group no longer runs here.
@@ -384,8 +388,8 @@ ipc::GroupsHealth HealthCore::of_groups() const {
             health.failed.push_back(
                 {check.groups.front(), kept.run,
                  fmt::format("'{}' reported '{}'", to_string(check.line), kept.problem),
-                 check.line.kind == config::CheckKind::kService, kept.is_timeout});
-            if (!states_[i].fails_on) continue;
+                 config::checked_unit(check.line)});
+            continue;
         }
         for (const GroupName& group : check.groups) {
             ipc::GroupIll& all = ill.try_emplace(group, group, "", true).first->second;
@@ -409,6 +413,7 @@ void HealthCore::on_deadline(MonoTime now, std::vector<HealthAction>& out) {
                 state.hindrance.empty() ? "the check did not finish on schedule" : state.hindrance;
             has_news = true;
         }
+        if (state.page.take_due(now)) out.emplace_back(AskPage{i});
         if (state.running || state.kept.idle || state.due > now) continue;
         state.running = true;
         state.began = now;
@@ -423,7 +428,7 @@ void HealthCore::on_deadline(MonoTime now, std::vector<HealthAction>& out) {
 MonoTime HealthCore::next_deadline() const {
     MonoTime next = kForever;
     for (std::size_t i = 0; i < states_.size(); ++i) {
-        next = std::min(next, stale_at(i));
+        next = std::min({next, stale_at(i), states_[i].page.due()});
         if (!states_[i].running && !states_[i].kept.idle) next = std::min(next, states_[i].due);
     }
     return next;

@@ -9,9 +9,6 @@
 // It always takes `fall` failures, because they restart a service. Until it has passed on some
 // node, it restarts nothing: its line is more likely wrong than the service.
 //
-// A `service` check never leaves its group stopped. If it fails again and no restart has begun,
-// the node counts as ill, so the group moves only if another node is better.
-//
 // A server that is full counts as passing. It is reported after `fall` such results in a row, and
 // until it has had room for five times as many, so that a server at its limit does not flap.
 //
@@ -31,6 +28,7 @@
 #include "common/ipc/health_resource.hpp"
 #include "common/ipc/master.hpp"
 #include "common/model/check_result.hpp"
+#include "daemons/guards/hb-health/front_page.hpp"
 
 namespace hb::health {
 
@@ -53,14 +51,21 @@ struct CheckDone {         // once for each RunCheck
     std::size_t check = 0;
     CheckResult result;
 };
+struct PageAnswered {
+    std::size_t check = 0;
+    std::uint32_t status = 0;
+};
 struct GroupsChange {   // by a reload; the checks are the same
     HealthSettings to;  // only its checks count
 };
-using HealthInput = std::variant<ResourceHere, MembershipHere, CheckDone, GroupsChange,
-                                 ipc::GroupRuns, ipc::CheckPassed>;
+using HealthInput = std::variant<ResourceHere, MembershipHere, CheckDone, PageAnswered,
+                                 GroupsChange, ipc::GroupRuns, ipc::CheckPassed>;
 
 // ---- actions
 struct RunCheck {
+    std::size_t check = 0;
+};
+struct AskPage {
     std::size_t check = 0;
 };
 // The result of each check, for people. It is sent when a verdict changes or goes stale. Durations
@@ -75,14 +80,14 @@ struct ChecksSay {
         std::string stale;
         bool idle = false;
         bool is_untried = false;
-        bool lacks_port = false;
         bool is_full = false;
         Duration decided_in{};
+        std::uint32_t page_error = 0;
     };
     std::vector<One> checks;
 };
 using HealthAction =
-    std::variant<RunCheck, ipc::GroupsHealth, ChecksSay, Event, ipc::RememberChecks>;
+    std::variant<RunCheck, AskPage, ipc::GroupsHealth, ChecksSay, Event, ipc::RememberChecks>;
 
 class HealthCore {
   public:
@@ -107,14 +112,14 @@ class HealthCore {
         Duration decided_in{};           // as in CheckState
         bool running = false;
         bool is_outdated = false;  // the running check was begun in an earlier run of its group
-        bool fails_on = false;     // it has failed again after its verdict, in the same run
         std::string hindrance;     // why the newest check could not be made
+        FrontPage page;
     };
     void recall(std::vector<ipc::CheckMemory> memory);
     void done(CheckDone m, MonoTime now, std::vector<HealthAction>& out);
     // These return whether people are to hear of it at once.
     [[nodiscard]] bool judge(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out);
-    [[nodiscard]] bool note_service(const CheckDone& m);
+    [[nodiscard]] bool follow_page(std::size_t check, const ipc::GroupRuns& runs, MonoTime now);
     [[nodiscard]] bool note_stall(CheckDone& m, std::vector<HealthAction>& out);
     [[nodiscard]] bool follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime now);
     void note_time(const CheckDone& m, MonoTime now);

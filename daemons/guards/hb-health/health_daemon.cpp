@@ -62,9 +62,9 @@ ChecksTopic HealthDaemon::topic_of(const ChecksSay& say) const {
                                 .stale = one.stale,
                                 .idle = one.idle,
                                 .is_untried = one.is_untried,
-                                .lacks_port = one.lacks_port,
                                 .is_full = one.is_full});
         topic.checks.back().decided_in = one.decided_in;
+        topic.checks.back().page_error = one.page_error;
         if (const config::HealthCheck& line = setup_.settings.health.at(i);
             line.on_owner && one.answered && !one.fails)
             topic.passed.push_back(question_of(line));
@@ -80,6 +80,12 @@ void HealthDaemon::carry_out(HealthAction& action) {
                                [this, check = run.check](const CheckResult& result) {
                                    handle(CheckDone{check, result});
                                });
+            },
+            [this](const AskPage& ask) {
+                checks_->ask_front_page(setup_.settings.health.at(ask.check),
+                                        [this, check = ask.check](const CheckResult& result) {
+                                            handle(PageAnswered{check, result.http_status});
+                                        });
             },
             [this](ipc::GroupsHealth& health) {
                 host_.send(ipc::Program::kResource, ipc::HealthToResource(std::move(health)));

@@ -23,6 +23,7 @@ Result<Listening> listening_at(const config::CheckedServer& server) {
     };
     std::set<std::uint64_t> holders;
     std::vector<Queue> queues;
+    bool has_wide = false;
     const auto take = [&](const inet_diag_msg& socket, nlmsghdr& message) {
         const TcpConnection own = connection_of(socket);
         const auto group =
@@ -34,6 +35,7 @@ Result<Listening> listening_at(const config::CheckedServer& server) {
                              (is_dual || own.address.family == server.address.family);
         const bool is_bound = own.address == server.address;
         if (own.port == server.port && (is_wide || is_bound)) holders.insert(group);
+        has_wide = has_wide || (own.port == server.port && is_wide);
         if (socket.idiag_rqueue > 0) queues.push_back({group, is_bound});
     };
     if (const Result<void> read = for_each_tcp_socket(1U << TCP_LISTEN, take); !read)
@@ -41,7 +43,8 @@ Result<Listening> listening_at(const config::CheckedServer& server) {
     std::erase_if(queues, [&](const Queue& one) { return !holders.contains(one.control_group); });
     return Listening{.is_open = !holders.empty(),
                      .has_queue = !queues.empty(),
-                     .has_bound_queue = std::ranges::any_of(queues, &Queue::is_bound)};
+                     .has_bound_queue = std::ranges::any_of(queues, &Queue::is_bound),
+                     .is_wide = has_wide};
 }
 
 Result<Listening> listening_at(const std::string& unix_socket) {

@@ -15,6 +15,7 @@ struct Listening {
     bool has_queue = false;
     // Some of them wait on a socket that is bound to this very address or path.
     bool has_bound_queue = false;
+    bool is_wide = false;  // it listens at all addresses
 };
 
 // The host need not have the address.

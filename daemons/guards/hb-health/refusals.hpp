@@ -3,6 +3,8 @@
 // before it ends its connection. Pure.
 #pragma once
 
+#include <utility>
+
 #include "common/base/time.hpp"
 
 namespace hb::health {
@@ -11,6 +13,7 @@ class Refusals {
   public:
     static constexpr Duration kWait = 100ms;
     static constexpr Duration kBetweenWaits = 10s;
+    static constexpr Duration kBetweenVisits = 60s;
     static constexpr Duration kWatchful = 30s;  // every check waits for so long after a refusal
 
     // The first check of a server does not wait, because a start may depend on its result.
@@ -19,6 +22,11 @@ class Refusals {
         if (now < next_wait_) return is_watchful(now);
         next_wait_ = now + kBetweenWaits;
         return true;
+    }
+    // No client comes to a standby, so its queue shows a hang only if the check itself joins it.
+    [[nodiscard]] bool is_visit_due(MonoTime now) {
+        if (next_visit_ != kNever && now < next_visit_) return false;
+        return std::exchange(next_visit_, now + kBetweenVisits) != kNever;
     }
     void note_kept() { has_kept_ = true; }
     // Returns whether the server is full. One that has never kept a connection may not admit this
@@ -33,6 +41,7 @@ class Refusals {
     [[nodiscard]] bool is_watchful(MonoTime now) const { return now < watchful_until_; }
 
     MonoTime next_wait_ = kNever;
+    MonoTime next_visit_ = kNever;
     MonoTime watchful_until_ = kNever;
     bool has_kept_ = false;
 };

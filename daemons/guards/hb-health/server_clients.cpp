@@ -7,11 +7,11 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <tuple>
 #include <utility>
 
 #include "common/net/tcp_table.hpp"
+#include "daemons/guards/hb-health/control_group.hpp"
 #include "daemons/guards/hb-health/socket_attributes.hpp"
 
 namespace hb::health {
@@ -25,21 +25,6 @@ struct TcpByteCounts {
     std::uint64_t acked;
     std::uint64_t received;
 };
-
-// Idle clients do not show that their server was stopped by a signal, or frozen.
-bool is_suspended(const std::string& control_group) {
-    const std::string directory = "/sys/fs/cgroup" + control_group;
-    std::ifstream events(directory + "/cgroup.events");
-    for (std::string line; std::getline(events, line);)
-        if (line == "frozen 1") return true;
-    std::ifstream processes(directory + "/cgroup.procs");
-    for (std::string process, stat; processes >> process;) {
-        std::ifstream file("/proc/" + process + "/stat");
-        if (std::getline(file, stat) && stat.substr(stat.rfind(')') + 1).starts_with(" T"))
-            return true;
-    }
-    return false;
-}
 
 }  // namespace
 
@@ -107,7 +92,8 @@ ClientSockets ServerClients::unix_clients() const {
 CheckResult ServerClients::judge(const std::string& unit, const std::string& where,
                                  const std::string& control_group) const {
     Stall stall = stall_between(before_, unix_socket_.empty() ? tcp_clients() : unix_clients());
-    if (stall == Stall::kQuiet && is_suspended(control_group)) stall = Stall::kHangs;
+    // Idle clients do not show that their server was stopped.
+    if (stall == Stall::kQuiet && is_any_stopped(control_group)) stall = Stall::kHangs;
     return {.problem = stall == Stall::kHangs
                            ? fmt::format("{} takes no connection on {}", unit, where)
                            : fmt::format("{} takes no new connection on {}, and {}", unit, where,

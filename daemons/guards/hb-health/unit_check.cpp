@@ -20,10 +20,12 @@
 #include <utility>
 
 #include "common/config/check_target.hpp"
+#include "common/config/known_programs.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/socket_address.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "daemons/guards/hb-health/control_group.hpp"
 #include "daemons/guards/hb-health/listening.hpp"
 #include "daemons/guards/hb-health/server_clients.hpp"
 
@@ -38,6 +40,7 @@ constexpr std::string_view kNameQuery{
     "hb\0\0\0\1\0\0\0\0\0\0"
     "\7version\4bind\0\0\20\0\3",
     30};
+constexpr char kStatusOpcode = 2 << 3;  // which is answered with "not implemented"
 
 // The server's end of a connection within this host gets its inode from accept().
 bool is_taken_by_server(int client) {
@@ -75,15 +78,13 @@ bool is_taken_by_server(int client) {
            answer.socket.id.idiag_dport == id.idiag_dport && answer.socket.idiag_inode != 0;
 }
 
-// As during the freeze for a snapshot. A restart would hang too, and the self-test judges disks.
-bool waits_for_disk(const std::string& control_group) {
-    std::ifstream threads(fmt::format("/sys/fs/cgroup{}/cgroup.threads", control_group));
-    for (std::string thread, stat; threads >> thread;) {
-        std::ifstream file("/proc/" + thread + "/stat");
-        if (std::getline(file, stat) && stat.substr(stat.rfind(')') + 1).starts_with(" D"))
-            return true;
-    }
-    return false;
+// The kernel drops new connections then, before they reach any server.
+bool is_conntrack_full() {
+    std::ifstream count("/proc/sys/net/netfilter/nf_conntrack_count");
+    std::ifstream limit("/proc/sys/net/netfilter/nf_conntrack_max");
+    std::uint64_t used = 0;
+    std::uint64_t most = 0;
+    return count >> used && limit >> most && most > 0 && used >= most - most / 100;
 }
 
 // systemd makes this link at each start of a unit.
@@ -106,6 +107,7 @@ class UnitCheck final : public RunningCheck {
           where_(server_ ? server_->endpoint() : config::checked_socket(check)),
           probe_(check.probe),
           is_monitored_(check.on_owner && !where_.empty()),
+          may_visit_(config::visits_idle_server(check)),
           time_to_start_(config::needs_probes(check) ? check.delay : Duration{}),
           made_(std::move(made)),
           event_(loop, [this](runtime::Readiness) noexcept { ready(); }),
@@ -115,10 +117,10 @@ class UnitCheck final : public RunningCheck {
                  refusals_.begin_check(runtime::now());
         if (!where_.empty()) half_time_.arm(runtime::now() + check.timeout / 2);
         if (where_.empty())
-            ask_systemd();
+            ask_systemd(made_);
         else if (server_ && (probe_ == PortProbe::kConnect ||
                              (probe_ == PortProbe::kDns && is_on_this_host(*server_))))
-            connect();
+            connect(where_);
         else
             look_at_listener();
     }
@@ -127,12 +129,16 @@ class UnitCheck final : public RunningCheck {
     [[nodiscard]] CheckResult overdue() const override {
         if (stage_ == Stage::kAsksSystemd) return {"systemd did not answer in time", false};
         if (has_accepted()) return {};
+        // A restart would hang too, and the self-test judges disks.
         if (is_monitored_ && waits_for_disk(control_group_))
             return {unit_ + " is waiting for a disk", false};
         CheckResult result = judge_silence();
         // A check that does not connect passes before the server is ready, which ends its delay.
         if (result.stall == Stall::kHangs && has_started_within(unit_, time_to_start_))
             return {result.problem + ", but it may still be starting", false};
+        // That cannot be overload, so it is no timeout that would follow the address.
+        if (result.stall == Stall::kHangs && is_any_stopped(control_group_))
+            return {result.problem + ", and a process of it is stopped"};
         return result;
     }
 
@@ -150,6 +156,8 @@ class UnitCheck final : public RunningCheck {
         return server_ ? listening_at(*server_) : listening_at(where_);
     }
 
+    [[nodiscard]] bool has_queue() const { return listening().value_or(Listening{}).has_queue; }
+
     // A TCP proxy keeps the connection for as long as its backend does.
     [[nodiscard]] bool has_accepted() const {
         if (stage_ == Stage::kWatchesQueue)
@@ -162,7 +170,20 @@ class UnitCheck final : public RunningCheck {
         if (stage_ == Stage::kAwaitsAnswer)
             return {.problem = fmt::format("{} answers no DNS query on {}", unit_, where_),
                     .stall = Stall::kHangs};
-        return clients_ ? clients_->judge(unit_, where_, control_group_) : CheckResult{};
+        if (!clients_) return {};
+        if (stage_ == Stage::kConnects && !had_queue_ && !has_queue())
+            return {.problem = fmt::format(
+                        "this host drops connections to {}{}", where_,
+                        is_conntrack_full()
+                            ? ", because its conntrack table is full (see nf_conntrack_max)"
+                            : ""),
+                    .stall = Stall::kHangs};
+        // A server that thrashes still moves a byte now and then.
+        if (waits_for_disk(control_group_))
+            return {.problem = fmt::format("{} takes no connection on {}, and waits for a disk",
+                                           unit_, where_),
+                    .stall = Stall::kHangs};
+        return clients_->judge(unit_, where_, control_group_);
     }
 
     // A server that keeps nobody waiting is left in peace. Clients that have given up stay in the
@@ -170,28 +191,33 @@ class UnitCheck final : public RunningCheck {
     void look_at_listener() {
         const Result<Listening> seen = listening();
         if (!seen) return made_({seen.error().text, false});
-        // The unit around a container stays active without it.
-        if (!seen->is_open && probe_ == PortProbe::kListen && !is_monitored_)
-            return made_({.problem = fmt::format("{} does not listen on {}", unit_, where_)});
-        if (!seen->is_open) return ask_systemd();
-        if (probe_ == PortProbe::kListen || !seen->has_queue) return made_({});
-        if (server_ && is_on_this_host(*server_)) return connect();
+        if (!seen->is_open) return found_closed();
+        if (probe_ == PortProbe::kDns && seen->is_wide)
+            return connect(fmt::format("{}:{}", server_->address.is_v4() ? "127.0.0.1" : "[::1]",
+                                       server_->port));
+        if (probe_ == PortProbe::kListen) return made_({});
+        if (!seen->has_queue && !is_monitored_ && are_all_stopped(control_group_))
+            return made_({fmt::format("all processes of {} are stopped", unit_)});
+        if (!seen->has_queue && !(may_visit_ && refusals_.is_visit_due(runtime::now())))
+            return made_({});
+        if (server_ && is_on_this_host(*server_)) return connect(where_);
         if (!seen->has_bound_queue) return made_({});
         stage_ = Stage::kWatchesQueue;
     }
 
-    void connect() {
-        const runtime::SocketAddress to = runtime::socket_address(where_);
+    void connect(const std::string& endpoint) {
+        const runtime::SocketAddress to = runtime::socket_address(endpoint);
         const bool is_query = probe_ == PortProbe::kDns;
         socket_.reset(::socket(to.any.sa_family,
                                (is_query ? SOCK_DGRAM : SOCK_STREAM) | SOCK_NONBLOCK | SOCK_CLOEXEC,
                                0));
         if (!socket_ ||
             (::connect(socket_.get(), &to.any, size_of(to)) != 0 && errno != EINPROGRESS))
-            return ask_systemd();
+            return found_closed();
         if (!is_query) return event_.watch(socket_.get(), runtime::Interest::kWrite);
-        if (::send(socket_.get(), kNameQuery.data(), kNameQuery.size(), 0) < 0)
-            return ask_systemd();
+        std::string query(kNameQuery);
+        if (config::known_program(unit_).logs_refused_queries) query[2] = kStatusOpcode;
+        if (::send(socket_.get(), query.data(), query.size(), 0) < 0) return found_closed();
         stage_ = Stage::kAwaitsAnswer;
         event_.watch(socket_.get(), runtime::Interest::kRead);
     }
@@ -205,7 +231,7 @@ class UnitCheck final : public RunningCheck {
         const bool is_reset = error == ECONNRESET || error == EPIPE;
         if (waits_ && (stage_ == Stage::kWaits || is_reset)) return made_(judge_early_answer());
         if (stage_ == Stage::kAwaitsServer || is_reset) return made_({});
-        if (error != 0) return ask_systemd();
+        if (error != 0) return found_closed();
         if (stage_ == Stage::kAwaitsAnswer) return made_({});
         event_.watch(socket_.get(), runtime::Interest::kRead);
         if (!waits_) return end_connection();
@@ -235,25 +261,28 @@ class UnitCheck final : public RunningCheck {
                 .stall = Stall::kServes};
     }
 
-    void ask_systemd() {
+    // A restart cures no wrong port, and would never let a slow start end.
+    void found_closed() {
+        const std::string problem = fmt::format("{} does not listen on {}", unit_, where_);
+        if (!is_monitored_) return made_({problem});
+        ask_systemd([this, problem](const CheckResult& unit) {
+            if (!unit.problem.empty()) return made_({unit.problem, false});
+            units_.ask_control_group(id_, unit_, [this, problem](const std::string& path) {
+                made_({problem, !has_process(path)});
+            });
+        });
+    }
+
+    void ask_systemd(Made answer) {
         stage_ = Stage::kAsksSystemd;
         half_time_.disarm();
-        units_.ask(
-            id_, unit_,
-            [this](CheckResult result) {
-                result.lacks_port = !where_.empty() && result.problem.empty();
-                if (result.lacks_port)
-                    result.output =
-                        fmt::format("{} runs, but does not listen on {}", unit_, where_);
-                if (is_monitored_ && !result.problem.empty()) result.is_known = false;
-                made_(std::move(result));
-            },
-            /*may_rest=*/where_.empty());
+        units_.ask(id_, unit_, std::move(answer), /*may_rest=*/where_.empty());
     }
 
     void is_slow() {
         is_half_over_ = true;
         const bool is_waiting = !has_accepted();
+        had_queue_ = stage_ == Stage::kConnects && has_queue();
         if (!is_waiting && stage_ == Stage::kWatchesQueue) return made_({});
         if (is_waiting && stage_ != Stage::kAwaitsAnswer)
             clients_ = server_ ? ServerClients(*server_, control_group_) : ServerClients(where_);
@@ -264,8 +293,9 @@ class UnitCheck final : public RunningCheck {
     }
 
     void ask_control_group() {
-        units_.ask_control_group(id_, unit_,
-                                 [this](std::string path) { control_group_ = std::move(path); });
+        units_.ask_control_group(id_, unit_, [this](std::string path) {
+            if (!path.empty()) control_group_ = std::move(path);
+        });
     }
 
     // While the unit is stopped, another program may have its port, as certbot does.
@@ -287,10 +317,12 @@ class UnitCheck final : public RunningCheck {
     std::string where_;  // that server, or the path of a Unix socket; empty: only systemd is asked
     PortProbe probe_;
     bool is_monitored_;  // the group's own monitoring deals with a unit that does not run
+    bool may_visit_;
     Duration time_to_start_;
     Made made_;
     Stage stage_ = Stage::kConnects;
     bool is_half_over_ = false;
+    bool had_queue_ = false;                // at half time
     bool waits_ = false;                    // to see whether the server closes the connection first
     std::optional<ServerClients> clients_;  // as they were at half time
     runtime::UniqueFd socket_;

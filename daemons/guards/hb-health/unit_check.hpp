@@ -1,7 +1,7 @@
 // The checks `unit` and `service`. With a port, the second one asks whether the server takes a
 // connection. It sends no byte, so it reaches no application and leaves no line in an access log.
 // With a probe, or with a Unix socket, it asks the kernel first and connects seldom or never.
-// systemd is asked only if the port is closed or slow.
+// A closed port fails the check. With `on=owner`, it does so only if the unit has no process.
 #pragma once
 
 #include <cstdint>

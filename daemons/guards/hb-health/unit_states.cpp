@@ -88,7 +88,7 @@ void UnitStates::ask_control_group(std::uint64_t id, const std::string& service,
         const auto ended = its.states.questions_.extract(its.id);
         const char* path = nullptr;
         if (sd_bus_message_get_error(message) == nullptr &&
-            sd_bus_message_read(message, "v", "s", &path) > 0 && *path != '\0')
+            sd_bus_message_read(message, "v", "s", &path) > 0)
             its.take_control_group(path);
         return 1;
     };

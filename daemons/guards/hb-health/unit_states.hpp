@@ -29,7 +29,8 @@ class UnitStates {
     // Answered once, unless it is forgotten before. With `may_rest`, a service also passes while it
     // waits for its restart after a successful exit, as a worker does between two batches of jobs.
     void ask(std::uint64_t id, const std::string& unit, Answer answer, bool may_rest = false);
-    // It is not answered if systemd does not tell. It replaces an open question with this id.
+    // It is not answered if systemd does not tell, and the path of a unit without a process may be
+    // empty. It replaces an open question with this id.
     void ask_control_group(std::uint64_t id, const std::string& service,
                            std::function<void(std::string path)> answer);
     void forget(std::uint64_t id);

@@ -53,6 +53,14 @@ struct ServicePlan {
     bool operator==(const ServicePlan&) const = default;
 };
 
+// An address that another node has, and that should answer ARP or NDP.
+struct NeighbourPlan {
+    GroupName group;
+    PlacedAddress place;
+    std::set<MacAddress> owner;
+    bool operator==(const NeighbourPlan&) const = default;
+};
+
 // ---- an action, which replaces the one before it
 
 struct TestPlan {
@@ -64,6 +72,7 @@ struct TestPlan {
     std::set<GroupName> suspects;   // whose processes may be stuck
     std::map<GroupName, ServicePlan> services;
     std::map<GroupName, std::vector<IpAddress>> failed;  // whose ports may be taken
+    std::vector<NeighbourPlan> neighbours = {};
     bool operator==(const TestPlan&) const = default;
 };
 
@@ -87,12 +96,11 @@ struct PortsSeen {
     Ports good = {};       // the group's own processes listen on them, or they were reached
     Ports bad = {};        // of those in the plan
     bool listens = false;  // the group's own processes accept connections on some port
-    MonoTime reloaded_at = kNever;       // or restarted, through systemd and not by the suite
-    Ports wide_ports = {};               // on the owner, as in GroupReport
-    Ports taken = {};                    // on a spare node, by other programs
-    Ports missed = {};                   // on a spare node: the last try has failed
-    Ports visited = {};                  // on the owner, as in GroupReport
-    std::set<std::string> servers = {};  // on the owner: the resources that listen, at any address
+    MonoTime reloaded_at = kNever;  // or restarted, through systemd and not by the suite
+    Ports wide_ports = {};          // on the owner, as in GroupReport
+    Ports taken = {};               // on a spare node, by other programs
+    Ports missed = {};              // on a spare node: the last try has failed
+    Ports visited = {};             // on the owner, as in GroupReport
     bool operator==(const PortsSeen&) const = default;
 };
 
@@ -100,6 +108,10 @@ struct PortsSeen {
 struct PortsTaken {
     GroupName group;
     Ports ports;
+};
+
+struct AddressesUnanswered {
+    std::map<GroupName, IpAddress> of_groups;
 };
 
 inline constexpr std::uint32_t kIpv4Bit = 1;

@@ -15,8 +15,7 @@
 // or says outright that it is stopped. Scripts without a usable status exist: nothing is done about
 // their answers until one says either.
 //
-// It counts restarts in place, too: more than `restarts` of one resource within `restart_window`
-// are not allowed.
+// It counts restarts in place, too: one resource has `restarts` of them within `restart_window`.
 #pragma once
 
 #include <algorithm>

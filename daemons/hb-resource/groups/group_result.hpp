@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <set>
 #include <string>
 
 #include "common/base/time.hpp"
@@ -25,14 +24,9 @@ struct GroupDone {
     // The start itself, or a restart, came to this end: kStopped then means "failed and undone".
     // False for what a stop came to, also for a stop that ended a start which had not failed.
     bool after_start = false;
-    std::string detail;  // which resource, why
-    // kStopped after it had run: it failed again and again. No other try before a cleanup.
-    bool worn_out = false;
+    std::string detail;    // which resource, why
     Duration stop_took{};  // of kStopped, from the first call of the stop; 0: there was no stop
     bool is_unconfirmed = false;  // of kPartial: no resource has said that it runs
-    // Of a failure: the next start needs no long pause. The database had started well, or only a
-    // unit has failed that the group could do without.
-    bool would_start = false;
     bool operator==(const GroupDone&) const = default;
 };
 
@@ -41,8 +35,6 @@ struct GroupTrouble {
     GroupName group;
     std::string text;
     ConditionKind kind = ConditionKind::kRemark;
-    // With kRestarting: only these units at the end of the group are affected.
-    std::set<std::string> last_units = {};
     bool operator==(const GroupTrouble&) const = default;
 };
 

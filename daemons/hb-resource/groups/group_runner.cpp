@@ -316,7 +316,6 @@ void GroupRunner::start_wave_ended(MonoTime now, std::vector<RunnerAction>& out)
     if (!step_.failed.empty() && may_do_without(step_.failed.front()))
         start_without(step_.failed.front(), now, out);
     if (!step_.failed.empty()) {
-        would_start_ = is_last_unit(step_.failed.front());
         out.emplace_back(Event{
             "resource-start-failed",
             Level::kCrit,
@@ -406,6 +405,7 @@ void GroupRunner::begin_restart(std::size_t resource, MonoTime now,
     stop_problem_.clear();
     step_.failed.clear();
     step_.tries = 0;
+    restarted_at_ = now;
     restart_.resource = resource;
     restart_.alone = settings_.resources[resource].alone;
     if (restart_.alone) {
@@ -435,6 +435,7 @@ std::size_t GroupRunner::wave_of(std::size_t resource) const {
 
 void GroupRunner::on_deadline(MonoTime now, std::vector<RunnerAction>& out) {
     if (now >= next_try()) try_missing_units(now, out);
+    if (now >= checks_.judge_at) judge_checks(now, out);
     ask_for_health(now, out);
     if (!step_.retry_at || now < *step_.retry_at) return;
     const MonoTime due = *std::exchange(step_.retry_at, std::nullopt);
@@ -452,7 +453,8 @@ void GroupRunner::on_deadline(MonoTime now, std::vector<RunnerAction>& out) {
 }
 
 MonoTime GroupRunner::next_deadline() const {
-    return std::min({step_.retry_at.value_or(kForever), monitor_.next_deadline(), next_try()});
+    return std::min({step_.retry_at.value_or(kForever), monitor_.next_deadline(), next_try(),
+                     checks_.judge_at});
 }
 
 void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
@@ -473,10 +475,8 @@ void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
         .answer = answer,
         .after_start = after_start,
         .detail = answer == GroupAnswer::kFailed ? stop_problem_ : problem_,
-        .worn_out = std::exchange(worn_out_, false),
         .stop_took = ended_stopped_ ? took : Duration::zero(),
-        .is_unconfirmed = answer == GroupAnswer::kPartial && found_.running == found_.shared,
-        .would_start = std::exchange(would_start_, false)});
+        .is_unconfirmed = answer == GroupAnswer::kPartial && found_.running == found_.shared});
     run_ = Run{now, asked};
     if (answer == GroupAnswer::kRunning) has_failed_start_ = false;
     if (answer == GroupAnswer::kRunning) monitor_.begin(now, asked);

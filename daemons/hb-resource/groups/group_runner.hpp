@@ -16,14 +16,14 @@
 // While the group runs its resources are asked for their status now and then (GroupMonitor). One
 // that failed is restarted in place: everything right of it is stopped, then it, then all are
 // started again; a resource that stands `alone` is just started again. All that time the group
-// counts as running. A restart that fails, one too many, or a service that does not stay up after
-// its start undoes the group like a failed start.
+// counts as running. A restart that fails, or a service that does not stay up after its start,
+// undoes the group like a failed start.
 // Whoever wants to stop the group does not wait for a status: it is cancelled. A group that is left
 // alone (maintenance) is asked, and what failed is said and not touched.
 //
-// Where no other node is fit for the group, to undo it would only stop what works. A database is
-// then restarted however often it crashes. If one of the *last units* fails, the group goes on
-// without it, and that unit alone is started again every kTryAgain, beside the monitor's calls.
+// When the restarts are used up, the group is undone only if another node is fit for it (T10).
+// If one of the *last units* fails where none is, the group goes on without it, and that unit alone
+// is started again every kTryAgain, beside the monitor's calls.
 //
 // A health check with `on=owner` asks the group as a whole. Its failure counts as one of the
 // leftmost service, so that every service of the group is restarted.
@@ -45,12 +45,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
 
 #include "common/base/event.hpp"
 #include "common/base/time.hpp"
+#include "common/ipc/health_resource.hpp"
 #include "common/model/ids.hpp"
 #include "common/model/operation.hpp"
 #include "daemons/hb-resource/groups/group_monitor.hpp"
@@ -116,7 +118,8 @@ struct RunnerResource {
     bool can_be_tried = false;  // its provider can be asked while the group is stopped here (P5)
     bool is_unit = false;       // a service of systemd, and no mount unit
     bool is_database = false;   // a replicated one
-    bool needs_whole_group = false;  // a script or a routed address
+    bool is_script = false;
+    bool is_routed = false;  // an address that this host announces by BGP
 };
 
 struct RunnerSettings {
@@ -160,11 +163,8 @@ class GroupRunner {
     [[nodiscard]] bool is_undecided() const;
     // The newest start or restart has failed, so no check has had a part in that failure.
     [[nodiscard]] bool has_failed_start() const { return is_stopped() && has_failed_start_; }
-    // Whether a failed health check would now restart the services, and not stop the group.
-    [[nodiscard]] bool has_restart_left(MonoTime now) const;
-    // A health check has failed in the run that began then. Any other run is not touched.
-    void check_failed(MonoTime run, const std::string& why, MonoTime now,
-                      std::vector<RunnerAction>& out);
+    // Takes all of its health checks with `on=owner` that fail. Those of another run do not count.
+    void checks_fail(std::vector<ipc::RunFailed> all, MonoTime now, std::vector<RunnerAction>& out);
     // What is under way goes to its end.
     void leave_alone(bool on, MonoTime now, std::vector<RunnerAction>& out);
     [[nodiscard]] bool left_alone() const { return left_alone_; }
@@ -209,6 +209,12 @@ class GroupRunner {
         kClearing,
         kPuttingBack
     };
+    enum class Failure : std::uint8_t {
+        kCrash,
+        kRepaired,      // by systemd or by its agent, and once too often
+        kBeyondRepair,  // its agent has tried in vain
+        kCheck,
+    };
     struct Wave {  // resources [begin, end)
         std::size_t begin = 0;
         std::size_t end = 0;
@@ -236,13 +242,13 @@ class GroupRunner {
                 std::vector<RunnerAction>& out);
     [[nodiscard]] bool restarts_too_often(std::size_t resource, const OperationDone& done,
                                           MonoTime now, std::vector<RunnerAction>& out);
-    void crashed(std::size_t resource, const std::string& problem, MonoTime now,
-                 std::vector<RunnerAction>& out);
-    void failed(std::size_t resource, const std::string& problem, MonoTime now,
-                std::vector<RunnerAction>& out, std::set<std::string> last_units = {});
-    void wear_out(std::string problem, MonoTime now, std::vector<RunnerAction>& out);
-    void give_up(std::size_t resource, const std::string& problem, MonoTime now,
-                 std::vector<RunnerAction>& out);
+    void failed(std::size_t resource, const std::string& problem, Failure failure, MonoTime now,
+                std::vector<RunnerAction>& out);
+    void give_up(std::size_t resource, const std::string& problem, std::string_view how,
+                 MonoTime now, std::vector<RunnerAction>& out);
+    void judge_checks(MonoTime now, std::vector<RunnerAction>& out);
+    [[nodiscard]] Event failure_event(std::size_t resource, const std::string& problem,
+                                      std::string_view outcome) const;
     void ails(std::size_t resource, const std::string& problem, std::vector<RunnerAction>& out);
     void did_not_come_up(std::size_t resource, const std::string& problem, MonoTime now,
                          std::vector<RunnerAction>& out);
@@ -260,7 +266,6 @@ class GroupRunner {
     void begin_restart(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
     // ---- group_runner_units.cpp
     [[nodiscard]] bool is_last_unit(std::size_t resource) const;
-    [[nodiscard]] std::set<std::string> last_units_from(std::size_t resource) const;
     [[nodiscard]] bool may_do_without(std::size_t resource) const {
         return !has_fit_peer_ && is_last_unit(resource);
     }
@@ -320,7 +325,11 @@ class GroupRunner {
         std::map<std::size_t, GrowingPause> pauses;                  // by resource
         std::map<std::size_t, MonoTime> failing_since;               // to be put back
         std::deque<std::pair<std::size_t, OperationDone>> statuses;  // that came meanwhile
-        std::optional<std::string> failed_check;                     // the same
+    };
+    struct Checks {  // with `on=owner`
+        std::vector<ipc::RunFailed> failed;
+        std::string trouble;           // while nothing can be done about them
+        MonoTime judge_at = kForever;  // because a restart or a fit peer may come
     };
     struct Missing {                            // a last unit that the group runs without
         std::string trouble = {};               // empty: it only waits for an earlier one
@@ -344,6 +353,7 @@ class GroupRunner {
     std::optional<MonoTime> stop_began_;
     Restart restart_;
     Guard guard_;
+    Checks checks_;
     std::map<std::size_t, Missing> missing_;  // by resource
     Change change_;
     std::uint64_t next_id_ = 1;
@@ -352,8 +362,7 @@ class GroupRunner {
     std::map<std::uint64_t, std::size_t> statuses_;  // of the monitor, call id -> resource
     std::map<std::size_t, unsigned> too_slow_;       // starts in a row whose time was over
     std::set<std::size_t> warned_of_;                // resources whose status is of no use
-    bool worn_out_ = false;
-    bool would_start_ = false;
+    MonoTime restarted_at_ = kNever;
     bool has_fit_peer_ = true;
     bool has_failed_start_ = false;
     bool ended_stopped_ = false;

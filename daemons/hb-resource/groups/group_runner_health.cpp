@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/assert.hpp"
+#include "common/base/text.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
 
 namespace hb::resource {
@@ -33,9 +34,7 @@ Health health_of(const OperationDone& done) {
     HB_UNREACHABLE();
 }
 
-std::string times(std::size_t count) {
-    return count == 1 ? "once" : fmt::format("{} times", count);
-}
+constexpr Duration kBetweenJudgings = 1s;
 
 }  // namespace
 
@@ -62,7 +61,7 @@ void GroupRunner::end_monitoring(std::vector<RunnerAction>& out) {
     ill_.clear();
     asked_again_.clear();
     guard_.statuses.clear();
-    guard_.failed_check.reset();
+    checks_.trouble.clear();
     guard_.failing_since.clear();
     for (const auto& [id, resource] : std::exchange(statuses_, {}))
         out.emplace_back(CancelOperation{id, settings_.group});
@@ -88,9 +87,9 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
         case GroupMonitor::Verdict::kFine:
             guard_.failing_since.erase(resource);
             if (restarts_too_often(resource, done, now, out))
-                return crashed(resource,
-                               done.ocf_reason.empty() ? "it keeps exiting" : done.ocf_reason, now,
-                               out);
+                return failed(resource,
+                              done.ocf_reason.empty() ? "it keeps exiting" : done.ocf_reason,
+                              Failure::kRepaired, now, out);
             if (done.hint == OperationDone::Hint::kAiling)
                 return ails(resource, done.ocf_reason, out);
             return well_again(resource, out);
@@ -110,8 +109,8 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
                 return put_back(resource, now, out);
             if (left_alone_ || holds_restarts_) return only_say(resource, problem, now, out);
             return done.hint == OperationDone::Hint::kBeyondRepair
-                       ? give_up(resource, done.ocf_reason, now, out)
-                       : crashed(resource, problem, now, out);
+                       ? failed(resource, done.ocf_reason, Failure::kBeyondRepair, now, out)
+                       : failed(resource, problem, Failure::kCrash, now, out);
         case GroupMonitor::Verdict::kStartFailed:
             return left_alone_ || holds_restarts_ ? only_say(resource, problem, now, out)
                                                   : did_not_come_up(resource, problem, now, out);
@@ -140,16 +139,7 @@ void GroupRunner::not_monitored(std::size_t resource, const OperationDone& done,
 void GroupRunner::did_not_come_up(std::size_t resource, const std::string& problem, MonoTime now,
                                   std::vector<RunnerAction>& out) {
     if (may_do_without(resource)) return do_without(resource, problem, now, out);
-    would_start_ = is_last_unit(resource);
-    problem_ = fmt::format("{} failed right after it was started ({})", word(resource), problem);
-    out.emplace_back(Event{
-        "resource-failed",
-        Level::kError,
-        fmt::format("{} failed right after it was started ({}): stopping its group on this node",
-                    word(resource), problem),
-        {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
-    phase_ = Phase::kUndoing;
-    begin_stop(waves_.size(), now, out);
+    give_up(resource, problem, "failed right after it was started", now, out);
 }
 
 bool GroupRunner::restarts_too_often(std::size_t resource, const OperationDone& done, MonoTime now,
@@ -166,64 +156,62 @@ bool GroupRunner::restarts_too_often(std::size_t resource, const OperationDone& 
                            Level::kWarn,
                            how,
                            {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
-    if (!too_often && ill_.empty() && missing_.empty())
+    if (ill_.empty() && missing_.empty())
         out.emplace_back(GroupTrouble{settings_.group, how, ConditionKind::kRestarted});
     return too_often;
 }
 
-void GroupRunner::crashed(std::size_t resource, const std::string& problem, MonoTime now,
-                          std::vector<RunnerAction>& out) {
-    const bool has_restart = monitor_.has_restart_left(resource, now);
-    if (may_do_without(resource) && (!has_restart || !missing_.empty()))
+// T10: this decides for every kind of service and check whether it is restarted or moved.
+void GroupRunner::failed(std::size_t resource, const std::string& problem, Failure failure,
+                         MonoTime now, std::vector<RunnerAction>& out) {
+    const bool is_left =
+        failure != Failure::kBeyondRepair && monitor_.has_restart_left(resource, now);
+    if (failure != Failure::kCheck && may_do_without(resource) && (!is_left || !missing_.empty()))
         return do_without(resource, problem, now, out);
-    if (has_restart) {
-        // The restart would also take down an address that follows the unit.
-        std::set<std::string> units = last_units_from(resource);
-        if (resource + units.size() < settings_.resources.size()) units.clear();
-        return failed(resource, problem, now, out, std::move(units));
-    }
-    const bool is_database = settings_.resources[resource].is_database;
-    if (has_fit_peer_ || !is_database) {
-        would_start_ = is_database || is_last_unit(resource);
-        return failed(resource, problem, now, out);
-    }
-    out.emplace_back(Event{
-        "resource-failed",
-        Level::kError,
-        fmt::format("{} has failed ({}): restarting it on this node, because no other node is fit",
-                    word(resource), problem),
-        {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
-    out.emplace_back(GroupTrouble{
-        settings_.group,
-        fmt::format("{} keeps failing ({}) and was restarted", word(resource), problem),
-        ConditionKind::kRestarting});
-    begin_restart(resource, now, out);
+    const auto restart = [&](const std::string& remark) {
+        out.emplace_back(
+            failure_event(resource, problem, "restarting it on this node (" + remark + ")"));
+        out.emplace_back(GroupTrouble{
+            settings_.group,
+            fmt::format("{} failed ({}) and was restarted ({})", word(resource), problem, remark),
+            ConditionKind::kRestarting});
+        begin_restart(resource, now, out);
+    };
+    if (is_left && monitor_.may_restart(resource, now))
+        return restart(
+            fmt::format("attempt {} of {}", monitor_.restarts(resource), settings_.restarts));
+    // A route would draw clients to a host that cannot serve them.
+    if (has_fit_peer_ || std::ranges::any_of(settings_.resources, &RunnerResource::is_routed))
+        return give_up(resource, problem,
+                       failure == Failure::kBeyondRepair
+                           ? "has failed"
+                           : "failed after " + counted(monitor_.restarts(resource), "restart"),
+                       now, out);
+    if (failure == Failure::kCheck || failure == Failure::kRepaired) return;  // it still runs
+    // A service that dies at once is a failed start. Nothing else would slow down these tries.
+    const MonoTime earliest = restarted_at_ + GroupMonitor::kFirstLook;
+    if (!settings_.resources[resource].monitor.is_service && now < earliest)
+        return monitor_.look_again(resource, earliest);
+    restart("no other node is fit");
 }
 
-void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoTime now,
-                         std::vector<RunnerAction>& out, std::set<std::string> last_units) {
-    const bool again = monitor_.may_restart(resource, now);
-    const std::size_t count = monitor_.restarts(resource);
-    out.emplace_back(Event{
+Event GroupRunner::failure_event(std::size_t resource, const std::string& problem,
+                                 std::string_view outcome) const {
+    return {
         "resource-failed",
         Level::kError,
-        again ? fmt::format("{} has failed ({}): restarting it on this node (attempt {} of {})",
-                            word(resource), problem, count, settings_.restarts)
-              : fmt::format(
-                    "{} has failed ({}) after being restarted {}: stopping its group on this node",
-                    word(resource), problem, times(count)),
-        {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
-    if (again) {
-        out.emplace_back(
-            GroupTrouble{settings_.group,
-                         fmt::format("{} failed ({}) and was restarted (attempt {} of {})",
-                                     word(resource), problem, count, settings_.restarts),
-                         ConditionKind::kRestarting, std::move(last_units)});
-        return begin_restart(resource, now, out);
-    }
-    wear_out(fmt::format("{} failed after {} restart{} ({})", word(resource), count,
-                         count == 1 ? "" : "s", problem),
-             now, out);
+        fmt::format("{} has failed ({}): {}", word(resource), problem, outcome),
+        {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}};
+}
+
+void GroupRunner::give_up(std::size_t resource, const std::string& problem, std::string_view how,
+                          MonoTime now, std::vector<RunnerAction>& out) {
+    problem_ = fmt::format("{} {} ({})", word(resource), how, problem);
+    Event event = failure_event(resource, problem, "");
+    event.text = problem_ + ": stopping its group on this node";
+    out.emplace_back(std::move(event));
+    phase_ = Phase::kUndoing;
+    begin_stop(waves_.size(), now, out);
 }
 
 void GroupRunner::ails(std::size_t resource, const std::string& problem,
@@ -232,24 +220,6 @@ void GroupRunner::ails(std::size_t resource, const std::string& problem,
         fmt::format("{} runs only in part, because {}", word(resource), problem);
     if (std::exchange(ill_[resource], how) != how)
         out.emplace_back(GroupTrouble{settings_.group, how, ConditionKind::kRestarting});
-}
-
-void GroupRunner::give_up(std::size_t resource, const std::string& problem, MonoTime now,
-                          std::vector<RunnerAction>& out) {
-    const std::string how = fmt::format("{} has failed ({})", word(resource), problem);
-    out.emplace_back(Event{
-        "resource-failed",
-        Level::kError,
-        how + ": stopping its group on this node",
-        {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
-    wear_out(how, now, out);
-}
-
-void GroupRunner::wear_out(std::string problem, MonoTime now, std::vector<RunnerAction>& out) {
-    worn_out_ = true;
-    problem_ = std::move(problem);
-    phase_ = Phase::kUndoing;
-    begin_stop(waves_.size(), now, out);
 }
 
 // ---- health checks on the owner
@@ -262,19 +232,29 @@ bool GroupRunner::is_undecided() const {
     return !left_alone_ && (phase_ == Phase::kAsking || (idle() && (!run_ || change_.waits)));
 }
 
-bool GroupRunner::has_restart_left(MonoTime now) const {
-    return !settings_.resources.empty() && monitor_.has_restart_left(first_service(), now);
+void GroupRunner::checks_fail(std::vector<ipc::RunFailed> all, MonoTime now,
+                              std::vector<RunnerAction>& out) {
+    checks_.failed = std::move(all);
+    judge_checks(now, out);
 }
 
-void GroupRunner::check_failed(MonoTime run, const std::string& why, MonoTime now,
-                               std::vector<RunnerAction>& out) {
-    const std::optional<Run> present = checked_run();
-    if (!present || present->began != run || settings_.resources.empty() || holds_restarts_) return;
-    if (!missing_.empty()) return;  // the check may need that unit
-    if (phase_ == Phase::kPuttingBack)
-        guard_.failed_check = why;
-    else
-        failed(first_service(), "the health check " + why, now, out);
+void GroupRunner::judge_checks(MonoTime now, std::vector<RunnerAction>& out) {
+    const std::string before = std::exchange(checks_.trouble, {});
+    checks_.judge_at = kForever;
+    for (const ipc::RunFailed& check : checks_.failed) {
+        const std::optional<Run> present = checked_run();
+        if (!present || present->began != check.run || settings_.resources.empty()) continue;
+        checks_.trouble = "the health check " + check.why;
+        checks_.judge_at = now + kBetweenJudgings;
+        // Only a check of another unit is known not to need a missing one.
+        const auto is_needed = [&](const auto& missing) {
+            return check.unit.empty() || check.unit == word(missing.first);
+        };
+        if (idle() && !holds_restarts_ && std::ranges::none_of(missing_, is_needed))
+            failed(first_service(), std::string(checks_.trouble), Failure::kCheck, now, out);
+    }
+    if (monitor_.active() && !(before.empty() && checks_.trouble.empty()))
+        tell_remaining_trouble(out);
 }
 
 // In a group without a service, the first resource that is more than an address stands in.
@@ -325,8 +305,6 @@ void GroupRunner::put_back_ended(MonoTime now, std::vector<RunnerAction>& out) {
         guard_.statuses.pop_front();
         health(asked, done, now, out);
     }
-    if (const auto why = std::exchange(guard_.failed_check, {}); why && run_)
-        check_failed(run_->began, *why, now, out);
 }
 
 // ---- while it is left alone
@@ -358,12 +336,10 @@ void GroupRunner::only_say(std::size_t resource, const std::string& problem, Mon
     if (const auto it = ill_.find(resource); it != ill_.end() && it->second == how) return;
     ill_[resource] = how;
     has_held_restart_ = holds_restarts_;
-    out.emplace_back(Event{
-        "resource-failed",
-        Level::kError,
-        how + (left_alone_ ? " but will not be restarted, because its group is in maintenance"
-                           : " and will be restarted when this host passes its self-test"),
-        {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
+    out.emplace_back(
+        failure_event(resource, problem,
+                      left_alone_ ? "it will not be restarted, because its group is in maintenance"
+                                  : "it will be restarted when this host passes its self-test"));
     out.emplace_back(GroupTrouble{settings_.group, how,
                                   left_alone_ ? ConditionKind::kFailed : ConditionKind::kStalled});
 }
@@ -379,9 +355,13 @@ void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& ou
 
 void GroupRunner::tell_remaining_trouble(std::vector<RunnerAction>& out) const {
     const auto has_trouble = [](const auto& unit) { return !unit.second.trouble.empty(); };
-    if (const auto first = std::ranges::find_if(missing_, has_trouble); first != missing_.end()) {
-        out.emplace_back(GroupTrouble{settings_.group, first->second.trouble,
-                                      ConditionKind::kRestarting, last_units_from(first->first)});
+    const auto first = std::ranges::find_if(missing_, has_trouble);
+    const std::string lacks = first == missing_.end() ? "" : first->second.trouble;
+    if (!lacks.empty() || !checks_.trouble.empty()) {
+        const char* const between = lacks.empty() || checks_.trouble.empty() ? "" : ", and ";
+        out.emplace_back(GroupTrouble{
+            settings_.group, lacks + between + checks_.trouble,
+            checks_.trouble.empty() ? ConditionKind::kLacksUnit : ConditionKind::kCheckFails});
         return;
     }
     if (ill_.empty() && !asked_again_.empty()) return;

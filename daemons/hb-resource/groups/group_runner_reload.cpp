@@ -15,7 +15,7 @@ void GroupRunner::change(RunnerSettings settings, const std::vector<bool>& fresh
     HB_ASSERT(fresh.size() == settings.resources.size());
     const bool it_runs = monitor_.active() || change_.waits;
     // If a missing or failed resource stays in the group, the monitor finds its failure again.
-    if (!missing_.empty() || !asked_again_.empty())
+    if (!missing_.empty() || !asked_again_.empty() || !checks_.trouble.empty())
         out.emplace_back(GroupTrouble{settings_.group, ""});
     end_monitoring(out);
     settings_ = std::move(settings);

@@ -24,17 +24,10 @@ bool GroupRunner::is_last_unit(std::size_t resource) const {
     const std::vector<RunnerResource>& all = settings_.resources;
     const auto is_service = [](const RunnerResource& r) { return r.is_unit || r.is_database; };
     const auto may_follow = [](const RunnerResource& r) { return r.is_unit || r.is_address; };
-    return all[resource].is_unit && std::ranges::none_of(all, &RunnerResource::needs_whole_group) &&
+    const auto needs_all = [](const RunnerResource& r) { return r.is_script || r.is_routed; };
+    return all[resource].is_unit && std::ranges::none_of(all, needs_all) &&
            std::ranges::any_of(all | std::views::take(resource), is_service) &&
            std::ranges::all_of(all | std::views::drop(resource), may_follow);
-}
-
-std::set<std::string> GroupRunner::last_units_from(std::size_t resource) const {
-    std::set<std::string> units;
-    if (!is_last_unit(resource)) return units;
-    for (const RunnerResource& one : settings_.resources | std::views::drop(resource))
-        if (one.is_unit) units.insert(one.word);
-    return units;
 }
 
 // The units after it may need it, so they wait for it as in any other start.
@@ -51,12 +44,8 @@ void GroupRunner::start_without(std::size_t resource, MonoTime now,
 
 void GroupRunner::do_without(std::size_t resource, const std::string& problem, MonoTime now,
                              std::vector<RunnerAction>& out) {
-    out.emplace_back(Event{
-        "resource-failed",
-        Level::kError,
-        fmt::format("{} has failed ({}), and no other node is fit: the group goes on without it",
-                    word(resource), problem),
-        {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
+    out.emplace_back(
+        failure_event(resource, problem, "no other node is fit, so the group goes on without it"));
     missing_[resource] = {.trouble = trouble_of(word(resource), problem), .try_at = now};
     if (!monitor_.active()) return;  // the end of the start tells the trouble
     monitor_.look_again(resource, now + kTryAgain);
@@ -75,10 +64,9 @@ void GroupRunner::try_missing_units(MonoTime now, std::vector<RunnerAction>& out
         if (now < unit.try_at) continue;
         unit.try_at = now + kTryAgain;
         if (left_alone_ || holds_restarts_ || !idle()) continue;
-        if (has_fit_peer_) {
-            would_start_ = true;
-            return give_up(std::size_t{resource}, "it does not stay up on this node", now, out);
-        }
+        if (has_fit_peer_)
+            return failed(std::size_t{resource}, "it does not stay up on this node",
+                          Failure::kBeyondRepair, now, out);
         monitor_.look_again(resource, kForever);  // the end of the start will tell
         unit.try_at = kForever;
         unit.start = next_id_;

@@ -33,7 +33,6 @@ struct TestOnlyRulesDropped {
     bool bar_respawn = false;
     bool t10_count = false;      // a respawned hb-resource counts failed starts from the beginning
     bool t10_go_on = false;      // a group is undone although no other node is fit
-    bool t10_no_pause = false;   // a database that starts well waits as if it did not
     bool t4_check_hold = false;  // an address waits ever longer on a host that fails its check
     bool t4_latch = false;       // a timeout moves a group again and again
     bool t4_latch_kept = false;  // a respawned hb-resource forgets its latch

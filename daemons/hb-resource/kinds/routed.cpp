@@ -20,7 +20,7 @@ class RoutedKind final : public ResourceKind, public std::enable_shared_from_thi
     [[nodiscard]] RunnerResource describe(const config::Settings& settings,
                                           const GroupName& group) const override {
         RunnerResource result = local_->describe(settings, group);
-        result.needs_whole_group = true;
+        result.is_routed = true;
         return result;
     }
 

@@ -53,7 +53,7 @@ RunnerResource Service::describe(const config::Settings& settings, const GroupNa
     result.monitor.is_service = agent && !is_built_in;
     result.is_unit =
         is(AgentKind::kUnit) && config::role_of(written_) == config::ResourceRole::kService;
-    result.needs_whole_group = is(AgentKind::kScript);
+    result.is_script = is(AgentKind::kScript);
     result.identity = is(AgentKind::kUnit) ? agent->unit : written_.word;
     // No other program copies the work of a built-in agent: a route like ours is the host's own.
     result.copies = is(AgentKind::kUnit)                         ? Copies::kUnit

@@ -85,6 +85,7 @@ void HostTests::plan(const TestPlan& plan) {
         if (const auto before = plan_.services.find(group);
             service.missed != (before == plan_.services.end() ? Ports() : before->second.missed))
             visits_timer_.arm(runtime::now());
+    if (plan.neighbours != plan_.neighbours) neighbours_.plan(plan.neighbours);
     plan_ = plan;
 
     std::erase_if(taken_, [&](const auto& one) { return !plan.failed.contains(one.first); });
@@ -128,8 +129,7 @@ void HostTests::tell() noexcept {
                              service.wide_ports,
                              service.record.taken(),
                              service.record.missed(),
-                             service.record.visited(),
-                             service.servers};
+                             service.record.visited()};
         if (std::exchange(service.told, seen) != seen) news.emplace_back(seen);
     }
     for (const OwnershipInput& finding : news)
@@ -266,8 +266,6 @@ void HostTests::look_at_listeners(const ServicePlan& plan,
     Ports open;
     service.wide_ports.clear();
     for (const TcpListener& one : listeners) {
-        if (const auto word = cgroups.words.find(one.cgroup); word != cgroups.words.end())
-            service.servers.insert(word->second);
         if (!listens_at(one, plan.addresses)) continue;
         // The kernel completes connections also for a process that is stopped, or waits for a disk.
         if (stands_still && keeps_clients_waiting(one)) continue;

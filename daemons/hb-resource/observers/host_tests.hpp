@@ -12,6 +12,7 @@
 #include "daemons/hb-resource/groups/findings.hpp"
 #include "daemons/hb-resource/groups/port_record.hpp"
 #include "daemons/hb-resource/observers/disk_trial.hpp"
+#include "daemons/hb-resource/observers/neighbour_watch.hpp"
 #include "daemons/hb-resource/observers/tcp_ports.hpp"
 #include "daemons/hb-resource/ownership/sink.hpp"
 
@@ -21,8 +22,7 @@ namespace hb::resource {
 struct GroupCgroups {
     std::set<std::string> of_services;  // a database is judged by its commits instead
     std::set<std::uint64_t> of_sockets;
-    std::map<std::uint64_t, std::string> words = {};  // of the resource that has the cgroup
-    std::set<unsigned> published_ports = {};          // their sockets belong to the engine
+    std::set<unsigned> published_ports = {};  // their sockets belong to the engine
 };
 
 // Names a service that speaks against the drain, and accepts connections at one of its addresses.
@@ -49,7 +49,6 @@ class HostTests {
         std::set<std::string> waiting = {};  // its threads, at the last look
         bool listens = false;
         Ports wide_ports = {};
-        std::set<std::string> servers = {};
     };
 
     void tell() noexcept;
@@ -84,6 +83,7 @@ class HostTests {
     runtime::Timer visits_timer_;
     std::map<GroupName, Ports> taken_;  // as told
     runtime::Timer taken_timer_;
+    NeighbourWatch neighbours_{loop_, sink_};
 };
 
 }  // namespace hb::resource

@@ -18,9 +18,7 @@ bool rests_after_failure(const Group& g) {
 }  // namespace
 
 Duration FailedStarts::pause_after(unsigned failures) const {
-    if (failures >= kQuickTries)
-        return std::min<Duration>(60s * (failures - kQuickTries + 1), 15min);
-    return Doubling{known_.s.start_retry, 60s}.doubled(std::min(failures - 1, 5U));
+    return Doubling{known_.s.start_retry, 60s}.doubled(std::min(failures - 1, 16U));
 }
 
 void FailedStarts::started(const Group& g) {
@@ -37,23 +35,17 @@ std::string FailedStarts::failed(const Group& g, const GroupDone& m, MonoTime no
     starts.failed = true;
     starts.has_recovered = false;
     starts_[g].causes = {};
-    const bool would_start = m.would_start && !known_.s.dropped.t10_no_pause;
-    starts.failures = would_start ? 1 : starts.failures + 1;
-    if (m.worn_out && !would_start) starts.failures = std::max(starts.failures, kQuickTries);
-    const Duration pause = pause_after(starts.failures);
+    const Duration pause = pause_after(++starts.failures);
     starts.retry_at = now + pause;
     const std::string cause = m.detail.empty() ? std::string("a resource failed") : m.detail;
     starts.last_failure = running_since ? "the group was running, but then " + cause : cause;
     outbox_.say_group(Level::kError, "start-failed", g,
                       fmt::format("Giving up resources due to failure of {}: {}", name, m.detail));
     if (!is_given_up(g)) return starts.last_failure;
-    const std::string why = m.worn_out ? "kept failing after restarts"
-                                       : fmt::format("failed to start {} times", starts.failures);
-    outbox_.say_group(
-        Level::kCrit, "start-given-up", g,
-        fmt::format(
-            "{} {} on this node: the next attempt is in {}. Run 'hactl cleanup' to retry now", name,
-            why, hb::to_string(pause)));
+    outbox_.say_group(Level::kCrit, "start-given-up", g,
+                      fmt::format("{} failed to start {} times on this node: the next attempt is "
+                                  "in {}. Run 'hactl cleanup' to retry now",
+                                  name, starts.failures, hb::to_string(pause)));
     return starts.last_failure;
 }
 

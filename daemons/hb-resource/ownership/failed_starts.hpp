@@ -1,6 +1,6 @@
 // FailedStarts: a group that did not start here, or failed while it ran, is undone and left to the
 // other nodes (T10). Where none of them can have it, it is tried again here after a pause that
-// grows: what is missing may come, as storage that boots longer than the nodes does.
+// grows to a minute: what is missing may come, as storage that boots longer than the nodes does.
 //
 // A failure ends by itself if this node saw a cause for it, and sees that the cause is gone.
 #pragma once
@@ -39,7 +39,7 @@ class FailedStarts {
     const GroupStarts& add_group(GroupSlot slot) { return starts_.add(slot); }
 
   private:
-    static constexpr unsigned kQuickTries = 8;  // in a row; then ever more slowly
+    static constexpr unsigned kQuickTries = 8;  // in a row; then the group counts as failed
     // What ran for so long started well: earlier failures count no more.
     static constexpr Duration kRanWell = 10min;
 

@@ -67,6 +67,10 @@ void Group::note_cause(GroupState to, StateCause why, const std::string& detail)
                 if (state_ == GroupState::kUnknown) reason = "found running";
                 if (status_.trouble_kind == ConditionKind::kRestarting)
                     status_.trouble_kind = ConditionKind::kRestarted;
+                // The agents say these again if they still hold.
+                if (status_.trouble_kind == ConditionKind::kLacksUnit ||
+                    status_.trouble_kind == ConditionKind::kCheckFails)
+                    clear_trouble();
             } else if (state_ == GroupState::kUnknown && !starts.failed) {
                 reason = "not started yet";
             } else if (state_ == GroupState::kStopping && gives_away_) {
@@ -136,8 +140,7 @@ void Group::adopt(const GroupReport& published) {
             note_trouble(ConditionKind::kRestarted, one.detail);
 }
 
-void Group::note_trouble(ConditionKind kind, const std::string& text,
-                         const std::set<std::string>& last_units) {
+void Group::note_trouble(ConditionKind kind, const std::string& text) {
     if (kind == ConditionKind::kSlow) {
         status_.last_line = text;
         return;
@@ -145,13 +148,6 @@ void Group::note_trouble(ConditionKind kind, const std::string& text,
     const bool is_apart = is_of_provider(kind) || kind == ConditionKind::kNoProvider;
     (is_apart ? status_.provider_trouble : status_.trouble) = text;
     (is_apart ? status_.provider_trouble_kind : status_.trouble_kind) = kind;
-    if (!is_apart) status_.last_units = last_units;
-}
-
-bool Group::lacks_only_workers() const {
-    const auto listens = [this](const std::string& unit) { return ports.servers.contains(unit); };
-    return status_.trouble_kind == ConditionKind::kRestarting && !status_.last_units.empty() &&
-           std::ranges::none_of(status_.last_units, listens);
 }
 
 }  // namespace hb::resource

@@ -44,9 +44,8 @@ struct GroupStatus {
     std::string reason = "not checked yet";
     std::string trouble;
     ConditionKind trouble_kind{};
-    std::set<std::string> last_units;  // as in GroupTrouble
-    std::string last_line;             // of a script that is slow to start or stop the group
-    std::string provider_trouble;      // it lasts beside any other
+    std::string last_line;         // of a script that is slow to start or stop the group
+    std::string provider_trouble;  // it lasts beside any other
     ConditionKind provider_trouble_kind{};
     // While the state is unknown, the one before it, or the one that an earlier life of this
     // process published. It decides claims and repairs after a respawn (T1, section 8).
@@ -71,8 +70,7 @@ class Group : public GroupData {
     // Continues from the last report of an earlier life of this process.
     void adopt(const GroupReport& published);
 
-    void note_trouble(ConditionKind kind, const std::string& text,
-                      const std::set<std::string>& last_units = {});
+    void note_trouble(ConditionKind kind, const std::string& text);
     void clear_trouble() { status_.trouble.clear(); }
     void note_running_since(MonoTime now) { status_.running_since = now; }
     void note_weak_evidence(bool weak) { status_.weak_evidence = weak; }
@@ -106,8 +104,6 @@ class Group : public GroupData {
         const GroupState known = state_ == GroupState::kUnknown ? status_.before : state_;
         return known == GroupState::kRunning || known == GroupState::kStarting;
     }
-    // Whether the present trouble concerns only units that were never seen to listen on a port.
-    [[nodiscard]] bool lacks_only_workers() const;
     // Something of it is here, or may be.
     [[nodiscard]] bool is_active() const {
         return state_ == GroupState::kStarting || state_ == GroupState::kRunning ||

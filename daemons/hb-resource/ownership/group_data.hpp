@@ -152,8 +152,6 @@ struct GroupPorts {
     Ports taken;    // on a spare node, by other programs
     Ports missed;   // these two as in GroupReport
     Ports visited;
-    bool are_open = false;          // on the owner: some ports are learned, and all of them work
-    std::set<std::string> servers;  // the resources that have listened on a TCP port on this node
 };
 
 // The group's maintenance, as the nodes know it (M1 to M5).

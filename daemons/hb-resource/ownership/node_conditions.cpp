@@ -50,9 +50,7 @@ Conditions NodeConditions::own_faults(const Group& g) const {
     // What follows would only name the symptoms of a stall.
     add(g.sickness.needs_power_off ? kNeedsPowerOff : kStalled, g.sickness.stall);
     if (!g.sickness.stall.empty()) return all;
-    const bool serves_on =
-        g.lacks_only_workers() && g.ports.are_open && !failing_on_owner_.contains(g.settings.name);
-    add(serves_on ? kWorkerFails : g.status().trouble_kind, g.status().trouble);
+    add(g.status().trouble_kind, g.status().trouble);
     if (g.state() == GroupState::kStarting || g.state() == GroupState::kStopping)
         add(kSlow, g.copies.work.phase.empty()
                        ? g.status().last_line
@@ -60,6 +58,9 @@ Conditions NodeConditions::own_faults(const Group& g) const {
     if (!g.ports.failing.empty() && g.is_active())
         add(kPortClosed, fmt::format("nothing accepts connections on TCP port {} any more",
                                      fmt::join(g.ports.failing, ", ")));
+    else if (const auto address = unanswered_.find(g.settings.name); address != unanswered_.end())
+        add(kUnanswered, fmt::format("its address {} answers no {}", address->second.to_string(),
+                                     address->second.is_v4() ? "ARP" : "NDP"));
     else if (!g.ports.failing.empty())
         add(kPortBlocked,
             fmt::format("the group's TCP port {} can no longer be reached over the network",
@@ -136,15 +137,31 @@ Conditions NodeConditions::faults_on(NodeId node, const Group& g) const {
     return all;
 }
 
+// H7. Switches shut ports for more than 15 ARP packets a second.
+void NodeConditions::add_to(TestPlan& plan) const {
+    constexpr std::size_t kMostAsked = 8;
+    for (const auto& [name, g] : known_.groups) {
+        if (!known_.s.config.learn_ports || plan.neighbours.size() == kMostAsked) return;
+        if (g.state() != GroupState::kStopped || g.maintenance.on || !g.row() ||
+            g.row()->owner == known_.s.self)
+            continue;
+        const GroupReport* const said = known_.said_by(g.row()->owner, name);
+        if (said == nullptr || said->state != GroupState::kRunning ||
+            said->conditions.is_unreachable())
+            continue;
+        for (const PlacedAddress& place : g.addresses.places)
+            if (plan.neighbours.size() < kMostAsked && !no_carrier_.contains(place.interface) &&
+                !g.addresses.without_neighbours.contains(place.interface))
+                plan.neighbours.push_back({name, place, known_.report_of(g.row()->owner)->macs});
+    }
+}
+
 // ---- what the observers say
 
 void NodeConditions::health_is(const ipc::GroupsHealth& m) {
     ill_.clear();
     for (const ipc::GroupIll& one : m.ill)
         ill_[one.group] = one.why;
-    failing_on_owner_.clear();
-    for (const ipc::RunFailed& one : m.failed)
-        failing_on_owner_.insert(one.group);
     unchecked_ = {m.unchecked.begin(), m.unchecked.end()};
 }
 

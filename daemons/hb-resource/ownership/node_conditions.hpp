@@ -27,6 +27,8 @@ class NodeConditions {
         : known_(known), outbox_(outbox), contact_(contact), routes_(routes) {}
 
     void carriers_are(const NoCarrier& m);
+    void add_to(TestPlan& plan) const;
+    void heard(const AddressesUnanswered& m) { unanswered_ = m.of_groups; }
     void health_is(const ipc::GroupsHealth& m);
     void bgp_is(const BgpState& m);
     void host_is_stopping() { is_host_stopping_ = true; }
@@ -52,7 +54,7 @@ class NodeConditions {
     const ClientRoutes& routes_;
     std::set<std::string> no_carrier_;  // interfaces
     std::map<GroupName, std::string> ill_;
-    std::set<GroupName> failing_on_owner_;  // a check with on=owner
+    std::map<GroupName, IpAddress> unanswered_;
     std::set<GroupName> unchecked_ = known_.s.checked;
     std::optional<BgpState> bgp_;
     bool is_host_stopping_ = false;

@@ -145,6 +145,7 @@ void Impl::plan_tests() {
     TestPlan plan{.pace = TestPace(known.s.config.sick_timeout)};
     sickness.add_to(plan);
     ports.add_to(plan);
+    conditions.add_to(plan);
     failed_starts.add_to(plan);
     if (plan == planned_tests) return;
     planned_tests = plan;

@@ -194,9 +194,9 @@ using OwnershipInput =
                  NewSettings, StopRequested, MasterGone, ipc::GroupsHealth, FenceHere, FenceGone,
                  ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
                  DataOperation, DataOperationCancelled, DriverDone, DriverAdvanced, BgpState,
-                 HostTested, GroupsStuck, PortsSeen, PortsTaken, DefaultRoutes, ipc::FilesStanding,
-                 ipc::Stored, ipc::SuiteSeen, ipc::DeviceAnswer, DrainNews, ReloadNews,
-                 DiskAnswered>;
+                 HostTested, GroupsStuck, PortsSeen, PortsTaken, AddressesUnanswered, DefaultRoutes,
+                 ipc::FilesStanding, ipc::Stored, ipc::SuiteSeen, ipc::DeviceAnswer, DrainNews,
+                 ReloadNews, DiskAnswered>;
 
 // ---- actions
 

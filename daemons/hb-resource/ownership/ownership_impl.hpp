@@ -99,6 +99,7 @@ struct OwnershipCore::Impl {
     void on(const HostTested& m, MonoTime) { sickness.heard(m); }
     void on(const GroupsStuck& m, MonoTime) { sickness.heard(m); }
     void on(const PortsSeen& m, MonoTime) { ports.heard(m); }
+    void on(const AddressesUnanswered& m, MonoTime) { conditions.heard(m); }
     void on(const PortsTaken& m, MonoTime) { failed_starts.heard(m); }
     void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
     void on(const DrainNews& m, MonoTime) { drains.heard(m); }

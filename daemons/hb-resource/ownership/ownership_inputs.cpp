@@ -270,8 +270,7 @@ void Impl::found_in_part(Group& g, const GroupDone& m) {
 
 void Impl::on(const GroupTrouble& m, MonoTime) {
     const auto it = known.groups.find(m.group);
-    if (it != known.groups.end())
-        groups.edit(it->second).note_trouble(m.kind, m.text, m.last_units);
+    if (it != known.groups.end()) groups.edit(it->second).note_trouble(m.kind, m.text);
 }
 
 // ---- the configuration was read again

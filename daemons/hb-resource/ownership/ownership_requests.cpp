@@ -18,7 +18,7 @@ namespace {
 bool outlasts_cleanup(ConditionKind kind) {
     using enum ConditionKind;
     return kind == kNotMonitored || kind == kCopyRuns || kind == kCopyStays ||
-           kind == kRestarting || kind == kStalled;
+           kind == kRestarting || kind == kStalled || kind == kLacksUnit || kind == kCheckFails;
 }
 
 }  // namespace

@@ -43,7 +43,6 @@ void ServicePorts::begin_run(Watch& watch) {
     watch.visited.clear();
     watch.wide.clear();
     watch.taken.clear();
-    watch.are_open = false;
 }
 
 void ServicePorts::heard(const PortsSeen& seen) {
@@ -60,9 +59,6 @@ void ServicePorts::heard(const PortsSeen& seen) {
     if (!seen.taken.empty() && has_database(known_.s.config, seen.group)) watch.taken.clear();
     if (watch.server == known_.s.self) {
         add_ports(watch.learned.listened, seen.good);
-        watch.servers.insert(seen.servers.begin(), seen.servers.end());
-        watch.are_open = !seen.good.empty() && seen.bad.empty() &&
-                         std::ranges::includes(seen.good, watch.learned.listened);
         return;
     }
     add_ports(watch.learned.reached, seen.good);
@@ -135,8 +131,7 @@ std::optional<NodeId> ServicePorts::server_of(const Group& g) const {
     const bool is_checked = !watches_[g].units.empty();
     if (g.state() == GroupState::kRunning) {
         const bool is_silent =
-            (!g.status().trouble.empty() && explains_silence(g.status().trouble_kind) &&
-             !g.lacks_only_workers()) ||
+            (!g.status().trouble.empty() && explains_silence(g.status().trouble_kind)) ||
             (is_checked && conditions_.faults_on(known_.s.self, g).has(ConditionKind::kIll));
         return is_silent ? std::nullopt : std::optional(known_.s.self);
     }

@@ -160,7 +160,8 @@ std::string Sickness::symptom(const Group& g) const {
     if (g.state() != GroupState::kRunning) return "the group does not stop";
     const ConditionKind kind = g.status().trouble_kind;
     if (!g.status().trouble.empty() &&
-        (kind == ConditionKind::kStalled || kind == ConditionKind::kRestarting))
+        (kind == ConditionKind::kStalled || kind == ConditionKind::kRestarting ||
+         kind == ConditionKind::kLacksUnit))
         return "a resource has failed";
     if (failing_checks_.contains(g.settings.name)) return "the health check fails";
     // A health check that passes shows that the stuck process is not one that clients need.

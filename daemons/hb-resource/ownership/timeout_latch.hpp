@@ -1,8 +1,8 @@
-// TimeoutLatch: keeps a group from being moved twice for timeouts of a `service` check (T4). An
+// TimeoutLatch: keeps a group from being moved twice for timeouts of a check on all nodes (T4). An
 // overloaded server can look hung, and its load follows the address to the next node.
 //
 // The coordinator marks the row of a move for a timeout, and the new owner sets its latch. While
-// that is set, a timeout neither moves nor restarts the group, and the group does not fail back.
+// that is set, a timeout does not move the group, and the group does not fail back.
 // Any other failure counts as usual. The latch ends when the owner has passed its checks for ten
 // minutes, when it loses the group, or by a cleanup.
 #pragma once

@@ -62,8 +62,7 @@ void CheckerLink::hear(std::string_view bytes) noexcept {
     const auto& made = std::get<ipc::CheckMade>(*message);
     auto call = calls_.extract(made.id);
     if (call.empty()) return;
-    call.mapped().done(
-        {made.problem, made.is_known, made.output, made.lacks_port, made.http_status, made.stall});
+    call.mapped().done({made.problem, made.is_known, made.output, made.http_status, made.stall});
 }
 
 void CheckerLink::look_at_time() noexcept {

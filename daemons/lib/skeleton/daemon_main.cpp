@@ -473,6 +473,9 @@ int start(const DaemonSpec& spec, const Arguments& arguments) {
         for (const std::string& refused : runtime::apply_realtime(priority))
             log.log(Level::kWarn, "realtime-refused",
                     fmt::format("{}; continuing anyway", refused));
+    // The checks have to go on while the host thrashes. hb-master has reported a refusal already.
+    if (spec.program == ipc::Program::kHealth && arguments.realtime > 0)
+        std::ignore = runtime::lock_memory();
 
     runtime::PrivilegePlan plan =
         privileges_of(role_of(spec.program), arguments.accounts, arguments.binds_low_port);

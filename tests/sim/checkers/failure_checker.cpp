@@ -1,5 +1,6 @@
 #include "tests/sim/checkers/failure_checker.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "tests/sim/cluster.hpp"
@@ -35,6 +36,9 @@ void FailureChecker::reported(NodeId node, const Report& report) {
         }
         t.start_failed = g.conditions.has(ConditionKind::kStartFailed);
         t.given_up = g.given_up;
+        const bool is_fit = g.state != GroupState::kUnknown &&
+                            conditions_in(report, group).first(Outlook::kDefective) == nullptr;
+        t.fit_since = is_fit ? std::optional(t.fit_since.value_or(now)) : std::nullopt;
         t.state = g.state;
     }
 }
@@ -69,6 +73,17 @@ void FailureChecker::starts(NodeId node, const GroupName& group) {
                                       cluster_.config().node_name(node), group, t.failed));
 }
 
+// The peer's report has had the time to arrive.
+bool FailureChecker::has_fit_peer(NodeId node, const GroupName& group) const {
+    const auto& view = cluster_.node(node).resource()->seen().view;
+    const WorldTime known = cluster_.world().now() - 2 * cluster_.config().deadtime;
+    return view && std::ranges::any_of(view->members, [&](const Member& m) {
+               const auto its = tries_.find({m.node, group});
+               return m.node != node && its != tries_.end() && its->second.fit_since &&
+                      *its->second.fit_since < known && cluster_.node(m.node).resource() != nullptr;
+           });
+}
+
 // Each failure of one resource starts it, and all right of it, once.
 void FailureChecker::called(NodeId node, const resource::RunOperation& operation) {
     auto& started = tries_[{node, operation.group}].started_at;
@@ -83,6 +98,7 @@ void FailureChecker::called(NodeId node, const resource::RunOperation& operation
     const GroupSpec& spec = c.groups.at(c.group_index(operation.group));
     // Only a unit that the group does without is started again without a stop, and only so often.
     if (!follows_stop && operation.resource > 0 && pause >= kBetweenTries) return;
+    if (!spec.is_routed && !has_fit_peer(node, operation.group)) return;
     const auto resources = static_cast<unsigned>(spec.resources);
     const unsigned may_fail = resources + (spec.data ? 1U : 0U);
     std::deque<WorldTime>& past = tries_[{node, operation.group}].restarts;

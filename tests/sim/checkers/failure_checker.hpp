@@ -1,7 +1,7 @@
-// T10, T13 and monitoring: what fails is tried ever more slowly, and moves a bounded number of
+// T10, T13 and monitoring: what fails is tried slowly, and moves a bounded number of
 // times for each thing that happened to it.
 //
-// - restarts in place: within one window no resource is restarted more often than configured;
+// - restarts in place: while a peer is fit, no resource is restarted more often than configured;
 // - starts: after kQuickTries failed ones on a node at most one a minute, before somebody looked
 //   (hactl cleanup), it ran for long, or hb-membership died, too;
 // - moves: while nothing happens from outside, the rows of a view change a group's owner at most as
@@ -11,6 +11,7 @@
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "tests/sim/checkers/checker.hpp"
@@ -36,11 +37,14 @@ class FailureChecker final : public Checker {
         bool start_failed = false;
         WorldTime failed_at{};
         bool given_up = false;
+        std::optional<WorldTime> fit_since;
         std::map<std::size_t, WorldTime> started_at;  // by resource, since its last stop
         GroupState state = GroupState::kUnknown;
         WorldTime running_since{};
         std::deque<WorldTime> restarts;  // calls to start, of a group that says running
     };
+    [[nodiscard]] bool has_fit_peer(NodeId node, const GroupName& group) const;
+
     Cluster& cluster_;
     std::map<std::pair<NodeId, GroupName>, Tries> tries_;
     std::set<NodeId> remembered_;  // hb-membership has the last report

@@ -225,7 +225,8 @@ def test_init_and_join_prepare_the_server_on_both_hosts(pair):
         state = [node.show('nginx', name) for name in ('ActiveState', 'UnitFileState', 'Restart')]
         assert state == ['active', 'enabled', 'on-failure'], f'{node.name}: {state}'
         requests = node.run('cat', '/var/log/nginx/access.log').splitlines()
-        assert len(requests) == 1, f'only hactl join should have asked for a page: {requests}'
+        # Beside hactl join, only the owner asks for a page, at the start and once a minute.
+        assert 1 <= len(requests) <= (4 if node is first else 1), requests
     first.run(*init, '--peer', second.name)
     assert first.call('hactl', 'init', '--peer', second.name, 'nginx.service')[0] == 6, 'the other form was accepted'
     refuses_binding(pair.owner_and_standby()[0])
@@ -248,17 +249,37 @@ def test_the_rehearsal_only_names_a_further_port_that_the_firewall_closes(pair):
     owner.wait_well()
 
 
-def test_systemd_restarts_a_killed_server_and_a_lost_port_is_only_reported(pair):
+def test_systemd_restarts_a_killed_server_and_a_lost_port_moves_the_address_once(pair):
     owner, standby = pair.owner_and_standby()
     standby.run('systemctl', 'kill', '--signal=KILL', 'nginx')
     wait(lambda: standby.show('nginx', 'NRestarts') == '1', 'systemd restarts nginx')
     owner.wait_well()
     change_port = "sed -i --follow-symlinks 's/{} default/{} default/' /etc/nginx/sites-enabled/*; nginx -s reload"
     owner.run('sh', '-c', change_port.format(80, 81))
-    wait(lambda: 'health-port-gone' in standby.problems(), 'the port is missed')
-    assert pair.wait_for_owner() is owner, 'the address has moved'
-    owner.run('sh', '-c', change_port.format(81, 80))
+    wait(lambda: pair.owner() is standby, 'the address leaves the closed port')
+    standby.run('sh', '-c', change_port.format(80, 81))
+    wait(lambda: 'correct line' in owner.call('hactl', 'status')[1], 'the remedy names the line')
+    assert pair.wait_for_owner() is standby, 'the address has moved to a node that is no better'
+    for node in standby, owner:
+        node.run('sh', '-c', change_port.format(81, 80))
+        wait(lambda: node.succeeds('hactl health test'), 'the port is back')
     owner.wait_well()
+    owner.run('hactl', 'move', ADDRESS, owner.name)
+    owner.wait_well()
+
+
+def test_a_unit_with_on_failure_keeps_its_start_limit(pair):
+    _, standby = pair.owner_and_standby()
+    path = f'{DROP_INS}/ha-suite-on-both.conf'
+    present = standby.run('cat', path)
+    standby.write(f'{DROP_INS}/mail.conf', '[Unit]\nOnFailure=mail.service\n')
+    for prepare in ':', f'rm {path}':
+        standby.run(f'{prepare}; systemctl daemon-reload; /usr/lib/ha-suite/write-drop-in nginx.service')
+        standby.run('systemctl', 'daemon-reload')
+        assert standby.show('nginx', 'StartLimitIntervalUSec') != '0'
+        assert standby.show('nginx', 'Restart') == 'on-failure'
+    standby.write(path, present)
+    standby.run(f'rm {DROP_INS}/mail.conf; systemctl daemon-reload')
 
 
 def test_a_server_keeps_trying_to_start_also_after_the_drop_in_of_0_4_0(pair):

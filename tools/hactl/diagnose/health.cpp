@@ -101,8 +101,7 @@ ExitCode run_health_test(const Options& options) {
                 const std::string how =
                     !result.is_known ? "could not be run: " + result.problem
                     : result.problem.empty()
-                        ? fmt::format("passed in {:.1f} ms{}", took.count(),
-                                      result.lacks_port ? ": " + result.output : "")
+                        ? fmt::format("passed in {:.1f} ms", took.count())
                         : fmt::format("failed after {:.1f} ms: {}", took.count(), result.problem);
                 fmt::print(prose, "the health check '{}' (line {} of ha.cf) {}\n", to_string(check),
                            check.position.line, how);

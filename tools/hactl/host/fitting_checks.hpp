@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@ struct FirstCheck {
 struct UnitSockets {
     std::vector<TcpConnection> listeners = {};  // no client is filled in
     std::vector<std::string> paths = {};
+    std::set<std::uint16_t> udp_ports = {};
     bool is_container = false;  // then its engine holds the ports, and accepts for it
 };
 

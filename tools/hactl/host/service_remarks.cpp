@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/config/address_spec.hpp"
+#include "common/config/web_servers.hpp"
 #include "tools/hactl/host/fitting_checks.hpp"
 #include "tools/hactl/host/unit_sockets.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
@@ -34,6 +35,14 @@ ServiceRemark remark_on(const config::Settings& settings, const config::Group& g
     if (has_only_status && is_wrapper(unit)) {
         remark.coverage = config::coverage_of_wrapper(service);
         return remark;
+    }
+    // The queue of a TCP port says nothing about clients that use UDP.
+    if (remark.coverage.how == config::CheckedBy::kQueue && !unit.empty() &&
+        config::web_server_named(unit) == nullptr && !sockets_of(unit).udp_ports.empty()) {
+        remark.coverage.blind_spots.insert(remark.coverage.blind_spots.begin(),
+                                           config::BlindSpot::kHang);
+        remark.coverage.text +=
+            " It also has a UDP port, and a hang will go unnoticed while clients use only that.";
     }
     if (!remark.coverage.misses(config::BlindSpot::kHang)) return remark;
     if (has_only_status && !unit.empty() && unit == service.unit) {

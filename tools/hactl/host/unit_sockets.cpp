@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <iterator>
 #include <set>
 #include <sstream>
 
@@ -29,6 +30,25 @@ std::vector<std::string> socket_paths_of(const std::string& unit) {
     }
     std::ranges::sort(paths);
     return paths;
+}
+
+// The kernel hands out the high ports at random, for the unit's own questions.
+std::set<std::uint16_t> udp_ports_of(const std::string& unit) {
+    constexpr unsigned kFirstRandomPort = 32768;
+    const std::set<std::string> files = open_files_of(unit);
+    std::set<std::uint16_t> ports;
+    for (const char* const path : {"/proc/net/udp", "/proc/net/udp6"}) {
+        std::ifstream table(path);
+        for (std::string line; std::getline(table, line);) {
+            std::istringstream row(line);
+            const std::vector<std::string> words(std::istream_iterator<std::string>(row), {});
+            if (words.size() < 10 || !files.contains("socket:[" + words[9] + "]")) continue;
+            const auto port =
+                whole_number<std::uint16_t>(words[1].substr(words[1].find(':') + 1), 16);
+            if (port && *port < kFirstRandomPort) ports.insert(*port);
+        }
+    }
+    return ports;
 }
 
 // "0.0.0.0:80->80/tcp, :::80->80/tcp, 9000/tcp". A range of ports is left out.
@@ -74,6 +94,7 @@ UnitSockets sockets_of(const std::string& unit) {
     const std::string program = command.substr(0, command.find(" ; "));
     UnitSockets sockets{.listeners = listeners_of(unit),
                         .paths = socket_paths_of(unit),
+                        .udp_ports = udp_ports_of(unit),
                         .is_container = program.contains("/docker") || program.contains("/podman")};
     if (!sockets.listeners.empty() || !command.contains("docker")) return sockets;
     add_ports_of_containers(unit, command, sockets.listeners);

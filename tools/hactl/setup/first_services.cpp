@@ -62,8 +62,7 @@ bool check_passes(const std::string& words) {
     runtime::EventLoop loop;
     CheckTrial trial(loop, master::find_program(own_libexec_dir(), "hb-health"), "", checks);
     if (checks.empty() || !trial.is_there()) return false;
-    const health::CheckResult result = trial.make(checks.front());
-    return result.problem.empty() && !result.lacks_port;
+    return trial.make(checks.front()).problem.empty();
 }
 
 bool trial_passes(const std::string& unit, const FirstCheck& check) {
@@ -72,9 +71,20 @@ bool trial_passes(const std::string& unit, const FirstCheck& check) {
 }
 
 std::optional<FirstCheck> check_that_passes(const std::string& unit, const IpAddress& address) {
-    for (const FirstCheck& check : possible_checks(unit, sockets_of(unit), {address})) {
-        if (!trial_passes(unit, check)) continue;
+    constexpr std::uint16_t kNamePort = 53;
+    const UnitSockets sockets = sockets_of(unit);
+    for (const FirstCheck& check : possible_checks(unit, sockets, {address})) {
         const auto server = config::parse_server(check.at);
+        // A name server may have any port. Clients ask the usual one at the floating address, and
+        // drop an answer that comes from another.
+        if (const FirstCheck query{check.at, config::PortProbe::kDns};
+            server && server->is_loopback() && sockets.udp_ports.contains(server->port) &&
+            config::web_server_named(unit) == nullptr && trial_passes(unit, query)) {
+            const FirstCheck floating{config::CheckedServer{address, kNamePort}.endpoint(),
+                                      query.probe};
+            return server->port == kNamePort && trial_passes(unit, floating) ? floating : query;
+        }
+        if (!trial_passes(unit, check)) continue;
         if (check.probe != config::PortProbe::kQueue || !server->is_loopback()) return check;
         // This connection is the one that the check would make when clients wait.
         const FirstCheck connecting{check.at};

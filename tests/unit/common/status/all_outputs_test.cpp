@@ -184,10 +184,9 @@ std::map<std::string, Scene> all_scenes() {
     s["node-too-old"].peer().release.version = "0.4.0";
     s["leftover"].peer().leftover = "old";
     s["health-stale"].peer().checks = {{.check = "web", .stale = "it hangs"}};
-    s["health-port-gone"].peer().checks = {
-        {.check = "web", .answered = true, .said = "nothing listens", .lacks_port = true}};
-    s["service-full"].peer().checks = {
-        {.check = "web", .answered = true, .said = "it takes no connection", .is_full = true}};
+    s["service-full"].has(kA, Kind::kFull);
+    s["error-pages"].has(kA, Kind::kErrorPages);
+    s["address-unanswered"].has(kB, Kind::kUnanswered);
     s["health-never-passed"].peer().checks = {{.check = "web", .fails = true, .is_untried = true}};
     s["fence-false"].peer().fence_trouble = "it has lied";
     s["fence-false"].peer().has_false_device = true;

@@ -41,14 +41,24 @@ TEST(Verdict, SaysThatAllIsWell) {
     EXPECT_EQ(headline(status, judge(status)), "All well: 2 nodes, 2 groups.");
 }
 
-TEST(Verdict, AFailingWorkerAndAFullServerAreProblemsButNoOutage) {
+TEST(Verdict, AUnitThatIsLeftOutIsAnOutageButNotOfItsWholeGroup) {
     ClusterStatus status = healthy();
-    status.groups[0].conditions[kA].add({ConditionKind::kWorkerFails, "it runs without worker"});
-    status.nodes[0].checks = {{.check = "web", .answered = true, .is_full = true}};
-    EXPECT_THAT(ids(status), testing::UnorderedElementsAre("resource-restarting", "service-full"));
+    status.groups[0].conditions[kA].add({ConditionKind::kLacksUnit, "it runs without worker"});
+    EXPECT_THAT(ids(status), ElementsAre("resource-restarting"));
     const Verdict verdict = judge(status);
-    EXPECT_FALSE(verdict.is_critical());
+    EXPECT_TRUE(verdict.is_critical() && verdict.problems.at(0).is_outage);
     EXPECT_EQ(verdict.groups.at(status.groups[0].name).serving, Serving::kYes);
+}
+
+TEST(Verdict, AFullServerIsAnOutageOnlyOnTheOwner) {
+    for (const NodeId node : {kA, kB}) {
+        ClusterStatus status = healthy();
+        status.groups[0].conditions[node].add({ConditionKind::kFull, "it takes no connection"});
+        EXPECT_THAT(ids(status), ElementsAre("service-full"));
+        const Verdict verdict = judge(status);
+        EXPECT_EQ(verdict.is_critical(), node == kA);
+        EXPECT_EQ(verdict.groups.at(status.groups[0].name).is_down(), node == kA);
+    }
 }
 
 TEST(Verdict, APeerThatHasNotSwitchedYetIsNotCalledDead) {

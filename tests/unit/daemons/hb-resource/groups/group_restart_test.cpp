@@ -203,7 +203,7 @@ const Row kRows[] = {
       {"wait", "status a"},
       {"a not-running", "stop b"},
       {"b ok", "stop a"},
-      {"a ok", "= stopped after start, worn out"}}},
+      {"a ok", "= stopped after start"}}},
     {"what the service manager restarts is counted like restarts of ours",
      {kTrusted, kUnwatched},
      2,
@@ -217,9 +217,9 @@ const Row kRows[] = {
       {"wait", "status a"},
       {"a restarted", "! a has exited, and systemd has restarted it, next in 10s"},
       {"wait", "status a"},
-      {"a restarted", "stop b"},
+      {"a restarted", "! a has exited, and systemd has restarted it, stop b"},
       {"b ok", "stop a"},
-      {"a ok", "= stopped after start, worn out"}}},
+      {"a ok", "= stopped after start"}}},
     {"what its agent could not repair is not restarted",
      {kTrusted},
      2,
@@ -227,7 +227,7 @@ const Row kRows[] = {
       {"a ok", "= running after start, next in 10s"},
       {"wait", "status a"},
       {"a beyond-repair", "stop a"},
-      {"a ok", "= stopped after start, worn out"}}},
+      {"a ok", "= stopped after start"}}},
     {"what cannot be asked is asked again, and nothing is done about it",
      {kTrusted},
      2,
@@ -553,11 +553,9 @@ TEST(GroupRestart, SaysWhatFailedAndHowOften) {
         lines.push_back(event.text);
     EXPECT_THAT(
         lines, Contains("a has failed (not running): restarting it on this node (attempt 1 of 1)"));
-    EXPECT_THAT(
-        lines,
-        Contains(
-            "a has failed (failed) after being restarted once: stopping its group on this node"));
-    EXPECT_EQ(story.say("a ok"), "= stopped after start, worn out");
+    EXPECT_THAT(lines,
+                Contains("a failed after 1 restart (failed): stopping its group on this node"));
+    EXPECT_EQ(story.say("a ok"), "= stopped after start");
     EXPECT_THAT(story.detail, HasSubstr("a failed after 1 restart (failed)"));
 }
 

@@ -14,11 +14,16 @@ class CheckedGroup : public testing::Test {
         while (!out_.empty())
             for (const RunnerAction& action : std::exchange(out_, {})) {
                 if (const auto* done = std::get_if<GroupDone>(&action)) last_ = *done;
+                if (const auto* trouble = std::get_if<GroupTrouble>(&action)) trouble_ = *trouble;
                 const auto* call = std::get_if<RunOperation>(&action);
                 if (call == nullptr) continue;
                 calls += std::string(to_string(call->operation)) + " " +
                          runner_.settings().resources[call->resource].word + ", ";
-                runner_.handle({call->id, outcome, ""}, now_ += 1ms, out_);
+                const bool is_broken =
+                    call->operation == Operation::kStart && call->resource == broken_;
+                runner_.handle(
+                    {call->id, is_broken ? OperationDone::Outcome::kFailed : outcome, ""},
+                    now_ += 1ms, out_);
             }
         return calls;
     }
@@ -28,19 +33,28 @@ class CheckedGroup : public testing::Test {
         settle();
         return runner_.checked_run().value().began;
     }
-    std::string fails(MonoTime run) {
-        runner_.check_failed(run, "tcp 127.0.0.1:80: refused", now_, out_);
+    std::string fails(MonoTime run, const std::string& unit = "") {
+        runner_.checks_fail({{"web", run, "tcp 127.0.0.1:80: refused", unit}}, now_, out_);
         return settle();
     }
+    std::string after(Duration time) {
+        EXPECT_LE(runner_.next_deadline(), now_ + time);
+        runner_.on_deadline(now_ += time, out_);
+        return settle();
+    }
+    MonoTime run() const { return runner_.checked_run().value_or(GroupRunner::Run{}).began; }
 
-    GroupRunner runner_{{.group = "web",
-                         .resources = {{.word = "disk"},
-                                       {.word = "db", .monitor = {.is_service = true}},
-                                       {.word = "app", .monitor = {.is_service = true}}},
-                         .restarts = 1}};
+    GroupRunner runner_{
+        {.group = "web",
+         .resources = {{.word = "disk"},
+                       {.word = "db", .monitor = {.is_service = true}, .is_unit = true},
+                       {.word = "app", .monitor = {.is_service = true}, .is_unit = true}},
+         .restarts = 1}};
     MonoTime now_{100s};
     std::vector<RunnerAction> out_;
     GroupDone last_;
+    GroupTrouble trouble_;
+    std::optional<std::size_t> broken_;  // this resource does not start
 };
 
 TEST_F(CheckedGroup, RestartsItsServicesAndThenIsGivenUp) {
@@ -48,7 +62,7 @@ TEST_F(CheckedGroup, RestartsItsServicesAndThenIsGivenUp) {
     EXPECT_EQ(fails(first), "stop app, stop db, start db, start app, ");
     EXPECT_EQ(fails(first), "") << "the failure of an earlier run";
     EXPECT_EQ(fails(runner_.checked_run().value().began), "stop app, stop db, stop disk, ");
-    EXPECT_TRUE(last_.worn_out);
+    EXPECT_EQ(last_.answer, GroupAnswer::kStopped);
     EXPECT_FALSE(runner_.checked_run() || runner_.is_undecided() || runner_.has_failed_start());
     runner_.start(now_, out_);
     for (const RunnerAction& action : std::exchange(out_, {}))
@@ -58,12 +72,38 @@ TEST_F(CheckedGroup, RestartsItsServicesAndThenIsGivenUp) {
     EXPECT_TRUE(runner_.has_failed_start());
 }
 
-TEST_F(CheckedGroup, SaysWhetherARestartIsLeft) {
-    const MonoTime run = start();
-    EXPECT_TRUE(runner_.has_restart_left(now_));
-    fails(run);
-    EXPECT_FALSE(runner_.has_restart_left(now_));
-    EXPECT_TRUE(runner_.has_restart_left(now_ + 24h));
+TEST_F(CheckedGroup, KeepsRunningOnTheLastNodeUntilARestartIsLeftOrAPeerIsFit) {
+    runner_.has_fit_peer(false);
+    fails(start());
+    EXPECT_EQ(fails(run()), "");
+    EXPECT_EQ(trouble_.kind, ConditionKind::kCheckFails);
+    EXPECT_EQ(after(9min), "");
+    EXPECT_EQ(after(1min), "stop app, stop db, start db, start app, ");
+    EXPECT_EQ(fails(run()), "");
+    runner_.has_fit_peer(true);
+    EXPECT_EQ(after(1s), "stop app, stop db, stop disk, ");
+}
+
+TEST_F(CheckedGroup, TheTroubleEndsWhenTheCheckPasses) {
+    runner_.has_fit_peer(false);
+    fails(start());
+    fails(run());
+    EXPECT_NE(trouble_.text, "");
+    runner_.checks_fail({}, now_, out_);
+    EXPECT_EQ(settle(), "");
+    EXPECT_EQ(trouble_.text, "");
+    EXPECT_EQ(runner_.next_deadline(), kForever);
+}
+
+TEST_F(CheckedGroup, WithoutAUnitOnlyTheCheckOfAnotherUnitRestartsAnything) {
+    runner_.has_fit_peer(false);
+    broken_ = 2;
+    const MonoTime first = start();
+    EXPECT_EQ(fails(first), "");
+    EXPECT_EQ(trouble_.kind, ConditionKind::kCheckFails);
+    EXPECT_EQ(fails(first, "app"), "");
+    EXPECT_EQ(fails(first, "db"), "stop app, stop db, start db, ");
+    EXPECT_EQ(trouble_.kind, ConditionKind::kLacksUnit);
 }
 
 TEST_F(CheckedGroup, IsNotCheckedInMaintenance) {

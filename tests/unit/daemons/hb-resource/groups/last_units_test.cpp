@@ -10,7 +10,7 @@ namespace {
 using testing::HasSubstr;
 
 // The letters are d for a database, u for a unit, U for one with `monitor off`, i for an address,
-// s for a script or a routed address, and f for a file system. Only units are monitored often.
+// s for a script, r for a routed address and f for a file system. Only units are monitored often.
 std::vector<RunnerResource> line_of(std::string_view letters) {
     std::vector<RunnerResource> all;
     for (const char c : letters)
@@ -21,7 +21,8 @@ std::vector<RunnerResource> line_of(std::string_view letters) {
                        .is_address = c == 'i',
                        .is_unit = c == 'u' || c == 'U',
                        .is_database = c == 'd',
-                       .needs_whole_group = c == 's'});
+                       .is_script = c == 's',
+                       .is_routed = c == 'r'});
     return all;
 }
 
@@ -67,19 +68,16 @@ TEST_F(LastUnits, TheTroubleEndsWhenTheUnitHasRunForTenSeconds) {
     EXPECT_GT(runner().checked_run().value_or(GroupRunner::Run{}).began, began);
 }
 
-TEST_F(LastUnits, ATroubleNamesTheUnitsIfItSparesAllElse) {
-    const auto units_after = [this](std::string_view letters, const char* look, const char* dies) {
-        make(letters, /*has_fit_peer=*/true, /*restarts=*/1);
-        say({"start", "a ok", "b ok", "c ok", look, dies});
-        return story_->last_units.size();
-    };
-    EXPECT_EQ(units_after("duu", "look b", "b not-running"), 2U);
-    EXPECT_EQ(units_after("diu", "look c", "c not-running"), 1U);
-    EXPECT_EQ(units_after("dui", "look b", "b not-running"), 0U) << "the address goes down too";
-    EXPECT_EQ(units_after("uuu", "look a", "a not-running"), 0U);
+TEST_F(LastUnits, AUnitThatIsLeftOutHasItsOwnCondition) {
     make("dui");
     say({"start", "a ok", "b failed", "c ok"});
-    EXPECT_EQ(story_->last_units.size(), 1U) << "it is left out, and the address is up";
+    EXPECT_EQ(story_->kind, ConditionKind::kLacksUnit);
+}
+
+TEST_F(LastUnits, ARoutedAddressIsWithdrawnAlsoWithoutAFitPeer) {
+    make("ur");
+    EXPECT_EQ(say({"start", "a ok", "b ok", "look a", "a not-running", "b ok", "a ok"}),
+              "= stopped after start");
 }
 
 TEST_F(LastUnits, WithoutMonitoringItsStartIsBelieved) {
@@ -126,7 +124,7 @@ TEST_F(LastUnits, LaterUnitsWaitForItButAddressesDoNot) {
 }
 
 TEST_F(LastUnits, OtherGroupsAreUndone) {
-    for (const char* letters : {"ifu", "sdu", "dsu", "duf", "dus", "udf"}) {
+    for (const char* letters : {"ifu", "sdu", "dsu", "duf", "dus", "udf", "dur"}) {
         make(letters);
         const bool is_second = letters[1] == 'u' || letters[0] == 'u';
         const std::string heard = is_second ? say({"start", "a ok", "b failed"})
@@ -169,16 +167,24 @@ TEST_F(LastUnits, TheTroubleGoesWithItsUnit) {
     EXPECT_EQ(say({"start", "a ok", "b failed", "change a"}), "well");
 }
 
-TEST_F(LastUnits, ADatabaseIsRestartedHoweverOftenItCrashes) {
-    make("d");
-    say({"start", "a ok"});
-    for (int crash = 0; crash < 20; crash++) {
-        say({"look a", "a not-running"});
-        EXPECT_EQ(say({"a ok"}), "start a");
-        EXPECT_THAT(say({"a ok"}), testing::StartsWith("= running"));
+TEST_F(LastUnits, AServiceIsRestartedHoweverOftenItCrashes) {
+    for (const char* letters : {"d", "u"}) {
+        make(letters);
+        say({"start", "a ok"});
+        for (int crash = 0; crash < 20; crash++) {
+            say({"wait", "a not-running"});
+            EXPECT_EQ(say({"a ok"}), "start a");
+            EXPECT_THAT(say({"a ok"}), testing::StartsWith("= running"));
+        }
+        runner().has_fit_peer(true);
+        EXPECT_EQ(say({"look a", "a not-running", "a ok"}), "= stopped after start");
     }
-    runner().has_fit_peer(true);
-    EXPECT_EQ(say({"look a", "a not-running", "a ok"}), "= stopped after start, worn out");
+}
+
+TEST_F(LastUnits, RestartsBeyondTheLimitDoNotSpin) {
+    make("d");
+    say({"start", "a ok", "wait", "a not-running", "a ok", "a ok"});
+    EXPECT_EQ(say({"look a", "a not-running"}), "next in 1s");
 }
 
 }  // namespace

@@ -84,7 +84,7 @@ class Story {
     GroupRunner& runner() { return runner_; }
     void monitor_what_stays(Duration interval) { monitor_ = interval; }
     std::vector<Event> events;
-    std::set<std::string> last_units;  // of the newest trouble
+    ConditionKind kind{};  // of the newest trouble
     std::string detail;
 
   private:
@@ -162,7 +162,6 @@ class Story {
                 detail = done->detail;
                 add(fmt::format("= {}{}", to_string(done->answer),
                                 done->after_start ? " after start" : ""));
-                if (done->worn_out) add("worn out");
             } else if (const auto* cancel = std::get_if<CancelOperation>(&action)) {
                 const auto call =
                     std::ranges::find(calls_, cancel->id, [](const auto& c) { return c.second; });
@@ -174,7 +173,7 @@ class Story {
                 if (!starts_.contains(cancel->id)) calls_.erase(call);
             } else if (const auto* trouble = std::get_if<GroupTrouble>(&action)) {
                 add("! " + trouble->text);
-                last_units = trouble->last_units;
+                kind = trouble->kind;
             } else {
                 events.push_back(std::get<Event>(action));
             }

@@ -56,20 +56,20 @@ TEST(OwnershipFailures, ItIsTriedAgainWhenNobodyElseCanHaveIt) {
     EXPECT_TRUE(starts_again(a));
 }
 
-TEST(OwnershipFailures, ItIsTriedEverMoreSlowlyAndAtOnceAfterACleanup) {
+TEST(OwnershipFailures, ItIsTriedEveryMinuteAndAtOnceAfterACleanup) {
     Scene a = starting();
     for (int i = 1; i < 8; i++) {
         a.kernel_says(GroupAnswer::kStopped, true);
         EXPECT_FALSE(a.mine().given_up) << i;
         ASSERT_TRUE(starts_again(a)) << i;
     }
-    for (const Duration pause : {60s, 120s, 180s}) {
+    for (int i = 0; i < 3; i++) {
         a.kernel_says(GroupAnswer::kStopped, true);
         EXPECT_TRUE(a.mine().given_up);
         const MonoTime failed = a.now();
         EXPECT_TRUE(starts_again(a));
-        EXPECT_GE(a.now() - failed, pause);
-        EXPECT_LE(a.now() - failed, pause + 1s);
+        EXPECT_GE(a.now() - failed, 60s);
+        EXPECT_LE(a.now() - failed, 61s);
     }
     a.kernel_says(GroupAnswer::kStopped, true);
     a.forget();
@@ -78,7 +78,7 @@ TEST(OwnershipFailures, ItIsTriedEverMoreSlowlyAndAtOnceAfterACleanup) {
     EXPECT_TRUE(a.did<StartGroup>() || starts_again(a));
 }
 
-TEST(OwnershipFailures, WhatIsWornOutIsTriedSlowlyFromTheBeginning) {
+TEST(OwnershipFailures, AGroupThatWasHandedOverIsTakenBackSoonIfNeedBe) {
     Scene a = starting();
     a.kernel_says(GroupAnswer::kRunning, true);
     a.tell(GroupTrouble{.group = "g", .text = "nginx failed, restarted 3 of 3 times"});
@@ -86,17 +86,16 @@ TEST(OwnershipFailures, WhatIsWornOutIsTriedSlowlyFromTheBeginning) {
     a.tell(GroupDone{.group = "g",
                      .answer = GroupAnswer::kStopped,
                      .after_start = true,
-                     .detail = "nginx failed after 3 restarts (not running)",
-                     .worn_out = true});
+                     .detail = "nginx failed after 3 restarts (not running)"});
     EXPECT_EQ(a.mine().state, GroupState::kStopped);
     EXPECT_EQ(a.mine().reason,
               "the group was running, but then nginx failed after 3 restarts (not running)");
-    EXPECT_TRUE(a.mine().given_up);
+    EXPECT_FALSE(a.mine().given_up);
     EXPECT_TRUE(a.mine().conditions.remarks().empty());
     EXPECT_EQ(owner(a), kB);
     const MonoTime failed = a.now();
     EXPECT_TRUE(starts_again(a));
-    EXPECT_GE(a.now() - failed, 60s);
+    EXPECT_LE(a.now() - failed, 3s);
 }
 
 TEST(OwnershipFailures, AStartThatWorksForAWhileDoesNotResetTheCount) {
@@ -131,7 +130,7 @@ TEST(OwnershipFailures, ARespawnDoesNotForgetThatItFailedOften) {
     EXPECT_EQ(a.mine().reason, "start failed: no disk");
     const MonoTime born = a.now();
     EXPECT_TRUE(starts_again(a));
-    EXPECT_GE(a.now() - born, 120s);
+    EXPECT_GE(a.now() - born, 60s);
     a.kernel_says(GroupAnswer::kStopped, true);
     EXPECT_EQ(a.mine().failures, 10U);
 }

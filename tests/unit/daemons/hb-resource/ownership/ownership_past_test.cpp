@@ -175,28 +175,6 @@ TEST_P(PastPorts, ACleanupForgetsThemOnlyIfOneIsReported) {
     EXPECT_EQ(a_.mine().ports, (LearnedPorts{1, {}, {}}));
 }
 
-TEST_P(PastPorts, OnlyAUnitWithoutAPortIsAWorkerWhoseFailureIsNoOutage) {
-    learn_two_ports();
-    const std::uint64_t run = a_.newest<TestPlan>().services.at("g").run;
-    a_.tell(PortsSeen{.group = "g", .run = run, .good = {80, 8080}, .servers = {"web"}});
-    const auto is_outage = [this] {
-        return a_.mine().conditions.first(Impact::kInterrupted) != nullptr;
-    };
-    a_.tell(GroupTrouble{"g", "it failed", ConditionKind::kRestarting, {"worker"}});
-    EXPECT_TRUE(a_.mine().conditions.has(ConditionKind::kWorkerFails));
-    EXPECT_FALSE(is_outage());
-    a_.tell(ipc::GroupsHealth{.failed = {{.group = "g", .why = "no page"}}});
-    EXPECT_TRUE(is_outage());
-    a_.tell(ipc::GroupsHealth{});
-    EXPECT_FALSE(is_outage());
-    see_ports({80, 8080}, {8080});
-    EXPECT_TRUE(is_outage());
-    see_ports({80, 8080}, {});
-    EXPECT_FALSE(is_outage());
-    a_.tell(GroupTrouble{"g", "it failed", ConditionKind::kRestarting, {"worker", "web"}});
-    EXPECT_TRUE(is_outage());
-}
-
 TEST_P(PastPorts, AReloadMayCloseSomePortsButNotAll) {
     learn_two_ports();
     a_.tell(ipc::FilesStanding{2});

@@ -42,6 +42,18 @@ TEST(Ownership, ColdStart) {
     EXPECT_EQ(a.mine().state, GroupState::kRunning);
 }
 
+// Otherwise the next owner's first question could be answered, and close its gate for a deadtime.
+TEST(Ownership, AClaimEndsBeforeTheReportSaysStopped) {
+    Scene a(kA);
+    a.ready();
+    a.kernel_says(GroupAnswer::kPartial);
+    EXPECT_EQ(a.newest<ipc::Watch>().claims, std::vector{kVip});
+    a.forget();
+    a.kernel_says(GroupAnswer::kStopped);
+    EXPECT_TRUE(a.newest<ipc::Watch>().claims.empty());
+    EXPECT_LT(a.place<ipc::Watch>(), a.place<ipc::Publish>());
+}
+
 TEST(Ownership, MemberTakesNoRowForAnotherAndBars) {
     Scene b(kB);
     b.both_up();

@@ -1,0 +1,16 @@
+// What the kernel knows of the processes of a unit. `path` is its control group, as systemd names
+// it.
+#pragma once
+
+#include <string>
+
+namespace hb::health {
+
+[[nodiscard]] bool has_process(const std::string& path);
+// As during the freeze for a snapshot, or while the host thrashes.
+[[nodiscard]] bool waits_for_disk(const std::string& path);
+// These ask whether processes were stopped by a signal, or frozen.
+[[nodiscard]] bool is_any_stopped(const std::string& path);
+[[nodiscard]] bool are_all_stopped(const std::string& path);
+
+}  // namespace hb::health

@@ -1,12 +1,14 @@
 """The faults that are drawn, and the admin who follows the printed remedies."""
 import contextlib
 import os
+import pathlib
 import re
 import signal
 import time
 
 from hosts.host import run
 from hosts.namespaces import CABLES, processes
+from stories.web.blind_services import BACKEND_PORT, WEB_BACKEND_PORT, Dnsmasq, Haproxy, Nginx
 
 # An admin does not type the commands that give up a host or its data while the host can be repaired.
 COMMAND = re.compile(r"'(hactl (?:cleanup|move|start|restart|active|apply)\b[^']*|systemctl (?:re)?start [^']*)'"
@@ -22,6 +24,10 @@ class Fault:
 
     def __init__(self, pair, host):
         self.pair, self.host, self.service = pair, host, pair.service
+
+    @classmethod
+    def fits(cls, _service):
+        return True
 
     @classmethod
     def fits_standby(cls, _service):
@@ -92,6 +98,71 @@ class Stop(ServiceFault):
         self.service.stop(self.host)
 
 
+class DeadBehindUnit(Kill):
+    """The unit stays active, as one does that was generated from an init script."""
+
+    @classmethod
+    def fits(cls, service):
+        return isinstance(service, (Nginx, Haproxy, Dnsmasq))
+
+    def drop_in(self):
+        return f'/run/systemd/system/{self.service.unit}.d/stay-active.conf'
+
+    def strike(self):
+        self.host.write(self.drop_in(), '[Service]\nRemainAfterExit=yes\nSuccessExitStatus=SIGKILL\nRestart=no\n')
+        self.host.run('systemctl', 'daemon-reload')
+        super().strike()
+
+    def repair(self):
+        self.host.run(f'rm {self.drop_in()}; systemctl daemon-reload')
+        super().repair()
+
+
+class HostStall(ServiceFault):
+    """Those processes of the host stand still whose /proc/PID/status matches."""
+    clue = 'systemctl|repair|journalctl|dmesg|hactl health'
+    status = ''
+    stalled = frozenset()
+
+    @classmethod
+    def fits_standby(cls, _service):
+        return False
+
+    def strike(self):
+        self.stalled = set()
+        for pid in processes(self.host.cgroup):
+            with contextlib.suppress(OSError):
+                if re.search(self.status, pathlib.Path(f'/proc/{pid}/status').read_text()):
+                    self.stalled.add(pid)
+        assert self.stalled, f'no process of {self.host.name} has {self.status}'
+        self.send(signal.SIGSTOP, self.stalled)
+
+    def repair(self):
+        self.send(signal.SIGCONT, self.stalled)
+        super().repair()
+
+
+class NoMemory(HostStall):
+    """While a host thrashes, only what is locked in memory gets anywhere."""
+    status, blind_spot = r'VmLck:\s+0 kB', 'hang'
+
+
+class NoBus(HostStall):
+    status = r'Name:\s+dbus-daemon\n'
+
+    def strike(self):
+        super().strike()
+        self.service.stop(self.host)
+
+
+class HungSystemd(HostStall):
+    status = r'Name:\s+systemd\n'
+
+    def strike(self):
+        super().strike()
+        self.send(signal.SIGKILL, self.freeze())
+
+
 class FirewallFault(Fault):
     def drop(self, packets):
         """This hook comes before Docker's forwarding."""
@@ -107,6 +178,26 @@ class ClosedPort(FirewallFault):
 
     def strike(self):
         self.drop(f'iifname eth0 meta l4proto {{ tcp, udp }} th dport {self.service.port}')
+
+
+class FullConntrack(FirewallFault):
+    """A full table drops every new connection, also from the host itself. Filling one would slow all pairs down."""
+    clue, may_hit_standby = 'drops|repair|firewall', False
+
+    def strike(self):
+        self.drop(f'meta l4proto {{ tcp, udp }} th dport {self.service.port}')
+
+
+class DeadBackend(FirewallFault):
+    clue, blind_spot, may_hit_standby = 'repair', 'backends', False
+
+    @classmethod
+    def fits(cls, service):
+        return service.has_backend
+
+    def strike(self):
+        self.host.run(f"""nft 'table inet mistake {{ chain out {{ type filter hook output priority 0;
+            tcp dport {{ {BACKEND_PORT}, {WEB_BACKEND_PORT} }} reject with tcp reset; }}; }}'""")
 
 
 class LostHeartbeats(FirewallFault):
@@ -175,7 +266,8 @@ class PowerOff(Fault):
 
 
 FAULTS = {re.sub('(?<=.)(?=[A-Z])', '-', fault.__name__).lower(): fault
-          for fault in (Kill, Hang, Stop, ClosedPort, Overload, LostLink, LostHeartbeats, CutOff, Reboot, PowerOff)}
+          for fault in (Kill, Hang, Stop, ClosedPort, Overload, LostLink, LostHeartbeats, CutOff, Reboot, PowerOff,
+                        DeadBehindUnit, NoMemory, NoBus, HungSystemd, FullConntrack, DeadBackend)}
 
 
 class Admin:

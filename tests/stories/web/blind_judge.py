@@ -9,6 +9,7 @@ SILENCE = 60.0  # no client may be unserved for so long while all is said to be 
 LEAST_GAP = 0.75  # the client asks four times a second, so a shorter pause between two answers is no outage
 DELAY = 5.0  # a message may describe what was true this long before or after it arrives
 SLACK, FACTOR = 2.0, 2.0  # a recorded outage may differ by either
+LONGER_THAN_ORACLE = 10.0  # the suite's client must not be unserved for so much longer than keepalived's
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,6 +43,7 @@ class Draw:
     records: list[tuple[str, Span]] = dataclasses.field(default_factory=list)  # the outages that each node has
     cut_off: dict[str, Span] = dataclasses.field(default_factory=dict)  # when a node had no network at all
     is_named_blind_spot: bool = False
+    oracle_answers: list[float] | None = None  # when keepalived's client got one, if there is one
 
 
 @dataclasses.dataclass
@@ -49,6 +51,7 @@ class Verdict:
     """Both lists have pairs of a kind and a sentence."""
     lies: list[tuple[str, str]] = dataclasses.field(default_factory=list)
     excuses: list[tuple[str, str]] = dataclasses.field(default_factory=list)
+    unserved: tuple[float, float] = (0, 0)  # the clients of the suite and of keepalived, if both took part
 
 
 def pauses(answers, span):
@@ -121,8 +124,17 @@ def judge_end(draw, gaps, verdict):
         verdict.lies.append(('no-all-clear', 'all is well again, but the last message says otherwise'))
 
 
+def judge_by_oracle(draw, gaps, verdict):
+    if draw.oracle_answers is None:
+        return
+    ours, theirs = (sum(gap.length for gap in each) for each in (gaps, outages(draw.oracle_answers, draw.span)))
+    verdict.unserved = ours, theirs
+    if ours >= theirs + LONGER_THAN_ORACLE:
+        verdict.lies.append(('worse-than-keepalived', f'unserved for {ours:.1f} s, against {theirs:.1f} s'))
+
+
 def judge(draw):
     verdict, gaps = Verdict(), outages(draw.answers, draw.span)
-    for criterion in judge_silence, judge_alarms, judge_records, judge_end:
+    for criterion in judge_silence, judge_alarms, judge_records, judge_end, judge_by_oracle:
         criterion(draw, gaps, verdict)
     return verdict

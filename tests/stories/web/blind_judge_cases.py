@@ -57,6 +57,11 @@ class Judge(unittest.TestCase):
             self.assertEqual(judged(down, records=[('node2', Span(*record))]),
                              TRUE if is_true else (['wrong-length'], []), (down, record))
 
+    def test_no_outage_is_ten_seconds_longer_than_with_keepalived(self):
+        oracle = [n / 4 for n in range(480) if not 10 < n / 4 < 14]
+        self.assertEqual(judged((10, 23), oracle_answers=oracle), TRUE)
+        self.assertEqual(judged((10, 25), oracle_answers=oracle), (['worse-than-keepalived'], []))
+
     def test_the_remedy_restores_the_status_the_service_and_the_messages(self):
         self.assertEqual(judged(statuses=[(5, True), (110, False)]), (['no-remedy'], []))
         self.assertEqual(judged((100, 130)), (['no-remedy'], []))

@@ -13,15 +13,18 @@ from hosts.host import run
 from hosts.pair import at_once
 from hosts.systemd_pair import ADDRESS
 from stories.web.blind_judge import Message, Span
-from stories.web.blind_services import BACKEND_PORT, WORLD, Refusal
+from stories.web.blind_services import BACKEND_PORT, ORACLE, WEB_BACKEND_PORT, WORLD, Refusal
 from stories.web.web_pair import NETWORK
+from stories.web.web_tools import KEEPALIVED
 
 PROGRAMS = ['nginx', 'haproxy', 'dnsmasq', 'postfix', 'postgresql', 'docker.io', 'docker-compose', 'iptables',
-            'nftables', 'busybox-static', 'procps']
-UNITS = ['nginx', 'haproxy', 'dnsmasq', 'postfix', 'postgresql', 'docker', 'docker.socket', 'containerd']
+            'nftables', 'busybox-static', 'procps', 'keepalived']
+UNITS = ['nginx', 'haproxy', 'dnsmasq', 'postfix', 'postgresql', 'docker', 'docker.socket', 'containerd',
+         'keepalived']
 WEBHOOK_PORT = 8099
 PACE, TIMEOUT = 0.25, 2  # of the client
 LEARNING_TIME = 30  # a port that is closed sooner after the start counts as closed on purpose (limits.md)
+KEEPALIVED_START = 3  # until its script has run, and it listens as a backup
 UNSERVED = OSError, EOFError, asyncio.TimeoutError, Refusal
 
 
@@ -38,10 +41,12 @@ class World:
 
     def __init__(self, service):
         self.service, self.answers, self.messages = service, [], []
+        self.oracle_answers = []
         self.loop = asyncio.new_event_loop()
         self.visits = set()  # the loop itself keeps no task alive
         self.servers = [self.loop.run_until_complete(asyncio.start_server(serve, WORLD, port))
-                        for serve, port in ((self.take_message, WEBHOOK_PORT), (self.echo, BACKEND_PORT))]
+                        for serve, port in ((self.take_message, WEBHOOK_PORT), (self.echo, BACKEND_PORT),
+                                            (self.page, WEB_BACKEND_PORT))]
         threading.Thread(target=self.loop.run_forever, daemon=True).start()
 
     def start(self, work):
@@ -61,12 +66,18 @@ class World:
             while line := await reader.readline():
                 writer.write(line)
 
-    async def client(self):
+    @staticmethod
+    async def page(reader, writer):
+        with contextlib.suppress(*UNSERVED), contextlib.closing(writer):
+            await reader.readuntil(b'\r\n\r\n')
+            writer.write(b'HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nserved')
+
+    async def client(self, address, answers):
         """A request that waits does not hold the next one up."""
         async def visit():
             with contextlib.suppress(*UNSERVED):
-                await asyncio.wait_for(self.service.visit(), TIMEOUT)
-                self.answers.append(time.time())
+                await asyncio.wait_for(self.service.visit(address=address), TIMEOUT)
+                answers.append(time.time())
 
         while True:
             task = asyncio.create_task(visit())
@@ -122,7 +133,13 @@ class BlindPair(AdminPair):
             hactl apply --restart''')
         self.wait_well()
         self.on_both('hactl notify test')
-        self.world.start(self.world.client())
+        self.world.start(self.world.client(ADDRESS, self.world.answers))
+        if self.service.on_both:
+            for node in self.nodes.values():
+                node.write('/etc/keepalived/keepalived.conf',
+                           KEEPALIVED.format(server=self.service.process, timers='', address=ORACLE))
+                node.run('systemctl', 'enable', '--now', 'keepalived')
+            self.world.start(self.world.client(ORACLE, self.world.oracle_answers))
         put_threads_first()
         self.wait(lambda: self.world.unserved_for() < 1, 'the client is served')
         time.sleep(LEARNING_TIME)
@@ -137,8 +154,22 @@ class BlindPair(AdminPair):
     def statuses(self):
         return {name: self.ask(node, 'status') for name, node in self.nodes.items()}
 
+    def holders(self, address):
+        return [node for node in self.nodes.values() if f' {address}/' in node.run('ip', '-o', 'address')]
+
     def holder(self):
-        return next(node for node in self.nodes.values() if f' {ADDRESS}/' in node.run('ip', '-o', 'address'))
+        return self.holders(ADDRESS)[0]
+
+    def bring_oracle_to(self, owner):
+        """Both tools have to meet the fault on the same side."""
+        self.wait(lambda: len(self.holders(ORACLE)) == 1, 'keepalived has one master')
+        if self.holders(ORACLE) != [owner]:
+            self.other(owner).run('systemctl stop keepalived')
+            self.wait(lambda: self.holders(ORACLE) == [owner], 'keepalived has moved')
+            self.other(owner).run('systemctl start keepalived')
+            time.sleep(KEEPALIVED_START)
+        since = time.time()
+        self.wait(lambda: self.world.oracle_answers[-1:] > [since], "keepalived's client is served")
 
     def records(self, since):
         found = []

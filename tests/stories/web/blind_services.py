@@ -6,7 +6,8 @@ import struct
 from hosts.systemd_pair import ADDRESS
 
 WORLD = '10.77.0.9'  # the test itself: the gateway, the clients, the webhook and the proxy's backend
-BACKEND_PORT = 7000
+BACKEND_PORT, WEB_BACKEND_PORT = 7000, 7001
+ORACLE = '10.77.0.101'  # keepalived's address
 LIMIT = 24  # so many clients fill a server
 
 
@@ -24,6 +25,8 @@ class Service:
     unit = ''
     port = 0
     program = ''  # a part of the path of each of its processes
+    process = ''  # the name by which keepalived tracks it
+    has_backend = False
     crowd = LIMIT + 8
     when_full = 'hang'  # the blind spot that would hide it: new clients wait, as for a server that hangs
 
@@ -63,8 +66,8 @@ class Service:
             await self.ask(reader, writer)
             await asyncio.sleep(1)
 
-    async def visit(self, talk=None):
-        reader, writer = await asyncio.open_connection(ADDRESS, self.port)
+    async def visit(self, talk=None, address=ADDRESS):
+        reader, writer = await asyncio.open_connection(address, self.port)
         try:
             await self.greet(reader, writer)
             await (talk or self.ask)(reader, writer)
@@ -82,10 +85,16 @@ class WebService(Service):
 
 
 class Nginx(WebService):
-    unit, program = 'nginx.service', '/sbin/nginx'
+    unit, program, process = 'nginx.service', '/sbin/nginx', 'nginx'
+    has_backend = True
 
     def configure(self, host):
-        host.write('/var/www/html/index.html', 'served')
+        host.write('/etc/nginx/sites-available/default', f'''server {{
+    listen 80 default_server;
+    root /var/www/html;
+    location = / {{ proxy_pass http://{WORLD}:{WEB_BACKEND_PORT}; }}
+}}
+''')
         host.run(f'''truncate -s 10M /var/www/html/big
             sed -i 's/worker_processes auto/worker_processes 1/; s/worker_connections 768/worker_connections {LIMIT}/' \
                 /etc/nginx/nginx.conf
@@ -111,6 +120,7 @@ listen service
 
 class Haproxy(Service):
     unit, port, program = 'haproxy.service', 6443, '/sbin/haproxy'
+    process, has_backend = 'haproxy', True
 
     def configure(self, host):
         if self.on_both:
@@ -119,7 +129,7 @@ class Haproxy(Service):
                        f"[Service]\nExecStart=/bin/sh -c '{allow}'\n")
             host.run(f'{allow}; systemctl daemon-reload')
         host.write('/etc/haproxy/haproxy.cfg', f'''{HAPROXY}    mode tcp
-    bind {ADDRESS if self.on_both else ''}:{self.port}
+    bind {f'{ORACLE}:{self.port},{ADDRESS}' if self.on_both else ''}:{self.port}
     server backend {WORLD}:{BACKEND_PORT}
 ''')
 
@@ -131,6 +141,7 @@ class Haproxy(Service):
 class Dnsmasq(Service):
     """Its client asks by UDP. Only the crowd uses TCP, for which dnsmasq has room for 20."""
     unit, port, program = 'dnsmasq.service', 53, '/sbin/dnsmasq'
+    process = 'dnsmasq'
     QUESTION = struct.pack('!6H', 1, 0x100, 1, 0, 0, 0) + b'\4shop\4test\0\0\1\0\1'
 
     def configure(self, host):
@@ -140,13 +151,13 @@ class Dnsmasq(Service):
         writer.write(struct.pack('!H', len(self.QUESTION)) + self.QUESTION)
         await reader.readexactly(int.from_bytes(await reader.readexactly(2), 'big'))
 
-    async def visit(self, talk=None):
+    async def visit(self, talk=None, address=ADDRESS):
         if talk:
-            return await super().visit(talk)
+            return await super().visit(talk, address)
         loop = asyncio.get_running_loop()
         with socket.socket(type=socket.SOCK_DGRAM) as udp:
             udp.setblocking(False)
-            udp.connect((ADDRESS, self.port))
+            udp.connect((address, self.port))
             udp.send(self.QUESTION)
             answer = await loop.sock_recv(udp, 512)
         return expect(answer.endswith(socket.inet_aton('192.0.2.1')), answer)
@@ -155,6 +166,7 @@ class Dnsmasq(Service):
 class Postfix(Service):
     """On Debian 12, this unit is only a wrapper around postfix@-.service."""
     unit, port, program = 'postfix.service', 25, '/lib/postfix/'
+    process = 'master'
 
     def configure(self, host):
         host.run('postconf', '-e', f'myhostname={host.name}.test', 'inet_interfaces=all', 'smtpd_peername_lookup=no',
@@ -179,7 +191,7 @@ class Postfix(Service):
 
 class Container(WebService):
     """A proxy whose port Docker publishes. No registry is in reach, so the image borrows the host's programs."""
-    unit, program = 'app.service', '/sbin/haproxy'
+    unit, program, process = 'app.service', '/sbin/haproxy', 'haproxy'
     STACK = '''version: "3"
 services:
   proxy:

@@ -29,7 +29,8 @@ def draws_of(name, given):
     chance = random.Random(f'{given.seed} {name}')
     has_witness = chance.random() < 0.5 or name == 'postgresql-replicated'
     count = len(range(list(SERVICES).index(name), given.draws, len(SERVICES)))
-    kinds = [kind for _ in range(0, count, len(FAULTS)) for kind in chance.sample(list(FAULTS), len(FAULTS))]
+    fitting = [kind for kind, fault in FAULTS.items() if fault.fits(SERVICES[name])]
+    kinds = [kind for _ in range(0, count, len(fitting)) for kind in chance.sample(fitting, len(fitting))]
     drawn = [f'{kind}:{"standby" if chance.random() < 1 / 3 and FAULTS[kind].fits_standby(SERVICES[name]) else "owner"}'
              for kind in kinds[:count]]
     return has_witness, [f'{number}-{words}' for number, words in enumerate(given.fault or drawn, 1)]
@@ -43,6 +44,8 @@ class Play:
         assert role in ('owner', 'standby'), f'there is no role {role}'
         self.pair, self.world = pair, pair.world
         owner = pair.holder()
+        if pair.service.on_both:
+            pair.bring_oracle_to(owner)
         host = pair.other(owner) if role == 'standby' else owner
         self.fault = FAULTS[kind](pair, host)
         self.is_named_blind_spot = self.fault.blind_spot in pair.blind_spots(host)
@@ -117,6 +120,8 @@ class Play:
         lines = [*self.notes,
                  *((m.at, f'MESSAGE from {m.sender}, {m.health}: {m.subject}') for m in draw.messages),
                  *((gap.begin, f'CLIENT unserved for {gap.length:.1f} s') for gap in outages(draw.answers, draw.span)),
+                 *((gap.begin, f'KEEPALIVED unserved for {gap.length:.1f} s')
+                   for gap in (outages(draw.oracle_answers, draw.span) if draw.oracle_answers else ())),
                  *((span.begin, f'RECORD of {node}: {span.length:.1f} s') for node, span in draw.records)]
         return [f'{at - self.began:7.1f} {text}' for at, text in sorted(lines)]
 
@@ -131,7 +136,8 @@ class Play:
         self.follow_remedies()
         span = Span(self.began, time.time())
         draw = Draw(span, list(self.world.answers), self.messages(), self.statuses, self.pair.records(self.began),
-                    is_named_blind_spot=self.is_named_blind_spot)
+                    is_named_blind_spot=self.is_named_blind_spot,
+                    oracle_answers=list(self.world.oracle_answers) if self.pair.service.on_both else None)
         if self.fault.cut_off_since:
             draw.cut_off[self.fault.host.name] = Span(self.fault.cut_off_since, self.admin.repaired_at or span.end)
         verdict = judge(draw)
@@ -175,13 +181,16 @@ def value_of(request, build):
 
 
 @pytest.fixture(scope='module')
-def excuses():
-    counted = collections.Counter()
-    yield counted
-    print(f'\ndraws with excuses: {dict(counted)}')
+def verdicts():
+    found = []
+    yield found
+    excuses = collections.Counter(kind for verdict in found for kind in dict(verdict.excuses))
+    print(f'\ndraws with excuses: {dict(excuses)}')
+    ours, theirs = (sum(verdict.unserved[tool] for verdict in found) for tool in (0, 1))
+    if theirs:
+        print(f'clients were unserved for {ours:.0f} s, and for {theirs:.0f} s with keepalived: {ours / theirs:.2f}')
 
 
-def test_the_suite_tells_no_lie(value_of, excuses, name, story):
-    verdict = value_of(name, story)
-    excuses.update({kind for kind, _ in verdict.excuses})
-    assert not verdict.lies
+def test_the_suite_tells_no_lie(value_of, verdicts, name, story):
+    verdicts.append(value_of(name, story))
+    assert not verdicts[-1].lies

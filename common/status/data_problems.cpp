@@ -7,6 +7,7 @@
 
 #include "common/base/text.hpp"
 #include "common/base/words.hpp"
+#include "common/model/full_database.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
 #include "common/status/server_problems.hpp"
@@ -261,6 +262,14 @@ class DataSearch {
             return;
         }
         if (report.problem.empty()) return;
+        if (report.problem.starts_with(kFullDatabase)) {
+            out_.add("service-full",
+                     fmt::format("the database of {} on {} is full: {}", shown_, node,
+                                 report.problem),
+                     "make room for more connections on " + node)
+                .allow(kStepTime);
+            return;
+        }
         out_.add("data-trouble",
                  fmt::format("the replication of {} has a problem on {}: {}", shown_, node,
                              report.problem),

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "common/base/text.hpp"
+#include "common/model/full_database.hpp"
 #include "daemons/agents/hb-postgresql/configuration.hpp"
 #include "daemons/agents/hb-postgresql/credentials.hpp"
 #include "daemons/agents/hb-postgresql/exposure.hpp"
@@ -160,7 +161,8 @@ Words problems_of(const Instance& instance, const std::optional<ServerView>& vie
     Words problems;
     if (view && view->is_full)
         problems.emplace_back(
-            "the server refuses new clients, because all connections for ordinary roles are in "
+            std::string(kFullDatabase) +
+            ", because all connections for ordinary roles are in "
             "use. Look at pg_stat_activity, and end idle sessions or raise max_connections");
     if (view && view->lacks_database)
         problems.emplace_back(

@@ -212,9 +212,10 @@ void MessageCore::take_problems(const Told& told) {
     problems_.clear();
     std::map<std::string, Alert> fresh;
     each_in(told.json, "problems", [&](const Json& one) {
-        const Alert alert{.id = text_of(one, "id"),
-                          .text = shortened(text_of(one, "text"), kLineBytes),
-                          .is_outage = one.value("outage", Json()) == true};
+        Alert alert{.id = text_of(one, "id"),
+                    .text = shortened(text_of(one, "text"), kLineBytes),
+                    .is_outage = one.value("outage", Json()) == true};
+        alert.is_partial = alert.id == "resource-restarting";
         std::string key = alert.is_outage
                               ? outage_key(text_of(one, "about"))
                               : fmt::format("problem {} {}", alert.id, text_of(one, "about"));
@@ -229,6 +230,7 @@ void MessageCore::take_problems(const Told& told) {
         const std::string group = text_of(one, "group");
         const std::string key = outage_key(group);
         labels_.try_emplace(group);
+        if (fresh.contains(key)) fresh.at(key).is_partial = false;
         const std::string said = alerts_.contains(key) ? alerts_.at(key).told : "";
         if (one.value("outage", Json()) == true || !said.empty())
             fresh.emplace(key, Alert{.id = {},
@@ -478,7 +480,8 @@ std::string MessageCore::state(const std::set<std::string>& said) const {
     std::vector<std::string> missed;
     for (const auto& [group, label] : labels_)
         if (const auto outage = alerts_.find(outage_key(group));
-            outage != alerts_.end() && !outage->second.is_planned && missed.size() < kMostProblems)
+            outage != alerts_.end() && !outage->second.is_planned && !outage->second.is_partial &&
+            missed.size() < kMostProblems)
             missed.push_back(shown(group));
     std::string text = health() == Health::kOutage ? "There is currently an outage.\n"
                                                    : "There is no outage now.\n";

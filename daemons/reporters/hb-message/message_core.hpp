@@ -100,6 +100,7 @@ class MessageCore {
         bool is_unsure = false;   // this node had no contact with the group's owner
         std::string told = {};    // the text that a message had of it
         bool owes_end = false;    // the reader has heard that it lasts
+        bool is_partial = false;  // its group lacks a unit, and is not down
     };
     struct Listed {
         std::string key;  // of its alert

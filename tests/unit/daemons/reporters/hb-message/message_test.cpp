@@ -85,6 +85,21 @@ TEST(MessageCore, TheSilenceOfARebootEndsWhenTheHostIsBack) {
     }
 }
 
+TEST(MessageCore, AUnitThatIsLeftOutIsAnOutageButItsGroupIsNotCalledUnreachable) {
+    for (const bool is_down : {false, true}) {
+        nlohmann::json line = nlohmann::json::parse(down({"g"}, "it runs without worker.service"));
+        line["problems"][0]["id"] = "resource-restarting";
+        if (!is_down) line.erase("down");
+        MessageCore core;
+        core.take(kReason, kBegin);
+        core.take(line.dump(), kBegin);
+        const Message message = core.due(kBegin + 1min).value_or(Message{});
+        EXPECT_EQ(message.health, Health::kOutage);
+        EXPECT_THAT(message.subject, HasSubstr("worker.service"));
+        EXPECT_EQ(message.body.contains("cannot reach"), is_down);
+    }
+}
+
 TEST(MessageCore, ATakeoverIsOneMessage) {
     MessageCore core;
     core.take(kDead, kBegin);

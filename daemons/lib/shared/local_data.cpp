@@ -66,6 +66,17 @@ bool is_open_for_writing(const std::filesystem::path& fdinfo) {
     return words >> word && (whole_number<int>(word, 8).value_or(0) & O_ACCMODE) != O_RDONLY;
 }
 
+// A worker of PHP is in the directory of its script during each request.
+bool is_worker(const std::string& process) {
+    std::ifstream words(process + "/status");
+    std::string parent;
+    while (words >> parent && parent != "PPid:") {
+    }
+    std::error_code gone;
+    return words >> parent &&
+           std::filesystem::equivalent(process + "/exe", process + "/../" + parent + "/exe", gone);
+}
+
 // Mosquitto opens its database only to save it, and a stopped service has nothing open at all.
 // Subdirectories do not count, because a disk of the group may be mounted there.
 bool is_home_with_data(const std::string& directory) {
@@ -238,7 +249,8 @@ std::vector<DataPlace> places_open_in(const std::string& process) {
     }
     // Postfix and Redis work in the directory of their data, and keep no file there open.
     if (const std::string directory = fs::read_symlink(process + "/cwd", gone);
-        directory.starts_with("/var/lib/") || directory.starts_with("/var/spool/"))
+        (directory.starts_with("/var/lib/") || directory.starts_with("/var/spool/")) &&
+        !is_worker(process))
         all.push_back({directory, directory, {}, true});
     return all;
 }

@@ -113,6 +113,18 @@ TEST_F(DataAdvice, AWorkingDirectoryCountsOnlyWhereServicesKeepData) {
     }
 }
 
+TEST_F(DataAdvice, TheWorkingDirectoryOfAWorkerDoesNotCount) {
+    for (const char* process : {"1", "2"}) {
+        root_.write(std::string(process) + "/status",
+                    "Name:\tphp\nPPid:\t" + std::string(*process == '2' ? "1" : "0"));
+        std::filesystem::create_symlink("/bin/sh", root_ / (std::string(process) + "/exe"));
+        std::filesystem::create_directory_symlink("/var/lib/wiki",
+                                                  root_ / (std::string(process) + "/cwd"));
+    }
+    EXPECT_EQ(places_open_in(root_ / "1").size(), 1U);
+    EXPECT_EQ(places_open_in(root_ / "2").size(), 0U);
+}
+
 TEST_F(DataAdvice, ANewMountHidesFilesUnlessItsDiskIsKnownToHaveSome) {
     const std::string disk = root_ / "disk";
     std::filesystem::create_directories(root_ / "point/empty");

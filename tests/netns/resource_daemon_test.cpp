@@ -128,7 +128,7 @@ TEST_F(ResourceDaemonTest, PublishesAndClaimsBeforeItActsAndLeavesInOrder) {
     until("published running");
     EXPECT_THAT(host_.story,
                 ElementsAre("hello", "published unknown", "call started", "call finished",
-                            "published stopped", "published starting", "claim",
+                            "published stopped", "claim", "published starting",
                             "call started (address here)", "call finished (address here)",
                             "call started (address here)", "call finished (address here)",
                             "published running (address here)"));
@@ -137,7 +137,7 @@ TEST_F(ResourceDaemonTest, PublishesAndClaimsBeforeItActsAndLeavesInOrder) {
     until("exit 0");
     EXPECT_THAT(host_.story,
                 ElementsAre("published stopping (address here)", "call started (address here)",
-                            "call finished (address here)", "published stopped", "no claim", "left",
+                            "call finished (address here)", "no claim", "published stopped", "left",
                             "exit 0"));
 }
 

@@ -49,7 +49,7 @@ constexpr auto kCauseTable = [] {
          "the previous owner could not reach any peer or ping node"},
         {kOwnerGivesAway, kHarmless, "owner-gives-away",
          "the previous owner was asked to release the group"},
-        {kOwnerFailed, kFailure, "owner-failed", "the group failed to start on the previous owner"},
+        {kOwnerFailed, kFailure, "owner-failed", "the group failed on the previous owner"},
         {kStopFailed, kFailure, "stop-failed",
          "the group failed to stop, and is blocked until you run 'hactl cleanup'"},
         {kStartFailed, kFailure, "start-failed", "the group failed to start"},

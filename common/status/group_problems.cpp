@@ -313,6 +313,11 @@ class GroupSearch {
 
     void is_unchecked(NodeId node) {
         if (!group_.routed.empty() && !status_.nodes.at(rank(node)).routing.bgp) return;
+        // `health-port-gone` names the cause.
+        const auto lacks_port = [](const CheckState& check) {
+            return check.stale.contains(" does not listen on ");
+        };
+        if (std::ranges::any_of(status_.nodes.at(rank(node)).checks, lacks_port)) return;
         const std::string text =
             fmt::format("{} is waiting for a health check result on {}", shown_, name(node));
         out_.add("health-unknown", text, fmt::format("run 'hactl health' on {}", name(node)))

@@ -197,7 +197,11 @@ class NodeSearch {
                                 check.check, node_.name, check.said),
                     "correct its line with 'hactl edit ha.cf', or repair the service");
         for (const CheckState& check : node_.checks)
-            if (!check.stale.empty())
+            if (check.stale.contains(" does not listen on "))
+                out_.add("health-port-gone", fmt::format("on {}, {}", node_.name, check.stale),
+                         "give the service that port again, or write its new port into the "
+                         "'health' line with 'hactl edit ha.cf'");
+            else if (!check.stale.empty())
                 out_.add("health-stale",
                          fmt::format("the health check '{}' has no recent result on {}: {}",
                                      check.check, node_.name, check.stale),

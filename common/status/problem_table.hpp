@@ -142,6 +142,7 @@ inline constexpr auto kProblemTable = [] {
          "no-spare"},
         {"health-stale", kWeakened, "A health check has no recent result."},
         {"health-never-passed", kWeakened, "A health check has never passed."},
+        {"health-port-gone", kWeakened, "A service runs without the port that its check asks."},
         {"fence-trouble", kWeakened, "A fence device does not answer."},
         {"fence-slow", kWeakened,
          "A fence device has needed longer than `fence_timeout`, or than `fence_delay` in a pair "

@@ -149,6 +149,12 @@ TEST_F(HealthKinds, error_pages_are_reported_and_dropped_connections_are_no_full
     EXPECT_FALSE(node(2).has_file("/run/asked"));
     nothing_moved();
 
+    // The good answer of one node counts for the other.
+    node(2).write_file("/run/broken", "");
+    hactl(1, {"move", kVip, "node2"});
+    wait_problem(1, "error-pages");
+    hactl(1, {"move", kVip, "node1"});
+
     const auto idle = node(1).spawn({"python3", "-c", R"(import socket, time
 kept = socket.create_connection(("127.0.0.1", 80))
 open("/run/connected", "w")
@@ -205,8 +211,7 @@ TEST_F(HealthKinds, programs_and_processes_follow_their_conventions) {
     cluster().wait("it runs", [&] { return node(1).pid_of("a-very-long-nam").has_value(); });
     EXPECT_THAT(test(1, 7), AllOf(has_failed_check("plugin", "FULL (exited with return code 2)"),
                                   has_passed_check("home"), has_failed_check("closed"),
-                                  has_failed_check("refused"), has_passed_check("whole"),
-                                  has_failed_check("other")));
+                                  has_passed_check("whole"), has_failed_check("other")));
     EXPECT_THAT(hactl(1, {"check"}), AllOf(HasSubstr("hacluster cannot execute /run/of-root"),
                                            Not(HasSubstr("root cannot"))));
 }

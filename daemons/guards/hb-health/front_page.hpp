@@ -29,11 +29,13 @@ class FrontPage {
         return true;
     }
     // The status is 0 without an answer. The check itself deals with such a server.
-    void answered(std::uint32_t status, bool& was_good, MonoTime now) {
-        constexpr std::uint32_t kFirstError = 500;
+    [[nodiscard]] static bool is_good(std::uint32_t status) {
+        return status > 0 && status < kFirstError;
+    }
+    // `was_good`: on any node.
+    void answered(std::uint32_t status, bool was_good, MonoTime now) {
         if (run_ == kNever) return;
         const bool errs = was_good && status >= kFirstError;
-        was_good = was_good || (status > 0 && status < kFirstError);
         error_ = std::exchange(is_doubted_, errs) && errs ? status : 0;
         if (errs) due_ = now + kSecondLook;
     }
@@ -41,6 +43,8 @@ class FrontPage {
     [[nodiscard]] std::uint32_t error() const { return error_; }
 
   private:
+    static constexpr std::uint32_t kFirstError = 500;
+
     MonoTime run_ = kNever;
     MonoTime due_ = kForever;
     bool is_doubted_ = false;

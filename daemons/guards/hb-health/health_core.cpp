@@ -10,6 +10,7 @@
 #include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
 #include "common/config/check_target.hpp"
+#include "common/config/page_question.hpp"
 
 namespace hb::health {
 
@@ -90,7 +91,11 @@ void HealthCore::handle(const HealthInput& input, MonoTime now, std::vector<Heal
     if (const auto* answer = std::get_if<PageAnswered>(&input)) {
         State& state = states_.at(answer->check);
         const std::pair before(state.page.error(), state.kept.had_good_page);
-        state.page.answered(answer->status, state.kept.had_good_page, now);
+        const std::uint64_t question = page_question_of(settings_.checks[answer->check].line);
+        state.kept.had_good_page = state.kept.had_good_page || FrontPage::is_good(answer->status);
+        state.page.answered(
+            answer->status,
+            state.kept.had_good_page || std::ranges::count(settings_.untried, question) == 0, now);
         if (before != std::pair(state.page.error(), state.kept.had_good_page)) tell_all(now, out);
         return;
     }
@@ -353,6 +358,7 @@ void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
                                                         .stale = kept.stale});
         say.checks.back().is_untried = is_untried(kept);
         say.checks.back().page_error = states_[i].page.error();
+        say.checks.back().had_good_page = kept.had_good_page;
         say.checks.back().is_full = is_full(i);
         if (is_full(i)) say.checks.back().said = kept.problem;
         // The status explains by this why the group no longer runs here.

@@ -83,6 +83,7 @@ struct ChecksSay {
         bool is_full = false;
         Duration decided_in{};
         std::uint32_t page_error = 0;
+        bool had_good_page = false;  // on this host
     };
     std::vector<One> checks;
 };

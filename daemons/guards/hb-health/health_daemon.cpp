@@ -6,6 +6,7 @@
 
 #include "common/base/overloaded.hpp"
 #include "common/config/check_health.hpp"
+#include "common/config/page_question.hpp"
 #include "common/status/failing_checks.hpp"
 
 namespace hb::health {
@@ -69,6 +70,9 @@ ChecksTopic HealthDaemon::topic_of(const ChecksSay& say) const {
             line.on_owner && one.answered && !one.fails)
             topic.passed.push_back(question_of(line));
     }
+    for (std::size_t i = 0; i < say.checks.size(); ++i)
+        if (say.checks[i].had_good_page && topic.passed.size() < limits::kHealthChecks)
+            topic.passed.push_back(page_question_of(setup_.settings.health.at(i)));
     return topic;
 }
 

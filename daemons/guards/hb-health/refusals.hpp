@@ -28,6 +28,9 @@ class Refusals {
         if (next_visit_ != kNever && now < next_visit_) return false;
         return std::exchange(next_visit_, now + kBetweenVisits) != kNever;
     }
+    // Of a DNS query. A server that has answered since its start is not starting any more.
+    void note_answer(MonoTime now) { answered_ = now; }
+    [[nodiscard]] MonoTime answered() const { return answered_; }
     void note_kept() { has_kept_ = true; }
     // Returns whether the server is full. One that has never kept a connection may not admit this
     // host, and a proxy without any client has rather lost its backend.
@@ -42,6 +45,7 @@ class Refusals {
 
     MonoTime next_wait_ = kNever;
     MonoTime next_visit_ = kNever;
+    MonoTime answered_ = kNever;
     MonoTime watchful_until_ = kNever;
     bool has_kept_ = false;
 };

@@ -10,6 +10,7 @@
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
@@ -133,12 +134,14 @@ class UnitCheck final : public RunningCheck {
         if (is_monitored_ && waits_for_disk(control_group_))
             return {unit_ + " is waiting for a disk", false};
         CheckResult result = judge_silence();
-        // A check that does not connect passes before the server is ready, which ends its delay.
-        if (result.stall == Stall::kHangs && has_started_within(unit_, time_to_start_))
-            return {result.problem + ", but it may still be starting", false};
+        if (result.stall != Stall::kHangs) return result;
         // That cannot be overload, so it is no timeout that would follow the address.
-        if (result.stall == Stall::kHangs && is_any_stopped(control_group_))
+        if (is_any_stopped(control_group_))
             return {result.problem + ", and a process of it is stopped"};
+        // A check that does not connect passes before the server is ready, which ends its delay.
+        const MonoTime now = runtime::now();
+        if (has_started_within(unit_, now - std::max(refusals_.answered(), now - time_to_start_)))
+            return {result.problem + ", but it may still be starting", false};
         return result;
     }
 
@@ -232,7 +235,10 @@ class UnitCheck final : public RunningCheck {
         if (waits_ && (stage_ == Stage::kWaits || is_reset)) return made_(judge_early_answer());
         if (stage_ == Stage::kAwaitsServer || is_reset) return made_({});
         if (error != 0) return found_closed();
-        if (stage_ == Stage::kAwaitsAnswer) return made_({});
+        if (stage_ == Stage::kAwaitsAnswer) {
+            refusals_.note_answer(runtime::now());
+            return made_({});
+        }
         event_.watch(socket_.get(), runtime::Interest::kRead);
         if (!waits_) return end_connection();
         stage_ = Stage::kWaits;

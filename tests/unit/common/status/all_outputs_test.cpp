@@ -184,6 +184,8 @@ std::map<std::string, Scene> all_scenes() {
     s["node-too-old"].peer().release.version = "0.4.0";
     s["leftover"].peer().leftover = "old";
     s["health-stale"].peer().checks = {{.check = "web", .stale = "it hangs"}};
+    s["health-port-gone"].peer().checks = {
+        {.check = "web", .stale = "web does not listen on 127.0.0.1:80"}};
     s["service-full"].has(kA, Kind::kFull);
     s["error-pages"].has(kA, Kind::kErrorPages);
     s["address-unanswered"].has(kB, Kind::kUnanswered);

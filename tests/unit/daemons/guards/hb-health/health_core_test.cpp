@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "common/config/page_question.hpp"
+
 namespace hb::health {
 namespace {
 
@@ -440,10 +442,9 @@ class Pages : public testing::Test {
     void group_starts() { tell(ipc::GroupRuns{.running = {{"web", now_}}}); }
 
     MonoTime now_ = kBegin;
-    HealthCore core_{
-        {{{{.kind = config::CheckKind::kService, .target = "nginx.service 127.0.0.1:80"},
-           {"web"}}}},
-        kBegin};
+    config::HealthCheck line_{.kind = config::CheckKind::kService,
+                              .target = "nginx.service 127.0.0.1:80"};
+    HealthCore core_{{.checks = {{line_, {"web"}}}, .untried = {page_question_of(line_)}}, kBegin};
     std::uint32_t error_ = 0;
 };
 
@@ -454,6 +455,13 @@ TEST_F(Pages, OnlyTheOwnerAsksAtTheStartAndOnceAMinute) {
     EXPECT_EQ(serve(200, 5min), 5);
     tell(ipc::GroupRuns{});
     EXPECT_EQ(serve(200, 5min), 0);
+}
+
+TEST_F(Pages, AGoodAnswerOnAnotherNodeCounts) {
+    tell(ipc::CheckPassed{page_question_of(line_)});
+    group_starts();
+    serve(503, 6s);
+    EXPECT_EQ(error_, 503U);
 }
 
 TEST_F(Pages, AnErrorCountsAfterAGoodAnswerAndIfItLasts) {

@@ -170,6 +170,7 @@ time.sleep(1000))"},
 // node3 is on a port that is isolated from the owner's.
 TEST_F(HealthKinds, a_standby_reports_addresses_that_answer_no_arp_or_ndp) {
     config_.nodes = 3;
+    config_.keepalive = "100ms";
     config_.groups = {{}, {.resources = "IPv6addr::fd77::100/64/eth0"}};
     prepare({});
     const auto drop = [&](unsigned n, const std::string& rules) {

@@ -25,6 +25,7 @@
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/agents/hb-agent/container_note.hpp"
+#include "daemons/agents/hb-agent/json_text.hpp"
 #include "daemons/agents/hb-agent/marker.hpp"
 
 namespace hb::agent {

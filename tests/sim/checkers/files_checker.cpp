@@ -9,8 +9,10 @@ void FilesChecker::reported(NodeId node, const Report& report) {
     MembershipProcess* const membership = cluster_.node(node).membership();
     if (membership != nullptr && membership->accepted() &&
         membership->accepted()->members.size() > 1) {
-        if (joined_[node] < cluster_.node(node).born_at(Kind::kMembership))
+        if (joined_[node] < cluster_.node(node).born_at(Kind::kMembership)) {
             joined_[node] = cluster_.world().now();
+            first_view_[node] = *membership->accepted();
+        }
         return;
     }
     // F5: a node that runs a group does not wait for files, even if it has started it alone.
@@ -35,14 +37,16 @@ void FilesChecker::starts(NodeId id, const GroupName& group) {
         const bool had_them_before =
             other.files().in_force > n.files().in_force &&
             other.files_since() + cluster_.config().deadtime < n.born_at(Kind::kMembership);
-        const bool was_off = joined_[id] >= n.born_at(Kind::kMembership) &&
-                             joined_[id] < other.born_at(Kind::kMembership);
+        // F5: it does not wait for a node that comes after it has shared a view.
+        const bool was_away = joined_[id] >= n.born_at(Kind::kMembership) &&
+                              (joined_[id] < other.born_at(Kind::kMembership) ||
+                               !first_view_[id].contains(member.node));
         if (had_them_before)
             cluster_.violated(
                 "F5 newest files first",
                 fmt::format("{} starts {} with files {}, and {} has {}", n.name(), group,
                             n.files().in_force.count, other.name(), other.files().in_force.count),
-                excuse_if(has_cause || was_off, Excuse::kOldFiles));
+                excuse_if(has_cause || was_away, Excuse::kOldFiles));
     }
 }
 

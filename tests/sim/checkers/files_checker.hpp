@@ -25,6 +25,7 @@ class FilesChecker final : public Checker {
     Cluster& cluster_;
     std::map<NodeId, WorldTime> held_before_view_;
     std::map<NodeId, WorldTime> joined_;  // its first view with another member
+    std::map<NodeId, View> first_view_;
 };
 
 }  // namespace hb::sim

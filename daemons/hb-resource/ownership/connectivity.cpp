@@ -169,12 +169,16 @@ void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) con
     const NodeId owner = in.row->owner;
     const Connection has = without_latched(connection(owner, g), g, owner);
     if (latch_.is_set(owner, g)) in.holds_failback = true;
-    const bool stays = owner_keeps(g, has, now) > 0ns || as_it_was_wanted(g, has);
+    // A dead node stays in the view while this one waits for a booting coordinator. What it has
+    // last said about its connection is out of date.
+    const auto is_silent = [this](NodeId n) {
+        return n != known_.s.self && known_.peers.at(n).status.hearing == ipc::Hearing::kSilent;
+    };
+    const bool stays =
+        owner_keeps(g, has, now) > 0ns || as_it_was_wanted(g, has) || is_silent(owner);
     for (Candidate& c : in.members) {
         if (c.node == owner) continue;
-        // A dead node stays in the view while this one waits for a booting coordinator.
-        if (c.node != known_.s.self &&
-            known_.peers.at(c.node).status.hearing == ipc::Hearing::kSilent) {
+        if (is_silent(c.node)) {
             c.no_worse_reach = false;
             continue;
         }

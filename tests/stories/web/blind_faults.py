@@ -109,8 +109,9 @@ class DeadBehindUnit(Kill):
         return f'/run/systemd/system/{self.service.unit}.d/stay-active.conf'
 
     def strike(self):
-        self.host.write(self.drop_in(), '[Service]\nRemainAfterExit=yes\nSuccessExitStatus=SIGKILL\nRestart=no\n')
-        self.host.run('systemctl', 'daemon-reload')
+        self.host.run(f'''mkdir -p $(dirname {self.drop_in()})
+            printf '%s\\n' '[Service]' RemainAfterExit=yes SuccessExitStatus=SIGKILL Restart=no >{self.drop_in()}
+            systemctl daemon-reload''')
         super().strike()
 
     def repair(self):

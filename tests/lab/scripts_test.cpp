@@ -173,7 +173,7 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
             wait_group("worn", n, "running");
             const std::size_t mark = lab().log().mark();
             node(n).remove_file("/run/thing.worn");
-            cluster().wait_log(n, "thing::worn has failed (not running)", mark);
+            cluster().wait_log(n, "Running /etc/ha.d/resource.d/thing worn stop", mark);
         }
     }
     wait_group("worn", 2, "running", "was restarted (no other node is fit)");

@@ -18,7 +18,7 @@ namespace {
 
 constexpr Duration kTellPeople = 60s;
 constexpr int kStaleIntervals = 3;
-constexpr std::uint32_t kFallsWithRoom = 5;
+constexpr std::uint32_t kFallsWithRoom = 2;
 constexpr Duration kLeastStale = 5s;  // longer than it takes to replace a process of the checks
 
 // The part of the memory that a successor must have exactly.

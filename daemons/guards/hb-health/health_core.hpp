@@ -10,7 +10,7 @@
 // node, it restarts nothing: its line is more likely wrong than the service.
 //
 // A server that is full counts as passing. It is reported after `fall` such results in a row, and
-// until it has had room for five times as many, so that a server at its limit does not flap.
+// until it has had room for twice as many, so that a server at its limit does not flap.
 //
 // A check without a result for several intervals is stale. Its verdict stands.
 #pragma once

@@ -128,7 +128,7 @@ class UnitCheck final : public RunningCheck {
     ~UnitCheck() override { units_.forget(id_); }
 
     [[nodiscard]] CheckResult overdue() const override {
-        if (stage_ == Stage::kAsksSystemd) return {"systemd did not answer in time", false};
+        if (stage_ == Stage::kAsksSystemd) return without_systemd("systemd did not answer in time");
         if (has_accepted()) return {};
         // A restart would hang too, and the self-test judges disks.
         if (is_monitored_ && waits_for_disk(control_group_))
@@ -157,6 +157,12 @@ class UnitCheck final : public RunningCheck {
 
     [[nodiscard]] Result<Listening> listening() const {
         return server_ ? listening_at(*server_) : listening_at(where_);
+    }
+
+    // The usual control group of a unit that has died stays empty until systemd gets to it.
+    [[nodiscard]] CheckResult without_systemd(const std::string& why) const {
+        if (where_.empty() || has_process(control_group_)) return {why, false};
+        return {fmt::format("{} has no process, and nothing listens on {}", unit_, where_)};
     }
 
     [[nodiscard]] bool has_queue() const { return listening().value_or(Listening{}).has_queue; }
@@ -272,6 +278,7 @@ class UnitCheck final : public RunningCheck {
         const std::string problem = fmt::format("{} does not listen on {}", unit_, where_);
         if (!is_monitored_) return made_({problem});
         ask_systemd([this, problem](const CheckResult& unit) {
+            if (!unit.is_known) return made_(without_systemd(unit.problem));
             if (!unit.problem.empty()) return made_({unit.problem, false});
             units_.ask_control_group(id_, unit_, [this, problem](const std::string& path) {
                 made_({problem, !has_process(path)});

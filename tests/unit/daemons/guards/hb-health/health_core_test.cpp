@@ -383,7 +383,7 @@ TEST_F(CheckLives, AFullServerIsReportedAndDoesNotFail) {
             EXPECT_FALSE(shown_.is_full);
             results(1, full);
             EXPECT_TRUE(shown_.is_full && !shown_.fails);
-            results(14, passes_);
+            results(5, passes_);
             start_daemon();
             EXPECT_TRUE(shown_.is_full);
             EXPECT_EQ(shown_.said, "full");

@@ -60,7 +60,7 @@ constexpr auto kConditionTable = [] {
         {kFailed,        {kWorks, kDown}},
         {kCheckFails,    {kWorks, kInterrupted}},
         {kFull,          {kWorks, kInterrupted}},
-        {kErrorPages,    {kWorks, kPartial}},
+        {kErrorPages,    {kWorks, kInterrupted}},
         {kLacksUnit,     {kWorks, kPartial}},
         {kProviderFails, {kWorks}},
         {kPortClosed,    {kWorks, kPartial}},

@@ -178,8 +178,7 @@ void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeI
     Problem problem =
         make_problem(wording->id, wording->is_of_host ? name(node) : group.name,
                      filled(wording->text), filled(fitting_remedy(*wording, status, group)));
-    problem.is_partial =
-        one.kind == ConditionKind::kLacksUnit || one.kind == ConditionKind::kErrorPages;
+    problem.is_partial = one.kind == ConditionKind::kLacksUnit;
     problem.on(node, runs && node != group.owner);
     if (problem.is_outage) problem.explain(group.reason);
     if (is_restart)

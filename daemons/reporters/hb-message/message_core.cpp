@@ -215,7 +215,7 @@ void MessageCore::take_problems(const Told& told) {
         Alert alert{.id = text_of(one, "id"),
                     .text = shortened(text_of(one, "text"), kLineBytes),
                     .is_outage = one.value("outage", Json()) == true};
-        alert.is_partial = alert.id == "resource-restarting" || alert.id == "error-pages";
+        alert.is_partial = alert.id == "resource-restarting";
         std::string key = alert.is_outage
                               ? outage_key(text_of(one, "about"))
                               : fmt::format("problem {} {}", alert.id, text_of(one, "about"));

@@ -9,12 +9,15 @@ groups:
 
       # A node that boots or is cut off misses groups that its peers serve, so their word prevails.
       # The id is dropped, because it changes with each attempt to start a group.
+      # A group that runs without one of its units counts as served, but has an outage.
       - alert: HaSuiteOutage
         expr: |
           max without (id, instance, severity) (
               cluster:ha_suite_problems:max{severity="outage", group!=""}
                 unless on (cluster, nodes, group, exported_group)
                   ((ha_suite_group_served == 1) * on (job, instance) group_left (nodes) ha_suite_cluster_info)
+            or
+              cluster:ha_suite_problems:max{severity="outage", id="resource-restarting"}
             or
               cluster:ha_suite_problems:max{severity="outage", group=""}
                 unless on (cluster, nodes) (ha_suite_cluster_info and on (job, instance) ha_suite_group_served == 1))

@@ -416,6 +416,10 @@ TEST_F(AlertRules, FireForEveryRow) {
                               problem->about == scene.web().name ? "web" : ""));
         if (!is_critical(row)) expect(0, fmt::format(R"(severity="critical",cluster="{}")", id));
     }
+    Scene without_unit;
+    without_unit.has(kA, ConditionKind::kLacksUnit);
+    scrape(without_unit, {"unit", "unit"});
+    expect(1, R"(alertname="HaSuiteOutage",cluster="unit",group="web")");
     scrape(Scene(), {"well", "well"});
     expect(0, R"(cluster="well")");
     run("1h");

@@ -1,8 +1,8 @@
-// Sends the packets that make a waiting client speak up (K3). The client answers either of them
+// Sends the packets that make a waiting client speak up (K3). The client answers any of them
 // with an acknowledgement, and this host's kernel resets the connection that it does not know.
 //
 // The bare ACK is what CTDB sends. A firewall with conntrack drops most of these as invalid, but
-// lets the SYN-ACK pass. Neither harms a connection that is alive.
+// lets the SYN-ACK pass. None harms a connection that is alive.
 #pragma once
 
 #include <vector>

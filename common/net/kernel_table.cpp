@@ -211,6 +211,14 @@ std::vector<KernelAddress> KernelTable::subnet_of(const KernelAddress& member) c
     return found;
 }
 
+std::optional<IpAddress> KernelTable::gateway_for(const IpAddress& address, int link) const {
+    const IpAddress any{.family = address.family};
+    for (auto at = routes_.lower_bound({.destination = any});
+         at != routes_.end() && at->first.destination == any && at->first.prefix == 0; ++at)
+        if (at->first.link == link && at->first.gateway) return at->first.gateway;
+    return std::nullopt;
+}
+
 bool KernelTable::is_source(const IpAddress& address) const {
     return std::ranges::any_of(routes_,
                                [&](const auto& entry) { return entry.first.source == address; });

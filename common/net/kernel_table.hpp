@@ -134,6 +134,8 @@ class KernelTable {
     // The addresses that the kernel ties together with this one: a primary and its secondaries.
     // IPv6 has none.
     [[nodiscard]] std::vector<KernelAddress> subnet_of(const KernelAddress& member) const;
+    // Of the best default route of that address's family through the link.
+    [[nodiscard]] std::optional<IpAddress> gateway_for(const IpAddress& address, int link) const;
     // Does a route prefer this address as its source?
     [[nodiscard]] bool is_source(const IpAddress& address) const;
     // Grows when a route that did is gone, or prefers another.

@@ -185,8 +185,13 @@ std::vector<Announce> AddressAgent::announcements(const config::AddressSpec& spe
 std::optional<Announce> AddressAgent::announcement_of(const KernelAddress& where) const {
     const KernelLink* link = kernel_.link(where.link);
     if (link == nullptr || !link->can_arp) return std::nullopt;
-    return Announce{where.address, link->index, link->mac, link->infiniband,
-                    quiet_.contains(where.address)};
+    return Announce{where.address,
+                    link->index,
+                    link->mac,
+                    link->infiniband,
+                    quiet_.contains(where.address),
+                    kernel_.gateway_for(where.address, where.link),
+                    broadcast_of(where.address, where.prefix)};
 }
 
 void AddressAgent::announce_at(const KernelAddress& where, Out& out) {

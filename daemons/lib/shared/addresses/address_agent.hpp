@@ -68,6 +68,8 @@ struct Announce {  // tell the network that the address is here; again: from the
     MacAddress mac;
     std::optional<InfinibandPort> infiniband = {};
     bool is_brief = false;  // it ends after kBriefRounds
+    std::optional<IpAddress> gateway = {};
+    std::optional<IpAddress> broadcast = {};  // of its subnet
 };
 struct StopAnnouncing {
     IpAddress address;

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "common/base/assert.hpp"
-
 namespace hb::resource {
 
 AnnounceSchedule::Place AnnounceSchedule::place(const Entry& entry) {
@@ -21,17 +19,21 @@ bool AnnounceSchedule::advance(Entry& entry) {
     return ++entry.round < (entry.announce.is_brief ? kBriefRounds : std::size(kAnnounceTimes));
 }
 
-AnnounceForm AnnounceSchedule::form(const Entry& entry) {
-    if (!entry.announce.address.is_v4()) return AnnounceForm::kFirst;
-    switch (entry.rank) {
-        case Rank::kFirst:
-            return AnnounceForm::kFirst;
-        case Rank::kSecond:
-            return AnnounceForm::kSecond;
-        case Rank::kAgain:
-            return entry.round == 1 ? AnnounceForm::kFirst : AnnounceForm::kBoth;
-    }
-    HB_UNREACHABLE();
+DueAnnounce AnnounceSchedule::packets_of(const Entry& entry) {
+    using enum AnnounceForm;
+    const Announce& announce = entry.announce;
+    if (entry.rank != Rank::kAgain)
+        return {announce, entry.rank == Rank::kFirst ? kFirst : kSecond};
+    // Linux heeds no question for another host within a second of its last news, so the broadcast
+    // address is asked for twice in a row.
+    const bool is_for_gateway = entry.round % 3 == 1 || !announce.broadcast;
+    std::optional<IpAddress> asked = announce.broadcast;
+    if (is_for_gateway && announce.gateway) asked = announce.gateway;
+    if (announce.is_brief || asked == announce.address) asked.reset();
+    if (!announce.address.is_v4()) return {announce, kFirst, asked};
+    if (entry.round == 1) return {announce, asked ? kNeither : kFirst, asked};
+    if (!asked) return {announce, kBoth};
+    return {announce, entry.round % 2 == 0 ? kFirst : kSecond, asked};
 }
 
 void AnnounceSchedule::start(const Announce& announce, MonoTime now) {
@@ -76,8 +78,9 @@ std::vector<DueAnnounce> AnnounceSchedule::take_due(MonoTime now) {
              next = next_of(rank)) {
             const auto found = entries_.find({std::get<IpAddress>(*next), std::get<int>(*next)});
             Entry& entry = found->second;
-            const DueAnnounce now_due{entry.announce, form(entry)};
-            packets += now_due.form == AnnounceForm::kBoth ? 2 : 1;
+            const DueAnnounce now_due = packets_of(entry);
+            const bool has_question_too = now_due.asked && now_due.form != AnnounceForm::kNeither;
+            packets += now_due.form == AnnounceForm::kBoth || has_question_too ? 2 : 1;
             if (packets > kPacketsPerTurn) break;
             queue_.erase(*next);
             taken.push_back(now_due);

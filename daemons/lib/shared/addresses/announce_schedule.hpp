@@ -7,6 +7,10 @@
 // (more_to_come), second forms wait for them. The first repetition has the first form only, since
 // switches with ARP inspection shut a port at 15 packets a second.
 //
+// Some networks drop gratuitous ARP, so an ordinary question from the address takes the place of
+// one packet of each repetition. A router learns from a question for its own address. A fabric that
+// answers from a table floods one for the subnet's broadcast address, which no host has.
+//
 // No turn has more than kPacketsPerTurn small packets, a third of what a link of 1 Gbit/s carries
 // in kAnnounceTurn. Where a link is slower, the announcer's send buffer fills and says so: what did
 // not leave is due again with the next turn (postpone).
@@ -34,11 +38,12 @@ inline constexpr Duration kAnnounceTurn = 1ms;
 // takes. With less, second forms would delay the first forms of the last addresses.
 inline constexpr Duration kSecondFormWaits = 100ms;
 
-enum class AnnounceForm : std::uint8_t { kFirst, kSecond, kBoth };  // IPv6 has but one: kFirst
+enum class AnnounceForm : std::uint8_t { kFirst, kSecond, kBoth, kNeither };  // IPv6: only kFirst
 
 struct DueAnnounce {
     Announce announce;
     AnnounceForm form{};
+    std::optional<IpAddress> asked = {};  // by an ordinary question
 };
 
 class AnnounceSchedule {
@@ -67,7 +72,7 @@ class AnnounceSchedule {
     using Key = std::pair<IpAddress, int>;  // on that link
     // To its next announcement. False: there is none.
     [[nodiscard]] static bool advance(Entry& entry);
-    [[nodiscard]] static AnnounceForm form(const Entry& entry);
+    [[nodiscard]] static DueAnnounce packets_of(const Entry& entry);
     [[nodiscard]] const Place* next_of(Rank rank) const;
     [[nodiscard]] MonoTime due(const Place& place) const;
     [[nodiscard]] static Place place(const Entry& entry);

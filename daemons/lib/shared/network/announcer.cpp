@@ -26,7 +26,15 @@ class Packets {
     explicit Packets(const std::vector<DueAnnounce>& announces) {
         packets_.reserve(2 * announces.size());  // they are pointed at
         for (std::size_t i = 0; i < announces.size(); i++) {
-            const auto& [announce, form] = announces[i];
+            const auto& [announce, form, asked] = announces[i];
+            if (asked && announce.address.is_v4())
+                add(i, announce, wire::arp_question(announce.mac, announce.address, *asked));
+            else if (asked)
+                packets_.push_back(
+                    {i, link_packet(announce.link,
+                                    wire::ndp_question(announce.mac, announce.address, *asked),
+                                    announce.infiniband)});
+            if (form == AnnounceForm::kNeither) continue;
             if (!announce.address.is_v4()) {
                 const bool is_router = runtime::forwards_ipv6(announce.link);
                 packets_.push_back({i, link_packet(announce.link,

@@ -119,6 +119,27 @@ TEST(AnnounceSchedule, NoTurnHasMorePacketsThanItMay) {
     EXPECT_EQ(all, 1000 * (2 * std::size(kAnnounceTimes) - 1)) << "the first repetition has one";
 }
 
+TEST(AnnounceSchedule, QuestionsTakeThePlaceOfRepetitionsUnlessTheAddressIsQuiet) {
+    for (const bool is_brief : {false, true}) {
+        Announce what = announce(1);
+        what.gateway = announce(254).address;
+        what.broadcast = announce(255).address;
+        what.is_brief = is_brief;
+        AnnounceSchedule schedule;
+        schedule.start(what, MonoTime{10s});
+        std::vector<std::uint32_t> asked;
+        for (MonoTime at = schedule.next_deadline(); at != kForever; at = schedule.next_deadline())
+            for (const DueAnnounce& each : schedule.take_due(at)) {
+                EXPECT_NE(each.form, AnnounceForm::kBoth);
+                if (each.asked) asked.push_back(each.asked->v4_host_order() & 0xff);
+            }
+        if (is_brief)
+            EXPECT_THAT(asked, ElementsAre());
+        else
+            EXPECT_THAT(asked, ElementsAre(254, 255, 255, 254, 255, 255, 254));
+    }
+}
+
 TEST(AnnounceSchedule, Ipv6HasOneForm) {
     AnnounceSchedule schedule;
     schedule.start({*IpAddress::parse("2001:db8::5"), 2, {}}, MonoTime{10s});

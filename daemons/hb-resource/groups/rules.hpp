@@ -74,7 +74,10 @@ struct TestOnlyRulesDropped {
     bool l3_heard_is_enough = false;
     bool l3_mute = false;  // ping nodes that never answered say nothing by their silence
     bool l5_let_go = false;
-    bool l8_announced = false;  // leases by the deadtime that the acknowledged frame announced
+    bool l5_short_pause = false;  // a pause without a failover stops a group of addresses
+    bool l14_keeps = false;       // a group of addresses is given to a peer that cannot hear it
+    bool l14_releases = false;    // it stays on an owner that has no carrier and is not heard
+    bool l8_announced = false;    // leases by the deadtime that the acknowledged frame announced
     bool l5_before_frame = false;
     bool l10_end_start = false;   // a node that must let go does not wait for a start
     bool l11_addresses = false;   // ... and removes its addresses by the deadline

@@ -185,12 +185,16 @@ void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) con
         Connection than = has;
         if (has.faults.has(ConditionKind::kNoRoute) && !routes_.is_better(c.node, owner, g))
             than.faults.remove(ConditionKind::kNoRoute);
-        if (!stays) c.better_reach = better(c.connection, than, g, now);
+        // L14: the stop would reset every client, and the new row might never arrive.
+        const bool is_out_of_reach = owner == known_.s.self && !known_.s.dropped.l14_keeps &&
+                                     contact_.is_unplugged_from(c.node, g);
+        if (!stays && !is_out_of_reach) c.better_reach = better(c.connection, than, g, now);
         if (c.node != in.preferred) continue;
         const bool awaited = opinion_is_awaited(c.connection, has, now);
         const bool lately = g.reach.preferred_was_worse(now, shortest_hold());
-        c.no_worse_reach = !awaited && !lately && !is_unsteady(c.node, g, now) &&
-                           !port_is_silent(c.node, g, now) && !worse(c.connection, has);
+        c.no_worse_reach = !awaited && !is_out_of_reach && !lately &&
+                           !is_unsteady(c.node, g, now) && !port_is_silent(c.node, g, now) &&
+                           !worse(c.connection, has);
     }
 }
 

@@ -39,6 +39,12 @@ void Contact::comm_is_there(const ipc::CommReady& m, MonoTime now) {
     if (!listens_since_) listens_since_ = m.listens_since;
 }
 
+void Contact::no_carrier(const std::set<std::string>& interfaces, MonoTime now) {
+    std::erase_if(no_carrier_, [&](const auto& dark) { return !interfaces.contains(dark.first); });
+    for (const std::string& name : interfaces)
+        no_carrier_.try_emplace(name, now);
+}
+
 bool Contact::paused(Duration gap, MonoTime now) {
     leases_.forget();
     witness_.forget_lease();
@@ -89,6 +95,44 @@ bool Contact::has_a_peer(MonoTime now) const {
     return std::ranges::any_of(known_.peers, [&](const auto& peer) {
         return known_.s.dropped.l3_heard_is_enough ? peer.second.is_heard()
                                                    : straight_.good(peer.first, now);
+    });
+}
+
+MonoTime Contact::no_carrier_since(const Group& g) const {
+    MonoTime since = kForever;
+    if (!g.settings.has_only_addresses || g.state() != GroupState::kRunning) return since;
+    for (const auto& [name, when] : no_carrier_)
+        if (g.addresses.interfaces.contains(name)) since = std::min(since, when);
+    return since;
+}
+
+bool Contact::is_unplugged_from(NodeId peer, const Group& g) const {
+    const MonoTime since = no_carrier_since(g);
+    return since != kForever && straight_.newest(peer) < since;
+}
+
+// A peer counts its deadtime from the last heartbeat before the loss. While a lease lasts, the
+// group would be started again at once.
+MonoTime Contact::unplugged_until(const Group& g, MonoTime now) const {
+    const MonoTime since = no_carrier_since(g);
+    if (since == kForever || !known_.view || known_.s.dropped.l14_releases) return kForever;
+    const Duration deadtime = known_.short_deadtime(now);
+    MonoTime until = since + deadtime - known_.s.config.keepalive - probe_window(deadtime);
+    bool may_be_taken = false;
+    for (const Member& member : known_.view->members) {
+        if (member.node == known_.s.self || !known_.peers.at(member.node).is_heard()) continue;
+        if (!is_unplugged_from(member.node, g)) return kForever;
+        may_be_taken = true;
+        until = std::max(until, straight_.until(member.node));
+    }
+    return may_be_taken ? until : kForever;
+}
+
+bool Contact::is_unplugged() const {
+    return !no_carrier_.empty() && std::ranges::any_of(known_.groups, [&](const auto& group) {
+        return std::ranges::any_of(known_.peers, [&](const auto& peer) {
+            return known_.in_view(peer.first) && is_unplugged_from(peer.first, group.second);
+        });
     });
 }
 
@@ -200,6 +244,9 @@ MonoTime Contact::next_deadline(MonoTime from) const {
     next.at(pings_.judged_from());
     next.at(witness_.next_deadline());
     next.at(addresses_due_);
+    if (!no_carrier_.empty())
+        for (const auto& [name, g] : known_.groups)
+            next.at(unplugged_until(g, from));
     if (!known_.s.config.has_quorum() && !known_.s.has_ping_nodes() && !witness_.counts())
         return next.get();
     for (const auto& [id, p] : known_.peers)

@@ -6,7 +6,10 @@
 // is dead.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
+#include <string>
 
 #include "common/base/time.hpp"
 #include "common/ipc/comm_resource.hpp"
@@ -33,6 +36,7 @@ class Contact {
     // True: this process and hb-comm both paused, so the whole host did.
     bool paused(Duration gap, MonoTime now);
     bool comm_paused(const ipc::CommStoodStill& m, MonoTime now);
+    void no_carrier(const std::set<std::string>& interfaces, MonoTime now);
     void ignore_quorum(bool on) { quorum_ignored_ = on; }
 
     // ---- a reload
@@ -51,6 +55,12 @@ class Contact {
     [[nodiscard]] MonoTime addresses_due() const { return addresses_due_; }
     // G5: when its watchdog is fed no more unless all has stopped. kForever with a majority.
     [[nodiscard]] MonoTime reset_due() const { return reset_due_; }
+    // L14: this node runs a group of addresses alone, has lost the carrier for it, and has not been
+    // acknowledged since by that peer.
+    [[nodiscard]] bool is_unplugged_from(NodeId peer, const Group& g) const;
+    // When it releases the group, if that holds for all other members. Otherwise kForever.
+    [[nodiscard]] MonoTime unplugged_until(const Group& g, MonoTime now) const;
+    [[nodiscard]] bool is_unplugged() const;  // from any member, with any group
     [[nodiscard]] bool has_paused_since(MonoTime then) const { return paused_at_ >= then; }
     [[nodiscard]] bool quorum_ignored() const { return quorum_ignored_; }
     [[nodiscard]] bool pings_count() const {
@@ -75,6 +85,7 @@ class Contact {
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
 
   private:
+    [[nodiscard]] MonoTime no_carrier_since(const Group& g) const;
     [[nodiscard]] bool has_majority(MonoTime now) const;
     [[nodiscard]] bool is_unsupported(MonoTime now) const;
     // Until when this node has, or had, leases from so many peers. kNever: it knows of none.
@@ -97,6 +108,7 @@ class Contact {
     LeaseBook straight_;
     PingEvidence pings_;
     WitnessSupport witness_;
+    std::map<std::string, MonoTime> no_carrier_;  // since when, by interface
     std::optional<MonoTime> comm_since_;
     // Since when this life had an hb-comm that listened; none: it does not say.
     std::optional<MonoTime> listens_since_;

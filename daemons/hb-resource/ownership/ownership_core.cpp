@@ -249,7 +249,8 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     stop_times.save_news(out);
     outbox.release_after(out);
 
-    waiting = known.departure.is_said() || contact.is_lost() || starting.is_waiting();
+    waiting = known.departure.is_said() || contact.is_lost() || contact.is_unplugged() ||
+              starting.is_waiting();
     settled_at = now;
     groups_due =
         std::min({connectivity.next_deadline(now), claims.findings_deadline(now),

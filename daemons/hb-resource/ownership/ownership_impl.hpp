@@ -87,6 +87,7 @@ struct OwnershipCore::Impl {
     void on(const GroupPlaces& m, MonoTime) { claims.places_are(m); }
     void on(const OwnNetworks& m, MonoTime) { known.networks = m.networks; }
     void on(const NoCarrier& m, MonoTime now) {
+        contact.no_carrier(m.interfaces, now);
         conditions.carriers_are(m);
         connectivity.carriers_are(m, now);
         routes.carriers_are(m);

@@ -180,12 +180,12 @@ void Impl::on(const ipc::OldHeartbeatHeard& m, MonoTime) {
 // L5
 void Impl::on(const StoodStill& m, MonoTime now) {
     claims.forget_silence(now);
-    if (contact.paused(m.gap, now)) stopping.after_pause(m.gap, /*all_held=*/true);
+    if (contact.paused(m.gap, now)) stopping.after_pause(m.gap, /*all_held=*/true, now);
 }
 
 void Impl::on(const ipc::CommStoodStill& m, MonoTime now) {
     claims.forget_silence(now);
-    stopping.after_pause(m.gap, /*all_held=*/contact.comm_paused(m, now));
+    stopping.after_pause(m.gap, /*all_held=*/contact.comm_paused(m, now), now);
     publication.comm_paused(m.noticed);
     connectivity.was_disturbed(now);
     claims.comm_is_there();

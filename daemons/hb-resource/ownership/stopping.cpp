@@ -21,14 +21,22 @@ bool is_admins_move(CauseKind cause) {
 
 }  // namespace
 
-void Stopping::after_pause(Duration gap, bool all_held) {
+void Stopping::after_pause(Duration gap, bool all_held, MonoTime now) {
     if (known_.s.dropped.l5_let_go) return;
+    // A peer has most likely not taken over, and a second owner of addresses alone loses no data.
+    // A witness and a quorum promise more than that.
+    const config::Settings& config = known_.s.config;
+    const bool is_short = gap < known_.short_deadtime(now) && !config.has_quorum() &&
+                          !config.witness && !contact_.witness().counts() &&
+                          !known_.s.dropped.l5_short_pause;
     bool any = false;
     for (const auto& [name, g] : known_.groups) {
         const bool between =
             g.state() == GroupState::kStarting || g.state() == GroupState::kStopping;
         if (g.state() == GroupState::kUnknown && all_held) groups_.edit(g).let_go_when_known(true);
         if (!g.is_active() || (!all_held && !between) || maintenance_.may_keep(g)) continue;
+        if (is_short && g.settings.has_only_addresses && g.state() == GroupState::kRunning)
+            continue;
         any = true;
         if (g.held_back) groups_.edit(g).let_go_when_known(true);
         end_start(g);
@@ -181,6 +189,9 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     if (is_leaving || (g.maintenance.on && !maintenance_.another_has_it(g))) return;
     if (g.order.is_stopped) return stop(g, StateCause::kMustStop, "an admin has stopped the group");
     if (g.row() && g.row()->owner != known_.s.self) return stop_for_row(g, *g.row(), now);
+    if (now >= contact_.unplugged_until(g, now))
+        return stop(g, StateCause::kMustStop,
+                    "this node has no carrier, and a peer is about to take over");
     const bool is_unwanted = known_.standby || g.wishes.move_away ||
                              (g.wishes.move_to && *g.wishes.move_to != known_.s.self);
     if (!is_unwanted || !known_.membership_there || !known_.view || known_.i_coordinate()) return;

@@ -1,4 +1,4 @@
-// Stopping: when this node lets go of a group (T8, T11, T12, L2, L3, L5, L10, L11, D29, D30).
+// Stopping: when this node lets go of a group (T8, T11, T12, L2, L3, L5, L10, L11, L14, D29, D30).
 #pragma once
 
 #include <string>
@@ -31,7 +31,7 @@ class Stopping {
     // L5. The whole host paused, or all of the suite: what was held may have been taken meanwhile.
     // If only hb-comm did (`all_held` is false), the kernel went on answering for what ran; nothing
     // defended a group that was starting or stopping.
-    void after_pause(Duration gap, bool all_held);
+    void after_pause(Duration gap, bool all_held, MonoTime now);
     void stop_what_must(MonoTime now);
     void stop(const Group& g, StateCause why, const std::string& reason);
     // H3: also of a group whose stop is under way, or has failed.

@@ -20,7 +20,7 @@ core_sources += files(
   'hb-comm/core/address_watch.cpp',
   'hb-comm/core/comm_core.cpp',
   'hb-comm/core/comm_core_frames.cpp',
-  'hb-comm/core/ignored_answers.cpp',
+  'hb-comm/core/named_macs.cpp',
   'hb-comm/core/ndp_seen.cpp',
   'hb-comm/core/ping_watch.cpp',
   'hb-comm/links/bad_frames.cpp',

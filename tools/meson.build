@@ -56,6 +56,7 @@ tool_sources = files(
   'hactl/host/drain_advice.cpp',
   'hactl/host/fitting_checks.cpp',
   'hactl/host/front_page.cpp',
+  'hactl/host/holders.cpp',
   'hactl/host/known_services.cpp',
   'hactl/host/net_listen.cpp',
   'hactl/host/not_running.cpp',

@@ -330,10 +330,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = takes_effect(),
      .help =
-         "MAC addresses of devices that answer ARP requests on behalf of other hosts (proxy ARP). "
-         "A node normally does not start a group while another host answers for the group's "
-         "address. Answers from the listed devices are only logged. Never list a cluster node "
-         "here, or two nodes could hold the same address. This directive is new in ha-suite."},
+         "MAC addresses of devices that answer ARP or NDP for other hosts in their own name. A "
+         "node then believes only a ping or a TCP connection that is answered through such a "
+         "device. The default gateway and networks that answer from a table need no such line. "
+         "Never list a cluster node here. This directive is new in ha-suite."},
 
     // ---- routed addresses
     {.name = "bgp_socket",

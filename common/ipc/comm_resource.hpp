@@ -16,29 +16,36 @@ namespace hb::ipc {
 
 // ---- hb-resource to hb-comm
 
+// A TCP port at which clients reach the address, so that no firewall is likely to hide it (G8).
+struct KnownPort {
+    IpAddress address;
+    std::uint32_t port = 0;
+    HB_FIELDS(KnownPort, HB_F(address), HB_F(port))
+};
+
 // The whole wish, not a change: hb-comm makes it so. An address may be in both lists for a moment;
 // a claim wins. hb-comm answers ARP/NDP probes for `claims`, asks the network about `probes`.
 // A claim goes only by a later Watch: never because hb-resource died.
 struct Watch {
     std::vector<PlacedAddress> claims;
     std::vector<PlacedAddress> probes;
-    // MACs of nodes that are off for certain: a switch that goes on answering with them says
-    // nothing of who has an address (G8).
+    // MACs of nodes that are off for certain. What they have answered before is void (G8).
     std::vector<MacAddress> switched_off;
     // No address can be taken before: until shortly before it is enough to ask now and then.
     // Switches shut ports for more than some 15 ARP packets a second. kNever: at any moment.
     MonoTime decided_from = kNever;
     // D25: until then, neither the peers nor the witness get a frame.
     std::optional<MonoTime> silent_until = {};
-    // G14: the answers of claims bear the cluster's mark, and SuiteSeen is wanted.
+    // G14: SuiteSeen is wanted.
     bool shows_life = false;
     // L13: claims that were started while nothing was heard on their interface. When something is,
     // they are asked for again, and a ProbeStatus tells of each window without an answer.
     std::vector<PlacedAddress> unsure = {};
+    std::vector<KnownPort> ports = {};  // of `probes`
     HB_MESSAGE(Watch, watch, HB_F(claims, Most{limits::kAddresses}),
                HB_F(probes, Most{limits::kAddresses}), HB_F(switched_off, Most{limits::kMacs}),
                HB_F(decided_from, Undecided{}), HB_F(silent_until), HB_F(shows_life),
-               HB_F(unsure, Most{limits::kAddresses}))
+               HB_F(unsure, Most{limits::kAddresses}), HB_F(ports, Most{limits::kAddresses}))
 };
 using ResourceToComm = std::variant<Watch, ConnectionPages>;
 
@@ -72,8 +79,9 @@ struct ProbeStatus {
     std::optional<MonoTime> answered;  // newest answer by a foreign MAC
     std::optional<MacAddress> by;
     bool crossed = false;  // G9: a foreign claim or probe met ours; we withdrew and ask again later
+    bool is_in_doubt = false;  // an answer has come, and may be that of a table
     HB_FIELDS(ProbeStatus, HB_F(where), HB_F(carrier), HB_F(window_complete), HB_F(control_heard),
-              HB_F(no_control_expected), HB_F(answered), HB_F(by), HB_F(crossed))
+              HB_F(no_control_expected), HB_F(answered), HB_F(by), HB_F(crossed), HB_F(is_in_doubt))
 };
 
 // Told at every change and once per window: those whose windows end together together, so that a

@@ -5,6 +5,7 @@ common_sources += files(
   'data_history.cpp',
   'data_record.cpp',
   'group_change.cpp',
+  'holder_trial.cpp',
   'mirror.cpp',
   'reload_outcome.cpp',
   'reservation.cpp',

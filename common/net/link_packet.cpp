@@ -29,10 +29,11 @@ LinkPacket link_packet(int interface, const MacAddress& to, const wire::ArpPacke
 }
 
 LinkPacket link_packet(int interface, const wire::NdpPacket& packet,
-                       const std::optional<InfinibandPort>& port) {
+                       const std::optional<InfinibandPort>& port, const MacAddress& to) {
     const auto bytes = wire::encode_ndp(packet, port);
     if (port)
         return {{interface, ETH_P_IPV6, wire::multicast_address(packet.destination, *port)}, bytes};
+    if (to != wire::kBroadcastMac) return {{interface, ETH_P_IPV6, to.bytes}, bytes};
     return {{interface, ETH_P_IPV6, wire::multicast_mac(packet.destination).bytes}, bytes};
 }
 

@@ -42,8 +42,9 @@ struct LinkPacket {
 [[nodiscard]] LinkPacket link_packet(int interface, const MacAddress& to,
                                      const wire::ArpPacket& packet,
                                      const std::optional<InfinibandPort>& port);
-// To the packet's group: what is sent here goes to groups only.
+// To the packet's group, or on Ethernet to the one member `to`.
 [[nodiscard]] LinkPacket link_packet(int interface, const wire::NdpPacket& packet,
-                                     const std::optional<InfinibandPort>& port);
+                                     const std::optional<InfinibandPort>& port,
+                                     const MacAddress& to = wire::kBroadcastMac);
 
 }  // namespace hb

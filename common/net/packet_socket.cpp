@@ -14,6 +14,7 @@
 #include <stdexcept>
 
 #include "common/base/limits.hpp"
+#include "common/wire/knock_packet.hpp"
 
 namespace hb {
 namespace {
@@ -23,6 +24,36 @@ constexpr std::size_t kPacketBatches = 24;
 // Twice that, as the kernel reckons: small packets take 768 bytes each.
 constexpr int kPacketSocketBytes = 212992;
 constexpr std::size_t kLongestPacket = wire::kMostNdpBytes + 1;  // longer: seen to be longer
+
+Result<void> attach_filter(int socket, std::span<sock_filter> program) {
+    const sock_fprog filter{static_cast<unsigned short>(program.size()), program.data()};
+    if (::setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) != 0)
+        return failure(fmt::format("filter: {}", std::strerror(errno)));
+    return {};
+}
+
+// TCP to the port kKnockId, or anything else that has this number where a ping has its identifier.
+Result<void> keep_knock_replies_only(int socket) {
+    constexpr auto kProtocol = static_cast<std::uint32_t>(SKF_AD_OFF + SKF_AD_PROTOCOL);
+    auto program = std::to_array<sock_filter>({
+        BPF_STMT(BPF_LD | BPF_H | BPF_ABS, kProtocol),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IP, 0, 3),
+        BPF_STMT(BPF_LDX | BPF_B | BPF_MSH, 0),  // the length of the header
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 9),
+        BPF_STMT(BPF_JMP | BPF_JA, 3),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IPV6, 0, 8),
+        BPF_STMT(BPF_LDX | BPF_W | BPF_IMM, wire::kIpv6HeaderBytes),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 6),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_TCP, 0, 2),
+        BPF_STMT(BPF_LD | BPF_H | BPF_IND, 2),
+        BPF_STMT(BPF_JMP | BPF_JA, 1),
+        BPF_STMT(BPF_LD | BPF_H | BPF_IND, 4),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, wire::kKnockId, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, kLongestPacket),
+        BPF_STMT(BPF_RET | BPF_K, 0),
+    });
+    return attach_filter(socket, program);
+}
 
 // ICMPv6 right behind the IPv6 header, hop limit 255, solicitation or advertisement. What is more
 // to be checked decode_ndp() checks.
@@ -38,21 +69,21 @@ Result<void> keep_ndp_only(int socket) {
         BPF_STMT(BPF_RET | BPF_K, kLongestPacket),
         BPF_STMT(BPF_RET | BPF_K, 0),
     });
-    const sock_fprog filter{static_cast<unsigned short>(program.size()), program.data()};
-    if (::setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) != 0)
-        return failure(fmt::format("filter: {}", std::strerror(errno)));
-    return {};
+    return attach_filter(socket, program);
 }
 
 Result<void> prepare(int socket, PacketSocket::Kind kind) {
     ::setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &kPacketSocketBytes, sizeof kPacketSocketBytes);
     const bool is_arp = kind == PacketSocket::Kind::kArp;
-    if (auto done = is_arp ? Result<void>() : keep_ndp_only(socket); !done) return done;
+    const bool is_ndp = kind == PacketSocket::Kind::kNdp;
+    if (!is_arp)
+        if (auto done = is_ndp ? keep_ndp_only(socket) : keep_knock_replies_only(socket); !done)
+            return done;
     const int on = 1;  // what this host sends is no news
     ::setsockopt(socket, SOL_PACKET, PACKET_IGNORE_OUTGOING, &on, sizeof on);
     sockaddr_ll all{};
     all.sll_family = AF_PACKET;
-    all.sll_protocol = htons(is_arp ? ETH_P_ARP : ETH_P_IPV6);
+    all.sll_protocol = htons(is_arp ? ETH_P_ARP : is_ndp ? ETH_P_IPV6 : ETH_P_ALL);
     if (::bind(socket, reinterpret_cast<const sockaddr*>(&all), sizeof all) != 0)
         return failure(fmt::format("bind: {}", std::strerror(errno)));
     return {};
@@ -72,7 +103,7 @@ PacketSocket::PacketSocket(runtime::EventLoop& loop, Kind kind, OnPacket on_pack
       // nothing is received before the filter is there.
       socket_(::socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)),
       event_(loop, [this](runtime::Readiness) noexcept { read_some(); }) {
-    const char* const name = kind == Kind::kArp ? "ARP" : "NDP";
+    const char* const name = kind == Kind::kArp ? "ARP" : kind == Kind::kNdp ? "NDP" : "pings";
     if (!socket_)
         throw std::runtime_error(
             fmt::format("packet socket for {}: {}", name, std::strerror(errno)));

@@ -1,4 +1,5 @@
-// PacketSocket: ARP, or neighbour solicitations and advertisements, of all interfaces, in and out.
+// PacketSocket: ARP, neighbour solicitations and advertisements, or the replies to a wire::Knock,
+// of all interfaces, in and out.
 //
 // A filter in the kernel keeps other packets away. It reads what the kernel reads too and answers
 // nothing by itself. Needs CAP_NET_RAW to open.
@@ -18,7 +19,7 @@ namespace hb {
 
 class PacketSocket {
   public:
-    enum class Kind : std::uint8_t { kArp, kNdp };
+    enum class Kind : std::uint8_t { kArp, kNdp, kKnockReplies };
     // `from`: the Ethernet address that it came from.
     using OnPacket = std::move_only_function<void(int interface, const MacAddress& from,
                                                   std::span<const std::uint8_t> packet) noexcept>;

@@ -25,7 +25,6 @@ CommSettings core_settings(const ipc::Setup& setup, const Network& network) {
                           .known_generations = setup.known_generations,
                           .deadping = s.deadping,
                           .random_seed = network.session().nonce,
-                          .gate_ignore = {s.gate_ignore.begin(), s.gate_ignore.end()},
                           .witness = s.witness.has_value(),
                           .lets_go = s.has_quorum() || s.witness || !s.pings.empty()};
     for (const config::PingNode& ping : s.pings)
@@ -102,8 +101,7 @@ void CommDaemon::adopt_settings(const ipc::Setup& before) noexcept {
     handle(NewTimings{.keepalive = s.keepalive,
                       .deadtime = s.deadtime,
                       .warntime = s.warntime,
-                      .deadping = s.deadping,
-                      .gate_ignore = {s.gate_ignore.begin(), s.gate_ignore.end()}});
+                      .deadping = s.deadping});
 }
 
 // ---- actions

@@ -65,7 +65,7 @@ HostNetwork::HostNetwork(skeleton::Process& process, const ipc::Setup& setup)
       interfaces_(process.loop(), setup.settings,
                   [this](const std::string& name) noexcept { interface_changed(name); }),
       probes_(process, interfaces_.table(),
-              wire::askers_mark(wire::cluster_digest(setup.settings.nodes)),
+              wire::askers_mark(wire::cluster_digest(setup.settings.nodes)), setup.settings,
               [this](CommInput in) { on_input_(std::move(in)); }),
       pings_(process.loop(), process.logger(), setup.settings.pings,
              {.on_known = [this](std::uint32_t h) { on_input_(PingHostKnown{h, true}); },

@@ -35,6 +35,7 @@ class HostNetwork final : public Network {
     void read_all() override;
     void carry_out(SendFrame action, MonoTime lacking_since) override;
     void carry_out(const SendArpProbe& action) override { probes_.carry_out(action); }
+    void carry_out(const SendHolderQuestion& action) override { probes_.carry_out(action); }
     void carry_out(const SendArpAnswer& action) override { probes_.carry_out(action); }
     void carry_out(const AskControl& action) override { probes_.carry_out(action); }
     void carry_out(const SendPing& action) override;

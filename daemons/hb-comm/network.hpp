@@ -29,6 +29,7 @@ class Network {
     // `lacking_since`: CommCore's.
     virtual void carry_out(SendFrame action, MonoTime lacking_since) = 0;
     virtual void carry_out(const SendArpProbe& action) = 0;
+    virtual void carry_out(const SendHolderQuestion& action) = 0;
     virtual void carry_out(const SendArpAnswer& action) = 0;
     virtual void carry_out(const AskControl& action) = 0;
     virtual void carry_out(const SendPing& action) = 0;

@@ -4,8 +4,11 @@
 
 #include "common/base/assert.hpp"
 #include "common/wire/arp_packet.hpp"
+#include "common/wire/knock_packet.hpp"
 
 int fuzz_arp(const std::uint8_t* data, std::size_t size) {
+    // The replies to the gate's pings come through the same kind of socket.
+    if (hb::wire::decode_knock_reply({data, size}, 0)) HB_ASSERT(size >= 32);
     const auto packet = hb::wire::decode_arp({data, size});
     if (!packet) return 0;
     const auto bytes = hb::wire::encode_arp(*packet);

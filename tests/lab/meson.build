@@ -95,7 +95,7 @@ lab_stories = {
   'standby': {'file': 'standby_test.cpp', 'cases': 'Standby.*:StandbyOfAService.*'},
   'state disk': {'file': 'state_disk_test.cpp', 'cases': 'StateDisk.*', 'timeout': 180},
   'status page': {'file': 'status_page_test.cpp', 'cases': 'StatusPage.*', 'timeout': 600, 'long': true},
-  'switches': {'file': 'switches_test.cpp', 'cases': 'Switches.*'},
+  'switches': {'file': 'switches_test.cpp', 'cases': 'Switches*'},
   'timeline': {'file': 'timeline_test.cpp', 'cases': 'Timeline.*'},
   'troubles': {'file': 'troubles_test.cpp', 'cases': 'Troubles.*:Roles.*', 'timeout': 300, 'parts': 2, 'long': true},
   'upgrade': {'file': 'upgrade_test.cpp', 'cases': 'Upgrade.*'},

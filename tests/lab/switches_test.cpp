@@ -1,5 +1,6 @@
 // Switches and fabrics as they are, and what else speaks ARP on a network.
 #include <arpa/inet.h>
+#include <fmt/format.h>
 #include <linux/if_packet.h>
 #include <net/if.h>
 
@@ -89,8 +90,41 @@ TEST_F(Switches, that_lose_long_packets_pass_short_ones) {
     node2_takes_over();
 }
 
-// A fabric goes on answering for a host without power, with that host's MAC.
-TEST_F(Switches, that_answer_for_the_dead_are_not_believed_once_it_is_known_to_be_off) {
+// Linux's bridge then answers for the addresses that it knows. Older kernels do so whichever MAC
+// address is asked.
+class Tables : public Switches, public testing::WithParamInterface<std::string> {
+  protected:
+    void run_behind_a_table() {
+        const std::string& address = GetParam();
+        ClusterConfig config;
+        config.groups = {{.preferred = 1,
+                          .resources = address.contains(':') ? "IPv6addr::" + address + "/64/eth0"
+                                                             : address + "/24/eth0"}};
+        run_cluster(config);
+        const std::string port = node(1).port(Cable::kService);
+        lab().switch_network().sysctl("ipv6/conf/service/disable_ipv6", "0");
+        lab().switch_network().ip(
+            fmt::format("link set {0} type bridge_slave neigh_suppress on\n"
+                        "neigh add {1} lladdr {2} dev service nud permanent\n",
+                        port, address, node(1).mac(Cable::kService)));
+        two_owners_are_allowed();  // the table's answers would look like a second one
+    }
+};
+
+TEST_P(Tables, hide_no_living_owner_and_keep_no_dead_one) {
+    run_behind_a_table();
+    EXPECT_THAT(hactl(2, {"net", "--json"}), HasSubstr(node(1).mac(Cable::kService)));
+    node(1).freeze();  // only its kernel answers
+    says(2, "is in use by");
+    EXPECT_TRUE(stays([&] { return !node(2).holds(GetParam()); }));
+    node(1).pull(Cable::kService, Carrier::kKept);
+    cluster().wait("node2 takes over", [&] { return node(2).holds(GetParam()); });
+}
+
+INSTANTIATE_TEST_SUITE_P(Switches, Tables, testing::Values("10.77.0.100", "fd77::100"));
+
+// Announcements count as they are, so only the word that the host is off helps against this.
+TEST_F(Switches, that_announce_for_the_dead_are_not_believed_once_it_is_known_to_be_off) {
     run_cluster();
     const std::string mac = node(1).mac(Cable::kService);
     node(1).power_off();

@@ -76,6 +76,10 @@ struct WorldRulesDropped {
     bool agents_gone = false;        // hb-master leaves the unfinished calls of a dead hb-resource
     bool n2_hold = false;            // a node that boots during a change starts groups
     bool g8_both_forms = false;      // nodes ask for addresses only from 0.0.0.0
+    bool g8_trial = false;           // a table's answer counts as a host's
+    bool g8_decoy = false;           // no made-up MAC address is asked
+    bool g8_unicast = false;         // the MAC address that an answer has named is not asked
+    bool g8_ip = false;              // no ping or SYN is sent through it
     bool q4_disk = false;            // the witness forgets its ballot
     bool g9_nodes_only = false;      // any host that asks counts as a node that wants the address
     bool t10_shows = false;          // a script that says "stopped" after its start is not believed

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/wire/arp_packet.hpp"
 #include "daemons/hb-comm/comm_daemon.hpp"
 #include "tests/sim/cluster.hpp"
 
@@ -83,7 +84,12 @@ void NodeNetwork::frame(LinkId link, const FramePtr& frame) {
 }
 
 void NodeNetwork::arp(const ArpPacket& packet) {
-    const bool anybody_counts = node_.cluster().config().drop_world.g9_nodes_only;
+    const WorldRulesDropped& dropped = node_.cluster().config().drop_world;
+    const bool anybody_counts = dropped.g9_nodes_only;
+    const bool is_proof =
+        packet.request || packet.answered_by_node || packet.is_ip || dropped.g8_trial;
+    const HolderAnswer form =
+        packet.target == IpAddress::v4(0) ? HolderAnswer::kToNobody : HolderAnswer::kToHost;
     on_input_(
         comm::ArpSeen{.interface = kServiceInterface,
                       .request = packet.request,
@@ -92,7 +98,8 @@ void NodeNetwork::arp(const ArpPacket& packet) {
                       .target = packet.target,
                       .from_this_host = packet.sender_mac == mac_of(node_.id()),
                       .asked_by_node = packet.asked_by_node || (packet.request && anybody_counts),
-                      .answered_by_node = packet.answered_by_node});
+                      .answered_by_node = packet.answered_by_node,
+                      .counts_as = is_proof ? HolderAnswer::kProof : form});
 }
 
 void NodeNetwork::pong(const Pong& pong) {
@@ -132,6 +139,27 @@ void NodeNetwork::carry_out(const comm::SendArpProbe& action) {
                      .target = action.where.address,
                      .to = std::nullopt,
                      .asked_by_node = true});
+}
+
+void NodeNetwork::carry_out(const comm::SendHolderQuestion& action) {
+    using enum HolderQuestion::Form;
+    const auto& [form, to] = action.question;
+    const WorldRulesDropped& dropped = node_.cluster().config().drop_world;
+    const bool is_ip = form == kPing || form == kSyn;
+    const bool is_to_all = to == wire::kBroadcastMac;
+    const bool is_unicast = !is_ip && !is_to_all && to != kDecoyMac;
+    if (!acts() || (is_ip && dropped.g8_ip) || (to == kDecoyMac && dropped.g8_decoy) ||
+        (is_unicast && dropped.g8_unicast))
+        return;
+    const bool from_nobody = form == kFromNobody || (!is_ip && dropped.g8_both_forms);
+    node_.cluster().service().send(
+        node_.id(), {.request = true,
+                     .sender_mac = mac_of(node_.id()),
+                     .sender = from_nobody ? IpAddress::v4(0) : host_address(node_.id()),
+                     .target = action.where.address,
+                     .to = is_to_all ? std::nullopt : std::optional(to),
+                     .asked_by_node = true,
+                     .is_ip = is_ip});
 }
 
 void NodeNetwork::carry_out(const comm::SendArpAnswer& action) {

@@ -38,6 +38,7 @@ class NodeNetwork final : public comm::Network {
     void read_all() override {}
     void carry_out(comm::SendFrame action, MonoTime lacking_since) override;
     void carry_out(const comm::SendArpProbe& action) override;
+    void carry_out(const comm::SendHolderQuestion& action) override;
     void carry_out(const comm::SendArpAnswer& action) override;
     void carry_out(const comm::AskControl& action) override;
     void carry_out(const comm::SendPing& action) override;

@@ -38,7 +38,7 @@ ha_sim = executable(
 
 sim_test = executable('sim_test', 'rules_test.cpp', 'scenes_connectivity_test.cpp', 'scenes_fencing_test.cpp',
   'scenes_many_nodes_test.cpp', 'scenes_old_heartbeat_test.cpp', 'scenes_slow_line_test.cpp', 'scenes_test.cpp',
-  'scenes_services_test.cpp', 'scenes_witness_test.cpp', 'world_test.cpp',
+  'scenes_networks_test.cpp', 'scenes_services_test.cpp', 'scenes_witness_test.cpp', 'world_test.cpp',
   dependencies: [sim_dep, gtest_main_dep])
 rule_cases = 'Protocol/*'
 # The longest begins first, and each takes one processor: Meson runs them side by side.

@@ -204,8 +204,10 @@ void Node::arp_arrived(const ArpPacket& packet) {
                                       .sender_mac = mac_of(id_),
                                       .sender = packet.target,
                                       .target = packet.sender,
-                                      .to = packet.sender_mac});
+                                      .to = packet.sender_mac,
+                                      .is_ip = packet.is_ip});
     }
+    if (packet.is_ip && packet.request) return;
     outside(Kind::kComm,
             [packet](Process& p) { static_cast<CommProcess&>(p).network().arp(packet); });
 }

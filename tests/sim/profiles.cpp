@@ -337,6 +337,27 @@ Profile fabric() {
     return p;
 }
 
+Profile table_for_the_dead() {
+    Profile p = base(2, 2, {{F::kPowerOff, 8}, {F::kStopStart, 4}, {F::kKillAll, 2}});
+    p.adjust = [](ClusterConfig& c) { c.service.table = ArpTable::kForAnyMac; };
+    return p;
+}
+
+Profile table_for_any_mac() {
+    Profile p = cuts();
+    p.adjust = [](ClusterConfig& c) { c.service.table = ArpTable::kForAnyMac; };
+    return p;
+}
+
+Profile table_and_firewall() {
+    Profile p = cuts();
+    p.adjust = [](ClusterConfig& c) {
+        c.service.table = ArpTable::kForBroadcasts;
+        c.service.drops_ip = true;
+    };
+    return p;
+}
+
 Profile off_and_back_behind_a_cut() {
     return scripted(scripts::off_and_back_behind_a_cut);
 }

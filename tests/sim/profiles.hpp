@@ -56,6 +56,9 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile slow_starts_of_a_minority();
 [[nodiscard]] Profile ping_islands();
 [[nodiscard]] Profile mute_pings();
+[[nodiscard]] Profile table_for_the_dead();
+[[nodiscard]] Profile table_for_any_mac();
+[[nodiscard]] Profile table_and_firewall();
 [[nodiscard]] Profile fabric();
 [[nodiscard]] Profile off_and_back_behind_a_cut();
 [[nodiscard]] Profile connectivity();

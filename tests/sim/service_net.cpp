@@ -30,6 +30,7 @@ bool ServiceNet::lost() {
 
 void ServiceNet::send(NodeId from, const ArpPacket& packet) {
     if (!sends(from)) return;
+    if (packet.is_ip ? quality_.drops_ip : table_answers(from, packet)) return;
     if (quality_.drops_probes && packet.request && packet.sender == IpAddress::v4(0)) return;
     for (std::size_t r = 0; r < cables_.size(); r++) {
         const NodeId to = node_id(r);
@@ -37,6 +38,23 @@ void ServiceNet::send(NodeId from, const ArpPacket& packet) {
         to_node(to, packet, Duration::zero());
     }
     to_gateway(from, packet);
+}
+
+bool ServiceNet::table_answers(NodeId from, const ArpPacket& packet) {
+    if (packet.sender != IpAddress::v4(0)) learned_[packet.sender] = packet.sender_mac;
+    const auto known = learned_.find(packet.target);
+    const bool is_asked = quality_.table == ArpTable::kForAnyMac ||
+                          (quality_.table == ArpTable::kForBroadcasts && !packet.to);
+    if (!is_asked || !packet.request || known == learned_.end() ||
+        known->second == packet.sender_mac)
+        return false;
+    to_node(from,
+            {.sender_mac = known->second,
+             .sender = packet.target,
+             .target = packet.sender,
+             .to = packet.sender_mac},
+            Duration::zero());
+    return true;
 }
 
 void ServiceNet::to_node(NodeId to, const ArpPacket& packet, Duration extra) {
@@ -47,7 +65,8 @@ void ServiceNet::to_node(NodeId to, const ArpPacket& packet, Duration extra) {
 }
 
 void ServiceNet::to_gateway(NodeId from, const ArpPacket& packet) {
-    if (!packet.request) return;
+    if (!packet.request || (packet.to && packet.to != quality_.proxy)) return;
+    if (packet.is_ip) return;  // the stranger has a firewall
     const auto answer = [&](const MacAddress& mac) {
         to_node(from,
                 {.request = false,

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -35,6 +36,7 @@ struct ArpPacket {
     std::optional<MacAddress> to;  // none: broadcast
     bool asked_by_node = false;    // it carries the mark of the nodes' questions
     bool answered_by_node = false;
+    bool is_ip = false;  // a ping or SYN to one MAC address, or its reply
 };
 
 // What a ping and its answer carry: a host to ping, and which request it is.
@@ -43,14 +45,20 @@ struct Pong {
     std::uint64_t sequence = 0;
 };
 
+// A network that learns addresses from ARP packets, and answers in the name of the last holder,
+// also if that is dead. It passes no question on that it has answered.
+enum class ArpTable : std::uint8_t { kNone, kForBroadcasts, kForAnyMac };
+
 struct ServiceQuality {
     Delay delay{50us, 500us, 0ns, 0};
     unsigned loss_per_mille = 0;
     Duration between_losses{};  // l = 1 of section 7: at most one packet is lost in this time
     bool gateway = true;
-    std::optional<MacAddress> proxy;  // somebody answers for every address
+    std::optional<MacAddress> proxy;  // a stranger that has every address
     // A fabric that learns from questions passes none from nobody (neigh_suppress, ARP inspection).
     bool drops_probes = false;
+    ArpTable table = ArpTable::kNone;
+    bool drops_ip = false;  // a firewall between the nodes, which does not see ARP
 };
 
 class ServiceNet {
@@ -88,6 +96,7 @@ class ServiceNet {
         WorldTime since{};
     };
     [[nodiscard]] bool lost();
+    [[nodiscard]] bool table_answers(NodeId from, const ArpPacket& packet);
     void to_gateway(NodeId from, const ArpPacket& packet);
     void to_node(NodeId to, const ArpPacket& packet, Duration extra);
 
@@ -98,6 +107,7 @@ class ServiceNet {
     std::set<std::pair<NodeId, std::uint32_t>> mute_;  // hosts that do not answer this node
     std::uint32_t far_from_ = ~std::uint32_t{0};
     ServiceQuality quality_;
+    std::map<IpAddress, MacAddress> learned_;
     WorldTime last_loss_ = -std::chrono::hours(1);
 };
 

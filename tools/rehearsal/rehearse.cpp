@@ -9,12 +9,15 @@
 #include <cstdio>
 
 #include "common/base/text.hpp"
+#include "common/config/checks/check_addresses.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/rehearsal_note.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/hactl/change/proposal.hpp"
+#include "tools/hactl/host/address_in_use.hpp"
+#include "tools/hactl/host/this_host.hpp"
 #include "tools/rehearsal/player.hpp"
 
 namespace hb::rehearsal {
@@ -95,6 +98,19 @@ class Undertaking {
     config::RehearsalNote note_;
 };
 
+// A planned move never asks the gate. So its questions are put to the addresses that another node
+// has at this moment. Returns the worst that they show.
+hactl::NetworkKind ask_network(const Session& session, const config::Settings& settings) {
+    const HostFacts here = hactl::facts_of_this_host(session.config_dir).value_or(HostFacts{});
+    std::vector<config::AddressSpec> elsewhere = config::group_addresses(settings);
+    std::erase_if(elsewhere, [&](const config::AddressSpec& spec) {
+        return spec.peer || config::holder_of(spec.address, here) != nullptr;
+    });
+    const auto answers = hactl::ask_for_addresses(elsewhere, here, settings.gate_ignore);
+    const auto worst = std::ranges::min_element(answers, {}, &hactl::AddressAnswer::network);
+    return worst == answers.end() ? hactl::NetworkKind::kUnknown : worst->network;
+}
+
 // The admin may have thought for long, so the cluster is looked at again.
 void play(const Session& session, const config::Settings& settings, Report& report) {
     const ClusterStatus status = session.status();
@@ -104,11 +120,16 @@ void play(const Session& session, const config::Settings& settings, Report& repo
     Undertaking undertaking(session.run_dir);
     undertaking.begin(session, status, master);
     Player player(session, settings, status, master);
+    unsigned times_asked = 0;
     for (const Step& step : report.plan.steps) {
         if (!session.json) fmt::print("Now: {}\n", step.title);
         std::fflush(stdout);
         report.results.push_back(player.play(step));
         if (report.results.back().finding) break;
+        const bool has_left = step.kind == StepKind::kMove && step.node != status.self;
+        if (has_left && report.network.empty() && ++times_asked <= 2)
+            report.network =
+                network_text(ask_network(session, settings), status.witness.has_value());
     }
     if (!session.json) fmt::print("\n");
     undertaking.end(report.has_passed(), std::chrono::seconds(session.timeout));

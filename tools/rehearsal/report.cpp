@@ -67,6 +67,7 @@ std::string show_plan(const Plan& plan) {
 
 std::string show_report(const Report& report) {
     std::string text = report.results.empty() ? "" : table_of(report);
+    if (!report.network.empty()) text += fmt::format("Network: {}.\n", report.network);
     for (const StepResult& result : report.results)
         if (const auto& finding = result.finding)
             text += fmt::format("Found: {}.\nRepair: {}\n", finding->text, finding->repair);
@@ -100,6 +101,7 @@ std::string report_json(const Report& report, bool dry_run) {
                 {"dry_run", dry_run},
                 {"steps", steps},
                 {"remarks", report.plan.remarks},
+                {"network", report.network.empty() ? Json(nullptr) : Json(report.network)},
                 {"problems", problems}}
         .dump(2, ' ', false, Json::error_handler_t::replace);
 }

@@ -24,7 +24,8 @@ struct StepResult {
 struct Report {
     Plan plan;
     std::vector<StepResult> results = {};  // of the first steps
-    Problems problems = {};  // of the cluster, before the first step or after the last
+    Problems problems = {};    // of the cluster, before the first step or after the last
+    std::string network = {};  // what kind it is; empty if no other node had an address
 
     [[nodiscard]] bool has_passed() const;
 };

@@ -1,6 +1,7 @@
 #include "daemons/hb-comm/core/address_watch.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 #include <utility>
 
@@ -13,8 +14,8 @@ bool is_arp_probe(const ArpSeen& arp) {
     return arp.sender.bytes == IpAddress{}.bytes;
 }
 // Clients ask for it, too, but from addresses of theirs.
-bool may_want(const ArpSeen& arp, const IpAddress& address) {
-    return arp.target == address && (arp.asked_by_node || is_arp_probe(arp));
+bool may_want(const ArpSeen& arp) {
+    return arp.asked_by_node || is_arp_probe(arp);
 }
 
 }  // namespace
@@ -76,9 +77,13 @@ void AddressWatch::watch(const ipc::Watch& wish, MonoTime now, std::vector<Addre
         // It came while we still only probed, after the gate had opened: answer it now.
         if (!claims_.contains(where) && foreign != foreign_probes_.end() &&
             now - foreign->second.when <= window_)
-            out.push_back(SendArpAnswer{where, foreign->second.by, {}, shows_life_});
+            out.push_back(SendArpAnswer{
+                where, foreign->second.by, {}, shows_life_ || foreign->second.is_node});
     }
-    claims_ = {wish.claims.begin(), wish.claims.end()};
+    const std::set<PlacedAddress> before =
+        std::exchange(claims_, {wish.claims.begin(), wish.claims.end()});
+    for (const PlacedAddress& where : before)
+        if (!claims_.contains(where)) named_.end_trial(where);
     std::map<PlacedAddress, Doubt> earlier = std::exchange(doubts_, {});
     for (const PlacedAddress& where : wish.unsure)
         doubts_[where] = earlier.contains(where)
@@ -91,7 +96,9 @@ void AddressWatch::watch(const ipc::Watch& wish, MonoTime now, std::vector<Addre
         wanted.erase(where);
     for (auto& [where, probe] : probes_) {
         if (wanted.contains(where) || probe.phase == Phase::kForgetting) continue;
+        named_.end_trial(where);
         probe.phase = Phase::kForgetting;
+        probe.status.is_in_doubt = false;
         probe.answered = false;
         probe.status.window_complete.reset();
     }
@@ -138,7 +145,7 @@ void AddressWatch::renew_doubt(const PlacedAddress& where, MonoTime until) {
 
 void AddressWatch::step_doubt(const PlacedAddress& where, Doubt& doubt, MonoTime now,
                               std::vector<AddressAction>& out) {
-    if (now < doubt.next) return;
+    if (now < doubt.next || named_.is_on_trial(where)) return;
     const Interface& there = interfaces_[where.interface];
     if (!there.has_carrier) {
         renew_doubt(where, now + kBetweenDoubts);
@@ -146,7 +153,7 @@ void AddressWatch::step_doubt(const PlacedAddress& where, Doubt& doubt, MonoTime
         if (now >= there.control_asked + kBetweenDoubts) ask_control(where.interface, now, out);
         doubt.next = now + kBetweenDoubts;
     } else if (doubt.sent < kProbesPerWindow) {
-        out.emplace_back(SendArpProbe{.where = where, .ordinary = doubt.sent++ % 2 == 1});
+        ask({.where = where, .ordinary = doubt.sent++ % 2 == 1}, now, out);
         doubt.next = now + interval_;
     } else {
         out.emplace_back(ipc::ProbeStatus{
@@ -156,6 +163,7 @@ void AddressWatch::step_doubt(const PlacedAddress& where, Doubt& doubt, MonoTime
 }
 
 void AddressWatch::begin_window(Probe& p, MonoTime now, std::vector<AddressAction>& out) {
+    named_.end_trial(p.status.where);
     p.status.carrier = has_carrier(p.status.where.interface);
     p.status.crossed = false;
     p.sent = 0;
@@ -204,11 +212,17 @@ void AddressWatch::begin_anew(Probe& p, MonoTime now, std::vector<AddressAction>
     tell(p, now, out);
 }
 
+void AddressWatch::ask(const SendArpProbe& probe, MonoTime now,
+                       std::vector<AddressAction>& out) const {
+    out.emplace_back(probe);
+    std::ranges::copy(named_.beside(probe, now), std::back_inserter(out));
+}
+
 void AddressWatch::send_probe(Probe& p, MonoTime now, std::vector<AddressAction>& out) {
     // The holder may have been there until now: that we ask seldom must not cost it time.
     if (std::exchange(p.answered, false) && p.calm && p.status.answered)
         note_answer(p, {now, p.status.by.value_or(MacAddress{})});
-    out.push_back(SendArpProbe{.where = p.status.where, .ordinary = p.ordinary});
+    ask({.where = p.status.where, .ordinary = p.ordinary}, now, out);
     p.ordinary = !p.ordinary;
     ++p.sent;
     p.last_sent = now;
@@ -218,6 +232,7 @@ void AddressWatch::send_probe(Probe& p, MonoTime now, std::vector<AddressAction>
 void AddressWatch::end_window(Probe& p, MonoTime now, std::vector<AddressAction>& out) {
     if (p.whole) {
         p.status.window_complete = now;
+        p.status.is_in_doubt = false;
         const Interface& there = interfaces_[p.status.where.interface];
         p.status.control_heard = there.controls != p.controls_before;
         p.status.no_control_expected = !there.has_gateway && !there.has_ping_node;
@@ -250,40 +265,91 @@ void AddressWatch::tell(Probe& p, MonoTime now, std::vector<AddressAction>& out)
     out.push_back(p.status);
 }
 
-void AddressWatch::arp_for_claim(const PlacedAddress& where, const ArpSeen& arp, MonoTime now,
-                                 std::vector<AddressAction>& out) {
-    if (may_want(arp, where.address))
-        out.push_back(SendArpAnswer{where, arp.sender_mac, arp.sender, shows_life_});
-    if (is_arp_probe(arp) || arp.sender != where.address || switched_off_.contains(arp.sender_mac))
+void AddressWatch::asked_for(const PlacedAddress& where, const ArpSeen& arp, MonoTime now,
+                             std::vector<AddressAction>& out) {
+    // The mark tells a node that no table has answered, and saves it the trial.
+    if (claims_.contains(where))
+        return out.push_back(
+            SendArpAnswer{where, arp.sender_mac, arp.sender, shows_life_ || arp.asked_by_node});
+    const auto probe = probes_.find(where);
+    if (probe == probes_.end()) return;
+    Probe& p = probe->second;
+    foreign_probes_[where] = {now, arp.sender_mac, arp.asked_by_node};
+    // A host that is no node may ask, too: a switch that tracks devices, a monitoring tool. It does
+    // not want the address.
+    if (!arp.asked_by_node || p.phase == Phase::kForgetting) return;
+    p.status.crossed = true;
+    // Rank 0 meets a foreign probe with its next one, at the time when it would have left.
+    const Duration back_off =
+        static_cast<std::int64_t>(rank(self_)) * (window_ + 2 * probe_delay_bound(deadtime_));
+    withdraw(p, std::max(now + back_off, p.last_sent + interval_), now, out);
+}
+
+void AddressWatch::named(const PlacedAddress& where, const ArpSeen& arp, MonoTime now,
+                         std::vector<AddressAction>& out) {
+    if (arp.counts_as == HolderAnswer::kProof)
+        return believe(where, {now, arp.sender_mac}, now, out);
+    const auto probe = probes_.find(where);
+    const bool is_asked = probe != probes_.end() && probe->second.phase != Phase::kForgetting;
+    if ((!is_asked && !claims_.contains(where)) || switched_off_.contains(arp.sender_mac) ||
+        !named_.heard(where, arp, window_, now))
         return;
-    announced_[where] = {now, arp.sender_mac};
+    renew_doubt(where, now);
+    // The gateway's own answer tells its MAC address.
+    if (now >= interfaces_[where.interface].control_asked + deadtime_)
+        ask_control(where.interface, now, out);
+    if (!is_asked) return;
+    Probe& p = probe->second;
+    p.whole = false;
+    p.status.is_in_doubt = true;
+    p.status.window_complete.reset();
+    tell(p, now, out);
+}
+
+void AddressWatch::believe(const PlacedAddress& where, const Heard& answer, MonoTime now,
+                           std::vector<AddressAction>& out) {
+    const bool is_off = switched_off_.contains(answer.by);
+    if (!is_off) named_.end_trial(where);
+    if (claims_.contains(where)) {
+        if (!is_off) note_conflict(where, answer, now, out);
+        return;
+    }
+    const auto probe = probes_.find(where);
+    if (probe == probes_.end()) return;
+    Probe& p = probe->second;
+    note_answer(p, answer);
+    if (is_off) return;
+    p.untold = true;  // told with the next step, unless we withdraw: a flood is one
+    if (p.phase == Phase::kForgetting) return;
+    // After an answer G8 waits for d anyway: a holder is asked seldom, and at once by every rank.
+    p.answered = answer.when == now;
+    withdraw(p, p.last_sent + calm_interval(), now, out);
+}
+
+void AddressWatch::note_conflict(const PlacedAddress& where, const Heard& answer, MonoTime now,
+                                 std::vector<AddressAction>& out) {
+    announced_[where] = answer;
     renew_doubt(where, now + std::max(calm_interval(), kBetweenDoubts));
     std::erase_if(conflicts_, [&](const auto& c) { return now - c.second >= deadtime_; });
     if (conflicts_.size() >= kConflicts) return;
-    if (conflicts_.try_emplace({where, arp.sender_mac}, now).second)
-        out.push_back(ipc::AddressConflict{where, arp.sender_mac});
+    if (conflicts_.try_emplace({where, answer.by}, now).second)
+        out.push_back(ipc::AddressConflict{where, answer.by});
 }
 
-void AddressWatch::arp_for_probe(Probe& p, const ArpSeen& arp, MonoTime now,
-                                 std::vector<AddressAction>& out) {
-    const bool named = !is_arp_probe(arp) && arp.sender == p.status.where.address;
-    if (named) note_answer(p, {now, arp.sender_mac});
-    const bool answers = named && !switched_off_.contains(arp.sender_mac);
-    // A host that is no node may ask, too: a switch that tracks devices, a monitoring tool. It does
-    // not want the address.
-    const bool rival = arp.asked_by_node && arp.target == p.status.where.address;
-    p.answered = (p.answered || answers) && p.phase != Phase::kForgetting;
-    if (answers) p.untold = true;  // told with the next step, unless we withdraw: a flood is one
-    if (may_want(arp, p.status.where.address))
-        foreign_probes_[p.status.where] = {now, arp.sender_mac};
-    // After an answer G8 waits for d anyway: a holder is asked seldom, and at once by every rank.
-    // Rank 0 meets a foreign probe with its next one, at the time when it would have left.
-    if ((answers || rival) && p.phase != Phase::kForgetting) {
-        p.status.crossed = p.status.crossed || rival;  // an answer is a holder's, not a rival's
-        const Duration back_off =
-            static_cast<std::int64_t>(rank(self_)) * (window_ + 2 * probe_delay_bound(deadtime_));
-        const MonoTime after_rival = std::max(now + back_off, p.last_sent + interval_);
-        withdraw(p, rival ? after_rival : p.last_sent + calm_interval(), now, out);
+// Only a window after the trial frees the address, so that it is as fresh as any other (L1, G9).
+void AddressWatch::go_on_with_trials(MonoTime now, std::vector<AddressAction>& out) {
+    std::vector<SendHolderQuestion> questions;
+    const auto verdicts = named_.on_deadline(now, 2 * deadtime_, questions);
+    std::ranges::copy(questions, std::back_inserter(out));
+    for (const auto& [where, trial] : verdicts) {
+        const auto probe = probes_.find(where);
+        // The holder may have been there until the trial first asked it.
+        const MonoTime answered =
+            std::min(now, trial.answered() + 2 * probe_delay_bound(deadtime_));
+        if (trial.is_in_use())
+            believe(where, {answered, trial.named()}, now, out);
+        else if (probe != probes_.end() && probe->second.phase == Phase::kProbing)
+            begin_window(probe->second, now, out);
     }
 }
 
@@ -298,17 +364,8 @@ void AddressWatch::arp(const ArpSeen& arp, MonoTime now, std::vector<AddressActi
     if (arp.from_this_host) return;
     control(arp.interface);
     note_life(arp, now, out);
-    // Which of our addresses the packet is about: at most two.
-    std::set<IpAddress> about{arp.sender};
-    if (is_arp_probe(arp) || arp.asked_by_node) about.insert(arp.target);
-    for (const IpAddress& address : about) {
-        const PlacedAddress where{address, arp.interface};
-        if (claims_.contains(where)) {
-            arp_for_claim(where, arp, now, out);
-        } else if (const auto it = probes_.find(where); it != probes_.end()) {
-            arp_for_probe(it->second, arp, now, out);
-        }
-    }
+    if (may_want(arp)) asked_for({arp.target, arp.interface}, arp, now, out);
+    if (!is_arp_probe(arp)) named({arp.sender, arp.interface}, arp, now, out);
 }
 
 void AddressWatch::carrier(const std::string& interface, bool carrier, MonoTime now,
@@ -322,24 +379,27 @@ void AddressWatch::carrier(const std::string& interface, bool carrier, MonoTime 
 }
 
 void AddressWatch::stood_still(MonoTime now, std::vector<AddressAction>& out) {
+    named_.end_all_trials();
     for (auto& [where, probe] : probes_)
         if (probe.phase == Phase::kProbing) begin_anew(probe, now, out);
 }
 
 void AddressWatch::probe_failed(const PlacedAddress& where) {
+    named_.end_trial(where);
     if (const auto it = probes_.find(where); it != probes_.end()) it->second.whole = false;
     if (const auto it = doubts_.find(where); it != doubts_.end())
         renew_doubt(where, it->second.next + kBetweenDoubts);
 }
 
 void AddressWatch::missed() {
+    named_.end_all_trials();
     for (auto& [where, probe] : probes_)
         probe.whole = false;
 }
 
 void AddressWatch::step(Probe& p, MonoTime now, std::vector<AddressAction>& out) {
     if (p.untold && now >= p.told + interval_) tell(p, now, out);
-    if (now < p.next) return;
+    if (now < p.next || named_.is_on_trial(p.status.where)) return;
     if (p.phase == Phase::kWaiting) {
         begin_window(p, now, out);
         tell(p, now, out);
@@ -353,6 +413,7 @@ void AddressWatch::step(Probe& p, MonoTime now, std::vector<AddressAction>& out)
 }
 
 void AddressWatch::on_deadline(MonoTime now, std::vector<AddressAction>& out) {
+    go_on_with_trials(now, out);
     for (auto it = probes_.begin(); it != probes_.end();) {
         Probe& probe = it->second;
         if (probe.phase != Phase::kForgetting) {
@@ -370,15 +431,16 @@ void AddressWatch::on_deadline(MonoTime now, std::vector<AddressAction>& out) {
 MonoTime AddressWatch::due(const Probe& p) const {
     if (p.phase == Phase::kForgetting)
         return p.status.answered ? *p.status.answered + deadtime_ : kForever;
-    return p.untold ? std::min(p.next, p.told + interval_) : p.next;
+    const MonoTime next = named_.is_on_trial(p.status.where) ? kForever : p.next;
+    return p.untold ? std::min(next, p.told + interval_) : next;
 }
 
 MonoTime AddressWatch::next_deadline() const {
-    MonoTime next = kForever;
+    MonoTime next = named_.next_deadline();
     for (const auto& [where, probe] : probes_)
         next = std::min(next, due(probe));
     for (const auto& [where, doubt] : doubts_)
-        next = std::min(next, doubt.next);
+        if (!named_.is_on_trial(where)) next = std::min(next, doubt.next);
     return next;
 }
 

@@ -3,8 +3,9 @@
 // A claim answers every ARP (IPv6: NDP) probe for its address. A probed address is asked for in
 // windows of kProbesPerWindow probes; a window is quiet when all of them left, the interface kept
 // its carrier, all that came was read, and no host answered or probed too. An interface has carrier
-// when that was told. An answer is any packet whose sender address is ours to take, from a MAC that
-// is not this host's. After an answer a node asks seldom for d.
+// when that was told. An answer is a packet whose sender address is ours to take, from a MAC that
+// is not this host's. One that a table could have sent counts only after its trial (NamedMacs), for
+// which the probes pause. After an answer a node asks seldom for d.
 //
 // Every second probe is an ordinary question, from an address of this host: switches and fabrics
 // drop questions from 0.0.0.0 or ::, and pass these.
@@ -33,11 +34,12 @@
 #include "common/ipc/comm_resource.hpp"
 #include "common/model/ids.hpp"
 #include "daemons/hb-comm/core/comm_core.hpp"
+#include "daemons/hb-comm/core/named_macs.hpp"
 
 namespace hb::comm {
 
-using AddressAction = std::variant<SendArpProbe, SendArpAnswer, AskControl, ipc::ProbeStatus,
-                                   ipc::AddressConflict, ipc::SuiteSeen>;
+using AddressAction = std::variant<SendArpProbe, SendHolderQuestion, SendArpAnswer, AskControl,
+                                   ipc::ProbeStatus, ipc::AddressConflict, ipc::SuiteSeen>;
 
 class AddressWatch {
   public:
@@ -86,6 +88,7 @@ class AddressWatch {
     struct Heard {
         MonoTime when{};
         MacAddress by;
+        bool is_node = false;
     };
     struct Interface {
         bool has_carrier = false;
@@ -129,6 +132,7 @@ class AddressWatch {
     void set_decided_from(MonoTime when, MonoTime now);
     // As begin_window(), and what is known of quiet windows is void.
     void begin_anew(Probe& p, MonoTime now, std::vector<AddressAction>& out);
+    void ask(const SendArpProbe& probe, MonoTime now, std::vector<AddressAction>& out) const;
     void send_probe(Probe& p, MonoTime now, std::vector<AddressAction>& out);
     void end_window(Probe& p, MonoTime now, std::vector<AddressAction>& out);
     void note_answer(Probe& p, const Heard& answer) const;
@@ -142,9 +146,15 @@ class AddressWatch {
     void tell(Probe& p, MonoTime now, std::vector<AddressAction>& out);
     void ask_control(const std::string& interface, MonoTime now, std::vector<AddressAction>& out);
     void note_life(const ArpSeen& arp, MonoTime now, std::vector<AddressAction>& out);
-    void arp_for_claim(const PlacedAddress& where, const ArpSeen& arp, MonoTime now,
+    void asked_for(const PlacedAddress& where, const ArpSeen& arp, MonoTime now,
+                   std::vector<AddressAction>& out);
+    void named(const PlacedAddress& where, const ArpSeen& arp, MonoTime now,
+               std::vector<AddressAction>& out);
+    void believe(const PlacedAddress& where, const Heard& answer, MonoTime now,
+                 std::vector<AddressAction>& out);
+    void note_conflict(const PlacedAddress& where, const Heard& answer, MonoTime now,
                        std::vector<AddressAction>& out);
-    void arp_for_probe(Probe& p, const ArpSeen& arp, MonoTime now, std::vector<AddressAction>& out);
+    void go_on_with_trials(MonoTime now, std::vector<AddressAction>& out);
     [[nodiscard]] bool has_carrier(const std::string& interface) const {
         const auto found = interfaces_.find(interface);
         return found != interfaces_.end() && found->second.has_carrier;
@@ -157,7 +167,8 @@ class AddressWatch {
     Duration interval_;
     std::set<PlacedAddress> claims_;
     MonoTime decided_from_ = kNever;
-    std::set<MacAddress> switched_off_;  // an answer with one of them comes from a fabric
+    std::set<MacAddress> switched_off_;
+    NamedMacs named_;
     std::map<PlacedAddress, Probe> probes_;
     std::map<PlacedAddress, Doubt> doubts_;
     std::map<PlacedAddress, Heard> foreign_probes_;  // of probed addresses, newest

@@ -202,6 +202,8 @@ void CommCore::Impl::pass_on(std::vector<AddressAction>& actions, MonoTime now, 
     for (AddressAction& action : actions) {
         if (auto* probe = std::get_if<SendArpProbe>(&action)) {
             out.emplace_back(std::move(*probe));
+        } else if (auto* question = std::get_if<SendHolderQuestion>(&action)) {
+            out.emplace_back(std::move(*question));
         } else if (auto* answer = std::get_if<SendArpAnswer>(&action)) {
             out.emplace_back(std::move(*answer));
         } else if (auto* ask = std::get_if<AskControl>(&action)) {
@@ -247,13 +249,6 @@ void CommCore::Impl::take(const CarrierChanged& changed, MonoTime now, Out& out)
 }
 
 void CommCore::Impl::take(const ArpSeen& arp, MonoTime now, Out& out) {
-    const PlacedAddress where{arp.sender, arp.interface};
-    if (settings.gate_ignore.contains(arp.sender_mac) && addresses.knows(where)) {
-        addresses.control(arp.interface);
-        if (std::optional<Event> event = ignored.note(where, arp.sender_mac, now))
-            out.emplace_back(std::move(*event));
-        return;
-    }
     std::vector<AddressAction> actions;
     addresses.arp(arp, now, actions);
     pass_on(actions, now, out);
@@ -378,7 +373,6 @@ void CommCore::Impl::take(const NewTimings& to, MonoTime now, Out& out) {
     settings.keepalive = to.keepalive;
     settings.warntime = to.warntime;
     settings.deadping = to.deadping;
-    settings.gate_ignore = to.gate_ignore;
     timer.set_keepalive(to.keepalive, now);
     timer.at_once(now);  // peers learn at once by which key this node is heard now
     const PingWatch::Settings ping = ping_settings(settings);

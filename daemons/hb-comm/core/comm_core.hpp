@@ -24,6 +24,7 @@
 #include "common/ipc/comm_membership.hpp"
 #include "common/ipc/comm_resource.hpp"
 #include "common/model/frame.hpp"
+#include "common/model/holder_trial.hpp"
 #include "common/model/ids.hpp"
 #include "common/model/witness.hpp"
 #include "daemons/hb-comm/compat/old_heartbeats.hpp"
@@ -55,9 +56,8 @@ struct CommSettings {
     std::map<NodeId, std::uint64_t> known_generations;
     std::vector<PingNodeSettings> ping_nodes;
     Duration deadping{};
-    std::uint64_t random_seed = 0;     // for jitter
-    std::set<MacAddress> gate_ignore;  // whose answers are none (proxy ARP)
-    bool witness = false;              // two nodes ask one
+    std::uint64_t random_seed = 0;  // for jitter
+    bool witness = false;           // two nodes ask one
     // With a majority to lose, a witness, or ping nodes, hb-resource lets go by acknowledgements
     // (L2, L3).
     bool lets_go = true;
@@ -83,7 +83,8 @@ struct CarrierChanged {
     bool missing = false;  // there is no such interface
 };
 // An ARP packet (or NDP, mapped onto the same fields: an advertisement is a reply whose sender is
-// its target, a solicitation a request of its source) seen on an interface.
+// its target, a solicitation a request of its source) seen on an interface. The reply to a ping or
+// SYN of a HolderTrial comes as a reply too.
 struct ArpSeen {
     std::string interface;
     bool request = false;
@@ -93,6 +94,7 @@ struct ArpSeen {
     bool from_this_host = false;    // its MAC is one of ours
     bool asked_by_node = false;     // a node of this cluster asks who has `target`
     bool answered_by_node = false;  // ... or answers, and not just its kernel or a switch
+    HolderAnswer counts_as = HolderAnswer::kProof;  // for the address `sender`
 };
 // A ping node answered: a control for G8, as any packet from another host is.
 struct ControlHeard {
@@ -128,7 +130,6 @@ struct NewTimings {
     Duration deadtime{};
     Duration warntime{};
     Duration deadping{};
-    std::set<MacAddress> gate_ignore;
 };
 // A paced link has room for another frame, and not all topics are through.
 struct LinkHasRoom {};
@@ -180,11 +181,15 @@ struct SendArpProbe {
     // From an address of this host, as any host asks; else without a sender (RFC 5227).
     bool ordinary = false;
 };
+struct SendHolderQuestion {
+    PlacedAddress where;
+    HolderQuestion question;
+};
 struct SendArpAnswer {  // a claim: reply "address is at our MAC" to this target
     PlacedAddress where;
     MacAddress to;
     IpAddress to_ip;
-    bool is_marked = false;  // G14
+    bool is_marked = false;  // G8, G14
 };
 struct AskControl {  // ARP or NDP to the gateway (or a ping): anything that makes another host
                      // speak
@@ -203,9 +208,10 @@ struct RememberPing {  // the same: it has answered
 };
 struct NameTaken {};  // another host is this node, and was it before: nothing may run here
 
-using CommAction = std::variant<SendFrame, SendToWitness, SendArpProbe, SendArpAnswer, AskControl,
-                                SendPing, RememberGeneration, NameTaken, RememberPing,
-                                ipc::CommToMembership, ipc::CommToResource, Event, Parcel>;
+using CommAction =
+    std::variant<SendFrame, SendToWitness, SendArpProbe, SendHolderQuestion, SendArpAnswer,
+                 AskControl, SendPing, RememberGeneration, NameTaken, RememberPing,
+                 ipc::CommToMembership, ipc::CommToResource, Event, Parcel>;
 
 struct CommStats {
     std::uint64_t sent = 0, received = 0, duplicates = 0, stale = 0, replayed = 0,

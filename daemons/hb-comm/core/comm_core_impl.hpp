@@ -18,7 +18,6 @@
 #include "daemons/hb-comm/compat/old_heartbeats.hpp"
 #include "daemons/hb-comm/core/address_watch.hpp"
 #include "daemons/hb-comm/core/comm_core.hpp"
-#include "daemons/hb-comm/core/ignored_answers.hpp"
 #include "daemons/hb-comm/core/ping_watch.hpp"
 #include "daemons/hb-comm/links/announced_deadtimes.hpp"
 #include "daemons/hb-comm/links/clock_gap.hpp"
@@ -184,7 +183,6 @@ struct CommCore::Impl {
     PageQueue pages;
     MonoTime measure_next{};
     AddressWatch addresses;
-    IgnoredAnswers ignored;
     PingWatch pings;
     OldHeartbeats old_heartbeats;
     MonoTime listens_since;

@@ -75,9 +75,19 @@ InterfaceState InterfaceTable::state(const std::string& name) const {
 std::optional<IpAddress> InterfaceTable::neighbour_of(const IpAddress& address,
                                                       const std::string& interface) const {
     const InterfaceState there = state(interface);
-    if (!address.is_v4()) return there.link_local;
+    return address.is_v4() ? in_subnet_of(address, there.index) : there.link_local;
+}
+
+std::optional<IpAddress> InterfaceTable::source_for(const IpAddress& address,
+                                                    const std::string& interface) const {
+    const InterfaceState there = state(interface);
+    if (const auto own = in_subnet_of(address, there.index)) return own;
+    return address.is_v4() ? there.address : there.link_local;
+}
+
+std::optional<IpAddress> InterfaceTable::in_subnet_of(const IpAddress& address, int link) const {
     for (const KernelAddress* own : kernel_.addresses_by_age())
-        if (own->link == there.index && own->prefix != 0 && own->address != address &&
+        if (own->link == link && own->prefix != 0 && own->address != address &&
             same_subnet(own->address, address, own->prefix))
             return own->address;
     return std::nullopt;

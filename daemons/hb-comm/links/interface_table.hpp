@@ -45,11 +45,16 @@ class InterfaceTable {
     // one of its subnet; for others, routers with proxy ARP always answer.
     [[nodiscard]] std::optional<IpAddress> neighbour_of(const IpAddress& address,
                                                         const std::string& interface) const;
+    // An address of this host there, to which a host with `address` can reply through a router too.
+    [[nodiscard]] std::optional<IpAddress> source_for(const IpAddress& address,
+                                                      const std::string& interface) const;
     [[nodiscard]] std::optional<std::string> name_of(int index) const;
     // Of any interface of this host: what it says is not said by another host.
     [[nodiscard]] bool is_own_mac(const MacAddress& mac) const;
 
   private:
+    [[nodiscard]] std::optional<IpAddress> in_subnet_of(const IpAddress& address, int link) const;
+
     KernelTable kernel_;
     std::set<IpAddress> group_addresses_;
     std::map<std::string, InterfaceState> states_;

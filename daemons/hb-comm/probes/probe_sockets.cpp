@@ -1,7 +1,10 @@
 #include "daemons/hb-comm/probes/probe_sockets.hpp"
 
 #include <fmt/format.h>
+#include <sodium.h>
 
+#include <algorithm>
+#include <stdexcept>
 #include <utility>
 
 #include "common/runtime/interface_names.hpp"
@@ -10,10 +13,12 @@
 namespace hb::comm {
 
 ProbeSockets::ProbeSockets(skeleton::Process& process, const InterfaceTable& interfaces,
-                           MacAddress mark, OnInput on_input)
+                           MacAddress mark, const config::Settings& settings, OnInput on_input)
     : process_(process),
       interfaces_(interfaces),
       mark_(mark),
+      settings_(settings),
+      token_(::randombytes_random()),
       on_input_(std::move(on_input)),
       arp_(process.loop(), PacketSocket::Kind::kArp,
            [this](int interface, const MacAddress&, std::span<const std::uint8_t> bytes) noexcept {
@@ -31,7 +36,8 @@ ProbeSockets::ProbeSockets(skeleton::Process& process, const InterfaceTable& int
 
 bool ProbeSockets::read_all() {
     const bool all_arp = arp_.drain();
-    return ndp_.drain() && all_arp;
+    const bool all_replies = !knock_replies_ || knock_replies_->drain();
+    return ndp_.drain() && all_arp && all_replies;
 }
 
 void ProbeSockets::listen_for(const ipc::Watch& watch) {
@@ -41,9 +47,39 @@ void ProbeSockets::listen_for(const ipc::Watch& watch) {
     unsure_.clear();
     for (const PlacedAddress& where : watch.unsure)
         unsure_.insert(where.address);
+    ports_.clear();
+    for (const ipc::KnownPort& known : watch.ports)
+        ports_[known.address] = static_cast<std::uint16_t>(known.port);
 }
 
 // ---- what is heard
+
+template <typename Packet>
+void ProbeSockets::pass_on(ArpSeen seen, const Packet& packet) {
+    const InterfaceState state = interfaces_.state(seen.interface);
+    const std::optional<IpAddress>& gateway =
+        seen.sender.is_v4() ? state.gateway : state.gateway_v6;
+    if (seen.sender == gateway) gateways_[{seen.sender, seen.interface}] = seen.sender_mac;
+    const auto known = gateways_.find({gateway.value_or(IpAddress()), seen.interface});
+    const bool is_from_gateway =
+        seen.sender != gateway && known != gateways_.end() && known->second == seen.sender_mac;
+    // On InfiniBand, no question can be sent to a single host.
+    if (!seen.answered_by_node && !state.infiniband)
+        seen.counts_as = holder_answer(packet, is_from_gateway);
+    if (std::ranges::count(settings_.gate_ignore, seen.sender_mac) > 0) {
+        if (state.infiniband) return on_input_(ArpSeen{.interface = seen.interface});
+        seen.counts_as = HolderAnswer::kOfProxy;
+    }
+    on_input_(std::move(seen));
+}
+
+void ProbeSockets::knock_reply(int interface, const MacAddress& from,
+                               std::span<const std::uint8_t> bytes) {
+    const auto name = interfaces_.name_of(interface);
+    const auto sender = wire::decode_knock_reply(bytes, token_);
+    if (name && sender)
+        on_input_(ArpSeen{.interface = *name, .sender_mac = from, .sender = *sender});
+}
 
 void ProbeSockets::arp(int interface, std::span<const std::uint8_t> bytes) {
     const auto name = interfaces_.name_of(interface);
@@ -57,7 +93,7 @@ void ProbeSockets::arp(int interface, std::span<const std::uint8_t> bytes) {
                        .from_this_host = interfaces_.is_own_mac(packet->sender_mac),
                        .asked_by_node = packet->request && packet->target_mac == mark_,
                        .answered_by_node = !packet->request && packet->target_mac == mark_};
-    on_input_(seen);
+    pass_on(seen, *packet);
 }
 
 void ProbeSockets::ndp(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes) {
@@ -67,7 +103,7 @@ void ProbeSockets::ndp(int interface, const MacAddress& from, std::span<const st
     ArpSeen seen = arp_of(*packet, from, *name);
     seen.from_this_host = interfaces_.is_own_mac(seen.sender_mac);
     (seen.request ? seen.asked_by_node : seen.answered_by_node) = packet->mark == mark_;
-    on_input_(seen);
+    pass_on(seen, *packet);
 }
 
 // ---- what is sent
@@ -81,10 +117,11 @@ bool ProbeSockets::send_arp(const std::string& interface, const MacAddress& to,
     return sent.has_value();
 }
 
-bool ProbeSockets::send_ndp(const std::string& interface, const wire::NdpPacket& packet) {
+bool ProbeSockets::send_ndp(const std::string& interface, const wire::NdpPacket& packet,
+                            const MacAddress& to) {
     const InterfaceState state = interfaces_.state(interface);
     if (state.index == 0) return false;
-    const auto sent = ndp_.send(link_packet(state.index, packet, state.infiniband));
+    const auto sent = ndp_.send(link_packet(state.index, packet, state.infiniband, to));
     if (!sent) not_sent("send NDP", interface, sent.error());
     return sent.has_value();
 }
@@ -118,6 +155,43 @@ bool ProbeSockets::send_probe(const SendArpProbe& probe) {
                         : wire::arp_probe(mac, where.address, mark_));
 }
 
+void ProbeSockets::carry_out(const SendHolderQuestion& action) {
+    if (!send_question(action)) on_input_(ProbeFailed{action.where});
+}
+
+bool ProbeSockets::send_question(const SendHolderQuestion& action) {
+    const auto& [address, interface] = action.where;
+    const InterfaceState state = interfaces_.state(interface);
+    if (state.index == 0) return false;
+    try {
+        if (!knock_replies_)
+            knock_replies_.emplace(process_.loop(), PacketSocket::Kind::kKnockReplies,
+                                   [this](int on, const MacAddress& from,
+                                          std::span<const std::uint8_t> bytes) noexcept {
+                                       knock_reply(on, from, bytes);
+                                   });
+    } catch (const std::runtime_error& error) {
+        not_sent("send a ping", interface, Error{error.what()});
+        return false;
+    }
+    const auto if_sure = [&](const std::optional<IpAddress>& own) {
+        return own && own != address && !unsure_.contains(*own) ? own : std::nullopt;
+    };
+    const auto port = ports_.find(address);
+    const Asker asker{.interface = state.index,
+                      .mac = state.mac,
+                      .neighbour = if_sure(interfaces_.neighbour_of(address, interface)),
+                      .source = if_sure(interfaces_.source_for(address, interface)),
+                      .mark = mark_,
+                      .token = token_,
+                      .port = port == ports_.end() ? wire::kSshPort : port->second};
+    const std::optional<LinkPacket> packet = holder_packet(asker, address, action.question);
+    if (!packet) return true;
+    const auto sent = arp_.send(*packet);
+    if (!sent) not_sent("ask a host for its address", interface, sent.error());
+    return sent.has_value();
+}
+
 void ProbeSockets::carry_out(const SendArpAnswer& action) {
     const MacAddress mac = interfaces_.state(action.where.interface).mac;
     if (!action.where.address.is_v4()) {
@@ -125,7 +199,8 @@ void ProbeSockets::carry_out(const SendArpAnswer& action) {
         wire::NdpPacket answer =
             wire::ndp_announcement(mac, action.where.address, runtime::forwards_ipv6(index));
         if (action.is_marked) answer.mark = mark_;
-        send_ndp(action.where.interface, answer);
+        // A fabric may keep an advertisement to all nodes from the host that has asked.
+        send_ndp(action.where.interface, answer, action.to);
         return;
     }
     wire::ArpPacket answer = wire::arp_answer(mac, action.where.address, action.to, action.to_ip);

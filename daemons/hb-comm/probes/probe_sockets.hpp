@@ -4,11 +4,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
 
 #include "common/log/rate_limiter.hpp"
+#include "common/net/holder_packets.hpp"
 #include "common/net/packet_socket.hpp"
 #include "daemons/hb-comm/core/comm_core.hpp"
 #include "daemons/hb-comm/links/interface_table.hpp"
@@ -24,32 +27,44 @@ class ProbeSockets {
     // `mark`: of the questions of this cluster's nodes. Throws std::runtime_error: no packet
     // socket.
     ProbeSockets(skeleton::Process& process, const InterfaceTable& interfaces, MacAddress mark,
-                 OnInput on_input);
+                 const config::Settings& settings, OnInput on_input);
 
     [[nodiscard]] bool read_all();  // false: some packets were lost
     void listen_for(const ipc::Watch& watch);
     void interface_changed() { ndp_groups_.interface_changed(); }
     void carry_out(const SendArpProbe& action);
+    void carry_out(const SendHolderQuestion& action);
     void carry_out(const SendArpAnswer& action);
     void carry_out(const AskControl& action);
 
   private:
     void arp(int interface, std::span<const std::uint8_t> bytes);
     void ndp(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes);
+    void knock_reply(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes);
+    template <typename Packet>
+    void pass_on(ArpSeen seen, const Packet& packet);
+    bool send_question(const SendHolderQuestion& action);
     bool send_arp(const std::string& interface, const MacAddress& to,
                   const wire::ArpPacket& packet);
-    bool send_ndp(const std::string& interface, const wire::NdpPacket& packet);
+    bool send_ndp(const std::string& interface, const wire::NdpPacket& packet,
+                  const MacAddress& to = wire::kBroadcastMac);
     bool send_probe(const SendArpProbe& probe);
     void not_sent(const char* what, const std::string& interface, const Error& why);
 
     skeleton::Process& process_;
     const InterfaceTable& interfaces_;
     const MacAddress mark_;
+    const config::Settings& settings_;
+    const std::uint32_t token_;
     OnInput on_input_;
     log::RateLimiter faults_;  // by interface
     PacketSocket arp_;
     PacketSocket ndp_;
+    // Its filter sees every packet of the host, so it is opened only when it is first needed.
+    std::optional<PacketSocket> knock_replies_;
     NdpGroups ndp_groups_;
+    std::map<PlacedAddress, MacAddress> gateways_;
+    std::map<IpAddress, std::uint16_t> ports_;
     std::set<IpAddress> unsure_;  // L13: a question in their name would announce them
 };
 

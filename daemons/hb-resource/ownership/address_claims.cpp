@@ -298,6 +298,15 @@ bool AddressClaims::asks_for_all() const {
            std::ranges::any_of(known_.groups, waits);
 }
 
+static void name_ports(ipc::Watch& w, const Group& g) {
+    const LearnedPorts& learned = g.ports.learned;
+    const std::set<std::uint32_t>& ports =
+        learned.reached.empty() ? learned.listened : learned.reached;
+    if (ports.empty()) return;
+    for (const PlacedAddress& place : g.addresses.places)
+        w.ports.push_back({place.address, *ports.begin()});
+}
+
 ipc::Watch AddressClaims::make_watch(MonoTime now) const {
     ipc::Watch w;
     w.decided_from = kForever;
@@ -314,6 +323,7 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
                 w.unsure.insert(w.unsure.end(), g.gate.unsure.begin(), g.gate.unsure.end());
         } else if (is_worth_asking(g, likely, now)) {
             add(w.probes, g);
+            name_ports(w, g);
             if (g.settings.asks_for_hosts && !std::exchange(asks_for_hosts, true))
                 ask_for_missing_hosts(w, now);
             w.decided_from = std::min(w.decided_from, decided_from(g, now));

@@ -262,7 +262,7 @@ GateVerdict ask_strangers(const GateInput& in) {
                                             "reports that it has this address",
                                             address, holder_of(probe, in)));
         const bool enough = in.asked_since && in.now - *in.asked_since >= probe_window(in.deadtime);
-        if (enough || !probe.carrier) continue;
+        if ((enough && !probe.is_in_doubt) || !probe.carrier) continue;
         GateVerdict moment = closed("G8", asking_for(in));
         moment.a_moment = true;
         return moment;

@@ -134,6 +134,9 @@ void ReachChecker::tabled(NodeId node, const Table& table) {
     const bool same_view = before != tables_.end() && before->second.view == table.view;
     if (!same_view) leads_since_[node] = cluster_.world().now();
     for (const auto& [group, row] : table.rows) {
+        // T3: a pin does not outlast a view in which the group had to be placed anew.
+        if (!same_view && !row.pinned && row.cause.kind == CauseKind::kPreferredUnable)
+            wishes_.erase(group);
         if (const auto wish = wishes_.find(group); wish != wishes_.end())
             if ((wish->second.owner != row.owner && (wish->second.author != node || !same_view)) ||
                 (!row.pinned && let_go_.contains(group)))

@@ -21,7 +21,7 @@
 #include "tools/hactl/diagnose/net_packets.hpp"
 #include "tools/hactl/diagnose/net_report.hpp"
 #include "tools/hactl/diagnose/report_json.hpp"
-#include "tools/hactl/host/net_listen.hpp"
+#include "tools/hactl/host/holders.hpp"
 
 namespace hb::hactl {
 
@@ -172,9 +172,26 @@ class NetLook {
         listener->listen(end, heard);
         facts_.seconds = std::chrono::duration<double>(runtime::now() - begin).count();
         facts_.missed = listener->missed();
-        for (const Question& q : questions_)
-            for (const MacAddress& mac : listener->answers(q.interface->index, q.target))
-                if (mac != q.interface->mac) facts_.addresses[q.address].answered.push_back(mac);
+        note_holders(*listener);
+    }
+
+    void note_holders(NetListener& listener) {
+        std::vector<AskedAddress> asked;
+        for (const Question& q : questions_) {
+            asked.push_back({q.interface, q.own, q.target});
+            if (!facts_.status) continue;
+            const auto& groups = facts_.status->groups;
+            const auto group =
+                std::ranges::find(groups, facts_.addresses[q.address].group, &GroupSummary::name);
+            if (group != groups.end() && !group->visited_ports.empty())
+                asked.back().port = static_cast<std::uint16_t>(*group->visited_ports.begin());
+        }
+        const auto found = find_holders(listener, asked, loaded_.settings.gate_ignore);
+        for (std::size_t i = 0; i < found.size(); ++i) {
+            AddressFacts& address = facts_.addresses[questions_[i].address];
+            address.answered = found[i].hosts;
+            address.network = found[i].network;
+        }
     }
 
     [[nodiscard]] Duration listening_time() const {

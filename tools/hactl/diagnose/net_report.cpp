@@ -91,6 +91,20 @@ void address(const NetFacts& facts, const AddressFacts& a, Writer& out) {
                         a.here.empty() ? "" : "other "));
 }
 
+// The worst that an address has shown on each interface.
+void networks(const NetFacts& facts, Writer& out) {
+    std::map<std::string, NetworkKind> kinds;
+    for (const AddressFacts& a : facts.addresses)
+        if (a.network != NetworkKind::kUnknown) {
+            NetworkKind& kind = kinds.try_emplace(a.interface, a.network).first->second;
+            kind = std::min(kind, a.network);
+        }
+    if (!kinds.empty()) out.head("\nKind of network");
+    for (const auto& [interface, kind] : kinds)
+        out.say(fmt::format("{}: {}", interface,
+                            network_text(kind, facts.status && facts.status->witness)));
+}
+
 // What hb-comm says of a peer on that link; null: nothing.
 const LinkStatus* link_of(const NetFacts& facts, const std::string& peer, const std::string& link) {
     if (!facts.status) return nullptr;
@@ -191,6 +205,7 @@ NetReport report(const NetFacts& facts) {
     for (const AddressFacts& a : facts.addresses)
         address(facts, a, out);
     if (facts.addresses.empty()) out.say("haresources contains no addresses");
+    networks(facts, out);
     if (facts.status) routing(*facts.status, out);
     out.head(fmt::format("\nHeartbeat packets captured in {:.1f} s", facts.seconds));
     for (const std::string& line : facts.wrong_lines)

@@ -10,6 +10,7 @@
 #include "common/base/ip_address.hpp"
 #include "common/model/cluster_status.hpp"
 #include "tools/hactl/diagnose/net_filter.hpp"
+#include "tools/hactl/host/network_kind.hpp"
 
 namespace hb::hactl {
 
@@ -21,6 +22,7 @@ struct AddressFacts {
     std::string interface;             // where it was asked for; empty: nowhere
     std::string not_asked;             // why it was not
     std::vector<MacAddress> answered;  // others than this host, each once
+    NetworkKind network = NetworkKind::kUnknown;
 };
 
 struct SenderFacts {

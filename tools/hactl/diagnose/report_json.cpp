@@ -58,6 +58,7 @@ std::string net_json(const NetFacts& facts, const NetReport& found) {
                 {"group", a.group},
                 {"here", a.here},
                 {"answered_by", json_addresses(a.answered)},
+                {"network", null_if_empty(network_name(a.network))},
                 {"not_asked", null_if_empty(a.not_asked)}};
     };
     const auto sender = [](const SenderFacts& s) -> ReportJson {

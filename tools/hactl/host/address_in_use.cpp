@@ -12,7 +12,7 @@
 #include "common/config/host/load.hpp"
 #include "common/model/state_table.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "tools/hactl/host/net_listen.hpp"
+#include "tools/hactl/host/holders.hpp"
 #include "tools/hactl/host/this_host.hpp"
 
 namespace hb::hactl {
@@ -49,30 +49,35 @@ std::vector<config::AddressSpec> addresses_to_ask_for(const std::set<IpAddress>&
 }  // namespace
 
 std::vector<AddressAnswer> ask_for_addresses(const std::vector<config::AddressSpec>& addresses,
-                                             const HostFacts& here) {
+                                             const HostFacts& here,
+                                             const std::vector<MacAddress>& proxies) {
     auto listener = NetListener::open();
     if (!listener || addresses.empty()) return {};
+    std::vector<AskedAddress> asked;
+    for (const config::AddressSpec& spec : addresses) {
+        const LocalInterface* const interface = interface_for(spec, here);
+        if (interface == nullptr || !interface->can_arp) continue;
+        if (const auto asker = asker_for(spec.address, *interface))
+            asked.push_back({interface, *asker, spec.address});
+    }
     for (int round = 0; round < kTimesAsked; round++) {
-        for (const config::AddressSpec& spec : addresses) {
-            const LocalInterface* const interface = interface_for(spec, here);
-            if (interface == nullptr || !interface->can_arp) continue;
-            if (const auto asker = asker_for(spec.address, *interface))
-                std::ignore = listener->ask(*interface, *asker, spec.address);
-        }
+        for (const AskedAddress& each : asked)
+            std::ignore = listener->ask(*each.interface, each.own, each.address);
         listener->listen(runtime::now() + kAnswerWithin, [](const HeardPacket&) {});
     }
+    const std::vector<Holders> found = find_holders(*listener, asked, proxies);
     std::vector<AddressAnswer> answers;
-    for (const config::AddressSpec& spec : addresses)
-        if (const LocalInterface* const interface = interface_for(spec, here))
-            for (const MacAddress& mac : listener->answers(interface->index, spec.address))
-                answers.push_back({spec.address, mac, interface->name});
+    for (std::size_t i = 0; i < asked.size(); ++i)
+        for (const MacAddress& mac : found[i].hosts)
+            answers.push_back({asked[i].address, mac, asked[i].interface->name, found[i].network});
     return answers;
 }
 
 std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>& addresses,
-                                          const HostFacts& here) {
+                                          const HostFacts& here, const config::Settings& settings) {
     std::vector<std::string> problems;
-    for (const auto& [address, mac, interface] : ask_for_addresses(addresses, here))
+    for (const auto& [address, mac, interface, network] :
+         ask_for_addresses(addresses, here, settings.gate_ignore))
         problems.push_back(
             fmt::format("{0} is already in use on {2} by the host with MAC address {1}. "
                         "Choose a free address, or first remove the address from that host",
@@ -92,7 +97,7 @@ std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& cha
     const auto here = facts_of_this_host(config_dir);
     if (gained.empty() || !here) return {};
     const auto specs = addresses_to_ask_for(gained, fresh, *here);
-    std::vector<std::string> problems = addresses_in_use(specs, *here);
+    std::vector<std::string> problems = addresses_in_use(specs, *here, fresh);
     for (const config::AddressSpec& spec : specs) {
         // An earlier resource of a new group may create the interface that the address names.
         const bool may_come_later = of_new_groups.contains(spec.address) && !spec.interface.empty();
@@ -116,7 +121,8 @@ void check_new_addresses(const config::Settings& fresh, const std::string& confi
         gained.insert(spec.address);
     for (const config::AddressSpec& spec : config::group_addresses(running))
         gained.erase(spec.address);
-    for (std::string& problem : addresses_in_use(addresses_to_ask_for(gained, fresh, *here), *here))
+    for (std::string& problem :
+         addresses_in_use(addresses_to_ask_for(gained, fresh, *here), *here, fresh))
         to.warning({"haresources", 0, 0}, std::move(problem));
 }
 
@@ -136,7 +142,7 @@ std::vector<std::string> conflicts_of_own_groups(const std::set<IpAddress>& gain
     std::erase_if(specs, [&](const config::AddressSpec& spec) {
         return !gained.contains(spec.address) || config::holder_of(spec.address, *here) != nullptr;
     });
-    return addresses_in_use(specs, *here);
+    return addresses_in_use(specs, *here, fresh);
 }
 
 }  // namespace hb::hactl

@@ -5,12 +5,14 @@
 #include <linux/if_packet.h>
 #include <net/ethernet.h>
 #include <poll.h>
+#include <sodium.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <tuple>
 
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/arp_packet.hpp"
@@ -23,19 +25,25 @@ namespace {
 constexpr std::size_t kLongest = 2048;
 constexpr int kReceiveBuffer = 8 * 1024 * 1024;
 
-// ARP, UDP, ICMPv6; nothing else of a busy host's traffic comes to us.
+// ARP, UDP, ICMP, and TCP to the port kKnockId; nothing else of a busy host's traffic comes to us.
 Result<void> filter(int socket) {
     constexpr auto kProtocol = static_cast<std::uint32_t>(SKF_AD_OFF + SKF_AD_PROTOCOL);
     sock_filter program[] = {
         BPF_STMT(BPF_LD | BPF_H | BPF_ABS, kProtocol),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_ARP, 7, 0),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IP, 0, 2),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_ARP, 13, 0),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IP, 0, 3),
+        BPF_STMT(BPF_LDX | BPF_B | BPF_MSH, 0),  // the length of the header
         BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 9),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_UDP, 4, 5),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IPV6, 0, 4),
+        BPF_STMT(BPF_JMP | BPF_JA, 3),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IPV6, 0, 9),
+        BPF_STMT(BPF_LDX | BPF_W | BPF_IMM, wire::kIpv6HeaderBytes),
         BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 6),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_UDP, 1, 0),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_ICMPV6, 0, 1),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_UDP, 5, 0),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_ICMP, 4, 0),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_ICMPV6, 3, 0),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_TCP, 0, 3),
+        BPF_STMT(BPF_LD | BPF_H | BPF_IND, 2),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, wire::kKnockId, 0, 1),
         BPF_STMT(BPF_RET | BPF_K, kLongest),
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
@@ -63,16 +71,12 @@ Result<NetListener> NetListener::open() {
     return NetListener(std::move(socket));
 }
 
-Result<void> NetListener::send(int interface, std::uint16_t protocol, const MacAddress& mac,
-                               std::span<const std::uint8_t> bytes) {
-    sockaddr_ll to{};
-    to.sll_family = AF_PACKET;
-    to.sll_protocol = htons(protocol);
-    to.sll_ifindex = interface;
-    to.sll_halen = ETH_ALEN;
-    std::ranges::copy(mac.bytes, to.sll_addr);
-    if (::sendto(socket_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT,
-                 reinterpret_cast<const sockaddr*>(&to), sizeof to) < 0)
+NetListener::NetListener(runtime::UniqueFd socket)
+    : socket_(std::move(socket)), token_(::randombytes_random()) {}
+
+Result<void> NetListener::send(LinkPacket packet) {
+    if (::sendto(socket_.get(), packet.bytes.data(), packet.bytes.size(), MSG_DONTWAIT,
+                 packet.to.get(), packet.to.length()) < 0)
         return failure(std::strerror(errno));
     return {};
 }
@@ -80,31 +84,48 @@ Result<void> NetListener::send(int interface, std::uint16_t protocol, const MacA
 Result<void> NetListener::ask(const LocalInterface& interface, const IpAddress& own,
                               const IpAddress& target) {
     if (target.is_v4())
-        return send(interface.index, ETH_P_ARP, wire::kBroadcastMac,
-                    wire::encode_arp(wire::arp_question(interface.mac, own, target)));
-    return send(interface.index, ETH_P_IPV6, wire::multicast_mac(wire::solicited_node(target)),
-                wire::encode_ndp(wire::ndp_question(interface.mac, own, target)));
+        return send(link_packet(interface.index, wire::kBroadcastMac,
+                                wire::arp_question(interface.mac, own, target), std::nullopt));
+    return send(
+        link_packet(interface.index, wire::ndp_question(interface.mac, own, target), std::nullopt));
 }
 
-void NetListener::take(std::uint16_t protocol, const HeardPacket& packet,
-                       const std::function<void(const HeardPacket&)>& heard) {
+// If no question leaves, no answer catches the network, and the address counts as in use.
+void NetListener::ask(const Asker& asker, const IpAddress& target, const HolderQuestion& question) {
+    asked_by_another_.erase({asker.interface, target});
+    if (const auto packet = holder_packet(asker, target, question)) std::ignore = send(*packet);
+}
+
+void NetListener::note(const HeardAnswer& answer, const OnAnswer& answered) {
+    if (!answer.is_reply) answers_[{answer.interface, answer.address}].insert(answer.by);
+    if (answered && (answer.kind == HolderAnswer::kProof ||
+                     !asked_by_another_.contains({answer.interface, answer.address})))
+        answered(answer);
+}
+
+void NetListener::take(std::uint16_t protocol, const HeardPacket& packet, const OnPacket& heard,
+                       const OnAnswer& answered) {
+    const int on = packet.interface;
     if (protocol == ETH_P_ARP) {
         const auto arp = wire::decode_arp(packet.bytes);
+        if (arp && arp->request && packet.sent_here) asked_by_another_.insert({on, arp->target});
         if (arp && !arp->request && !packet.sent_here)
-            answers_[{packet.interface, arp->sender}].insert(arp->sender_mac);
-        return;
+            note({on, arp->sender, arp->sender_mac, holder_answer(*arp, false)}, answered);
+    } else if (const auto ndp = wire::decode_ndp(packet.bytes)) {
+        const bool asks = ndp->kind == wire::NdpPacket::Kind::kSolicitation;
+        if (asks && packet.sent_here) asked_by_another_.insert({on, ndp->target});
+        if (!asks && !packet.sent_here)
+            note({on, ndp->target, ndp->link_address.value_or(packet.from),
+                  holder_answer(*ndp, false)},
+                 answered);
+    } else if (const auto from = wire::decode_knock_reply(packet.bytes, token_)) {
+        if (!packet.sent_here) note({on, *from, packet.from, HolderAnswer::kProof, true}, answered);
+    } else {
+        heard(packet);
     }
-    if (protocol == ETH_P_IPV6 && packet.bytes.size() <= wire::kMostNdpBytes)
-        if (const auto ndp = wire::decode_ndp(packet.bytes)) {
-            if (ndp->kind == wire::NdpPacket::Kind::kAdvertisement && !packet.sent_here)
-                answers_[{packet.interface, ndp->target}].insert(
-                    ndp->link_address.value_or(packet.from));
-            return;
-        }
-    heard(packet);
 }
 
-void NetListener::listen(MonoTime end, const std::function<void(const HeardPacket&)>& heard) {
+void NetListener::listen(MonoTime end, const OnPacket& heard, const OnAnswer& answered) {
     std::array<std::uint8_t, kLongest> buffer{};
     while (true) {
         const Duration left = end - runtime::now();
@@ -122,7 +143,7 @@ void NetListener::listen(MonoTime end, const std::function<void(const HeardPacke
                            .sent_here = from.sll_pkttype == PACKET_OUTGOING,
                            .bytes = std::span(buffer).first(static_cast<std::size_t>(n))};
         std::copy_n(from.sll_addr, packet.from.bytes.size(), packet.from.bytes.begin());
-        take(ntohs(from.sll_protocol), packet, heard);
+        take(ntohs(from.sll_protocol), packet, heard, answered);
     }
 }
 

@@ -73,10 +73,11 @@ std::string sign_of_life(const config::Loaded& loaded, const std::string& config
         pinged.push_back(address.to_string());
     }
     // A firewall may drop pings, and no neighbour answers for a host behind a router.
-    for (const auto& [address, mac, interface] : ask_for_addresses(asked, here))
-        if (std::ranges::count(loaded.settings.gate_ignore, mac) == 0)
-            return fmt::format("{} answers on {} from the MAC address {}", address.to_string(),
-                               interface, mac.to_string());
+    if (const auto answers = ask_for_addresses(asked, here, loaded.settings.gate_ignore);
+        !answers.empty())
+        return fmt::format("{} answers on {} from the MAC address {}",
+                           answers[0].address.to_string(), answers[0].interface,
+                           answers[0].by.to_string());
     const std::optional<std::string> answering = first_to_answer(pinged);
     return answering ? *answering + " answers a ping" : "";
 }

@@ -284,7 +284,7 @@ class FirstHost {
                 all, data_problems_here(settings_, session_.config_dir, /*is_first_host=*/true));
         if (checked.problems.empty())
             add_problems(all, databases_opened(settings_, {}, session_.config_dir));
-        add_problems(all, addresses_in_use(config::group_addresses(settings_), here_));
+        add_problems(all, addresses_in_use(config::group_addresses(settings_), here_, settings_));
         for (const std::string& unit : wanted.on_both)
             if (std::ranges::count(config::moving_services(settings_), unit,
                                    &config::Service::unit) > 0)

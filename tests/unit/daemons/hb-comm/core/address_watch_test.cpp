@@ -320,7 +320,43 @@ TEST_F(Addresses, AHolderIsAskedNowAndThenAndLosesNoTime) {
     EXPECT_EQ(last_status().answered, unanswered);
 }
 
-// A fabric goes on answering for a host that is off. It counts again when the host may be back.
+TEST_F(Addresses, ATablesAnswerIsNeitherAHolderNorAConflict) {
+    ArpSeen table = reply_from(kMac);
+    table.counts_as = HolderAnswer::kOfProxy;
+    want({}, {kVip});
+    hear(table);
+    EXPECT_TRUE(last_status().is_in_doubt);
+    run_to(t0 + kW * 11 / 4);
+    const ipc::ProbeStatus free = last_status();
+    EXPECT_EQ(free.window_complete, now);
+    EXPECT_FALSE(free.answered || free.is_in_doubt);
+
+    want({kVip}, {});
+    for (int i = 0; i < 10; ++i) {
+        hear(table);
+        run_to(now + 1s);
+    }
+    EXPECT_TRUE(taken<ipc::AddressConflict>().empty());
+    hear(reply_from(kMac));
+    EXPECT_EQ(taken<ipc::AddressConflict>().size(), 1U);
+}
+
+TEST_F(Addresses, ATrialInWhichPacketsWereMissedFreesNothing) {
+    ArpSeen table = reply_from(kMac);
+    table.counts_as = HolderAnswer::kOfProxy;
+    want({}, {kVip});
+    hear(table);
+    run_to(t0 + kW);
+    watch.missed();
+    while (now < t0 + kW * 3) {
+        run_to(now + kS);
+        hear(table);
+    }
+    for (const ipc::ProbeStatus& status : taken<ipc::ProbeStatus>())
+        EXPECT_FALSE(status.window_complete);
+}
+
+// What a host has answered is void once it is off. It counts again when the host may be back.
 TEST_F(Addresses, WhoIsSwitchedOffAnswersNothing) {
     want({}, {kVip});
     run_to(t0 + 60ms);

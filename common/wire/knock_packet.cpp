@@ -1,0 +1,97 @@
+#include "common/wire/knock_packet.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "common/wire/byte_order.hpp"
+#include "common/wire/internet_checksum.hpp"
+#include "common/wire/ndp_packet.hpp"
+
+namespace hb::wire {
+namespace {
+
+using Bytes = std::vector<std::uint8_t>;
+
+constexpr std::uint8_t kIcmpNumber = 1, kTcpNumber = 6, kIcmpv6Number = 58;
+constexpr std::uint8_t kEchoV4 = 8, kEchoReplyV4 = 0, kEchoV6 = 128, kEchoReplyV6 = 129;
+constexpr std::uint8_t kHops = 64, kSynFlag = 2;
+constexpr std::size_t kIpv4HeaderBytes = 20, kTcpHeaderBytes = 20, kEchoBytes = 12;
+
+// The order of the words does not change a sum, so one pseudo header serves both families.
+std::uint16_t sum_with_addresses(const Knock& knock, std::uint8_t protocol, const Bytes& body) {
+    Bytes summed{0, protocol, 0, static_cast<std::uint8_t>(body.size())};
+    std::ranges::copy(knock.from.bytes, std::back_inserter(summed));
+    std::ranges::copy(knock.to.bytes, std::back_inserter(summed));
+    std::ranges::copy(body, std::back_inserter(summed));
+    return internet_checksum(summed);
+}
+
+Bytes with_ip_header(const Knock& knock, std::uint8_t protocol, const Bytes& body) {
+    Bytes packet(knock.to.is_v4() ? kIpv4HeaderBytes : kIpv6HeaderBytes);
+    if (knock.to.is_v4()) {
+        packet[0] = 0x45;
+        store_be16(&packet[2], static_cast<std::uint16_t>(packet.size() + body.size()));
+        packet[8] = kHops;
+        packet[9] = protocol;
+        store_be32(&packet[12], knock.from.v4_host_order());
+        store_be32(&packet[16], knock.to.v4_host_order());
+        store_be16(&packet[10], internet_checksum(packet));
+    } else {
+        packet[0] = 0x60;
+        store_be16(&packet[4], static_cast<std::uint16_t>(body.size()));
+        packet[6] = protocol;
+        packet[7] = kHops;
+        std::ranges::copy(knock.from.bytes, &packet[8]);
+        std::ranges::copy(knock.to.bytes, &packet[24]);
+    }
+    std::ranges::copy(body, std::back_inserter(packet));
+    return packet;
+}
+
+}  // namespace
+
+Bytes encode_ping(const Knock& knock) {
+    const bool is_v4 = knock.to.is_v4();
+    Bytes echo(kEchoBytes);
+    echo[0] = is_v4 ? kEchoV4 : kEchoV6;
+    store_be16(&echo[4], kKnockId);
+    store_be32(&echo[8], knock.token);
+    store_be16(&echo[2],
+               is_v4 ? internet_checksum(echo) : sum_with_addresses(knock, kIcmpv6Number, echo));
+    return with_ip_header(knock, is_v4 ? kIcmpNumber : kIcmpv6Number, echo);
+}
+
+// The acknowledgement in the reply is the token.
+Bytes encode_syn(const Knock& knock, std::uint16_t port) {
+    constexpr std::uint16_t kWindow = 1024;
+    Bytes head(kTcpHeaderBytes);
+    store_be16(head.data(), kKnockId);
+    store_be16(&head[2], port);
+    store_be32(&head[4], knock.token - 1);
+    head[12] = kTcpHeaderBytes / 4 << 4U;
+    head[13] = kSynFlag;
+    store_be16(&head[14], kWindow);
+    store_be16(&head[16], sum_with_addresses(knock, kTcpNumber, head));
+    return with_ip_header(knock, kTcpNumber, head);
+}
+
+std::optional<IpAddress> decode_knock_reply(std::span<const std::uint8_t> packet,
+                                            std::uint32_t token) {
+    if (packet.empty()) return std::nullopt;
+    const bool is_v4 = packet[0] >> 4U == 4;
+    const std::size_t header = is_v4 ? (packet[0] & 0xfU) * std::size_t{4} : kIpv6HeaderBytes;
+    if (header < kIpv4HeaderBytes || packet.size() < header + kEchoBytes) return std::nullopt;
+    const std::span body = packet.subspan(header);
+    const std::uint8_t protocol = packet[is_v4 ? 9 : 6];
+    const bool is_echo = protocol == (is_v4 ? kIcmpNumber : kIcmpv6Number) &&
+                         body[0] == (is_v4 ? kEchoReplyV4 : kEchoReplyV6);
+    if ((!is_echo && protocol != kTcpNumber) || load_be16(&body[is_echo ? 4 : 2]) != kKnockId ||
+        load_be32(&body[8]) != token)
+        return std::nullopt;
+    if (is_v4) return IpAddress::v4(load_be32(&packet[12]));
+    IpAddress source = unspecified_v6();
+    std::copy_n(&packet[8], source.bytes.size(), source.bytes.begin());
+    return source;
+}
+
+}  // namespace hb::wire

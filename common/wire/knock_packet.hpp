@@ -1,0 +1,31 @@
+// A ping and a TCP SYN with their IP headers, and the replies to them. Pure. They go through a
+// packet socket, because they are sent to a chosen MAC address, whatever the kernel believes (G8).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "common/base/ip_address.hpp"
+
+namespace hb::wire {
+
+// The source port of the SYN and the identifier of the ping. The kernel hands out no port so high.
+inline constexpr std::uint16_t kKnockId = 61693;
+// Asked if no port of the service is known. A refusal is a reply too.
+inline constexpr std::uint16_t kSshPort = 22;
+
+struct Knock {
+    IpAddress from;
+    IpAddress to;
+    std::uint32_t token = 0;  // random, so that only a host that saw the question can reply
+};
+
+[[nodiscard]] std::vector<std::uint8_t> encode_ping(const Knock& knock);
+[[nodiscard]] std::vector<std::uint8_t> encode_syn(const Knock& knock, std::uint16_t port);
+// Returns the address that has replied to either, or nothing if the packet is something else.
+[[nodiscard]] std::optional<IpAddress> decode_knock_reply(std::span<const std::uint8_t> packet,
+                                                          std::uint32_t token);
+
+}  // namespace hb::wire

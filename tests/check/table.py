@@ -81,6 +81,8 @@ JOBS = [
         [stories('web/test_moves', '--maxfail=0')]),
     Row('blind-faults', 20, '100 random faults: status and alerts must agree with a real client', HOSTS,
         [stories('web/test_blind_faults', '--seed SEED --maxfail=0')]),
+    Row('networks', 10, "the README's pair on OVN, on EVPN and behind proxy ARP, beside keepalived", HOSTS,
+        [stories('network/test_networks', '--maxfail=0')]),
     Row('full-load', 62, 'an hour of full CPU and disk load moves nothing', HOSTS, [stories('web/test_full_load')]),
     Row('soak', 125, 'two hours of planned events lose no commit, raise no alarm and leak nothing', HOSTS,
         [stories('web/test_soak')]),

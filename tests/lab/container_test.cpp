@@ -1,7 +1,6 @@
 // hb-master as process 1, without systemd, and with exactly the capabilities of
 // docs/guide/containers.md.
 #include <fstream>
-#include <regex>
 
 #include "common/config/values.hpp"
 #include "tests/ha-lab/lab/paths.hpp"
@@ -13,11 +12,11 @@ namespace {
 // Returns them as setpriv takes them: "+net_admin,+net_raw".
 std::string capabilities_of_the_manual() {
     std::ifstream page(source_path("docs/guide/containers.md"));
-    std::string word;
-    while (page >> word && word != "--cap-add") {
-    }
-    page >> word;
-    return "+" + std::regex_replace(config::to_lower(word), std::regex(","), ",+");
+    std::string all;
+    for (std::string word; page >> word;)
+        if (word == "--cap-add" && page >> word)
+            all += (all.empty() ? "+" : ",+") + config::to_lower(word);
+    return all;
 }
 
 using Container = ClusterTest;

@@ -86,6 +86,17 @@ def test_the_playbook_of_the_manual_sets_a_pair_up_and_changes_it(pair):
             f'the service is not prepared on {node.name}'
     assert controller.play() == 0, 'the second run has changed something'
 
+    controller.edit('ha.cf', '^node ', 'failback_delay 41s\nnode ')
+    assert controller.play('--check', '--diff') > 0 and '41s' not in ''.join(configuration(nodes))
+    first.run('cp -p /etc/ha.d/authkeys /run; echo >>/etc/ha.d/authkeys')
+    controller.play('--limit=ha', succeeds=False)
+    assert '41s' not in ''.join(configuration(nodes)), 'the play has gone on with other keys'
+    first.run('mv /run/authkeys /etc/ha.d')
+    third.write('/root/files/ha.cf', (controller.directory / 'files/ha.cf').read_text())
+    third.write('/root/files/haresources', (controller.directory / 'files/haresources').read_text() + 'node2 a.service\n')
+    third.run('hactl check /root/files --node node1; sed -i "s/^health ./health x/" /root/files/ha.cf')
+    assert not third.succeeds('hactl check /root/files --node node1'), 'a misspelt group is accepted'
+
     only_the_change = '--limit=ha', '--start-at-task=Install the configuration'
     services = [node.show(SERVICE, 'MainPID') for node in nodes]
     controller.edit('haresources', ADDRESS, NEW_ADDRESS)

@@ -308,7 +308,11 @@ void History::look(ClusterStatus& status, Instant now) {
     }
     recorder_.set_clock(now.mono, now.wall_ms());
     const bool ends_blackout = recorder_.ends_blackout(status, judged, now.mono);
-    const bool can_hand_over = std::ranges::any_of(status.nodes, could_be_handed_a_group);
+    // In a change with a restart, all nodes leave for a moment, and their groups keep running.
+    const bool can_hand_over = std::ranges::any_of(status.nodes, [](const NodeSummary& node) {
+        return could_be_handed_a_group(node) ||
+               (node.status != NodeStatus::kDead && is_open(node.record.change_phase));
+    });
     std::map<GroupName, Pause> outages;
     for (GroupSummary& group : status.groups) {
         Group& known = groups_[names_.real(group.name)];

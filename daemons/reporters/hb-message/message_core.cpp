@@ -509,6 +509,17 @@ std::string MessageCore::state(const std::set<std::string>& said) const {
     return others.empty() ? text : text + "What is wrong, and what to do:\n" + others;
 }
 
+// The rest of the subject names only one group.
+std::string MessageCore::how_many() const {
+    const auto has_news = [this](const auto& group) {
+        const auto story = std::ranges::find(stories_, outage_key(group.first),
+                                             &std::pair<std::string, Story>::first);
+        return story != stories_.end() && story->second.weight != Weight::kGoodNews;
+    };
+    const auto count = std::ranges::count_if(labels_, has_news);
+    return count > 1 ? fmt::format("{} groups: ", count) : "";
+}
+
 // The subject is the verdict: it agrees with the health, whichever event has caused the message.
 std::string MessageCore::subject() const {
     const auto heaviest = std::ranges::max_element(
@@ -557,7 +568,7 @@ Message MessageCore::write(MonoTime now) {
     add_due_alerts(now);
     sent_.push_back(now);
     Message message{.host = host_,
-                    .subject = shortened(subject(), kSubjectBytes),
+                    .subject = shortened(how_many() + subject(), kSubjectBytes),
                     .body = {},
                     .health = health()};
     std::set<std::string> said;

@@ -125,6 +125,7 @@ class MessageCore {
     [[nodiscard]] MonoTime pause_ends() const;
     [[nodiscard]] MonoTime due_at(const Story& story) const;
     void note_belief(Health believed, MonoTime now);
+    [[nodiscard]] std::string how_many() const;
     [[nodiscard]] std::string subject() const;
     [[nodiscard]] std::string ending(const std::set<std::string>& said) const;
     void add_due_alerts(MonoTime now);

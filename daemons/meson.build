@@ -148,6 +148,7 @@ core_sources += files(
   'hb-resource/ownership/stop_times.cpp',
   'hb-resource/ownership/stopping.cpp',
   'hb-resource/ownership/timeout_latch.cpp',
+  'hb-resource/ownership/untried_groups.cpp',
   'hb-resource/ownership/watchdog_rules.cpp',
   'hb-resource/ownership/witness_support.cpp',
   'hb-resource/ownership/chosen_copies.cpp',

@@ -51,6 +51,9 @@ inline constexpr std::size_t kReloadTextBytes = 2000;  // one text of it
 inline constexpr std::size_t kFilesBytes = 96 * 1024;
 inline constexpr std::size_t kFilesProblems = 16;  // of one node with them
 
+inline constexpr std::size_t kDrainsAtOnce = 16;      // each is a process
+inline constexpr std::size_t kDrainedAddresses = 32;  // of a group; each is tried
+
 // The files of one group. They are configuration, and each node reads all of them at its start.
 inline constexpr std::size_t kTreeFiles = 5000;               // with the links
 inline constexpr std::size_t kTreeEntries = 2 * kTreeFiles;   // with the directories, too

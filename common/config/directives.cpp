@@ -162,15 +162,17 @@ constexpr auto kInEffect = std::to_array<Directive>({
 
     // ---- the way back
     {.name = "auto_failback",
-     .syntax = "on|off|legacy",
-     .form = value<&Settings::auto_failback>(),
+     .syntax = "on [GROUP...]|off|legacy",
+     .form = {kChoice, &HaCfParser::take_auto_failback, auto_failback_text},
      .repeat = kLastCounts,
+     .choices = "on|off|legacy",
      .prints_default = always,
      .on_reload = takes_effect(),
      .help =
          "Whether a group moves back to its preferred node when that node rejoins the cluster. The "
          "preferred node is the one named at the beginning of the group's line in haresources. If "
-         "the directive is missing or set to `legacy`, ha-suite uses `on` and gives a warning."},
+         "the directive is missing or set to `legacy`, ha-suite uses `on` and gives a warning. If "
+         "`on` is followed by groups, only those move back."},
     {.name = "nice_failback",
      .syntax = "on|off",
      .form = lines(&HaCfParser::take_nice_failback, printed_by_another, kChoice),
@@ -329,11 +331,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .fallback = "none",
      .on_reload = takes_effect(),
-     .help =
-         "MAC addresses of devices that answer ARP or NDP for other hosts in their own name. A "
-         "node then believes only a ping or a TCP connection that is answered through such a "
-         "device. The default gateway and networks that answer from a table need no such line. "
-         "Never list a cluster node here. This directive is new in ha-suite."},
+     .help = "MAC addresses of devices that answer ARP or NDP for other hosts in their own name. A "
+             "node then believes only a ping or a TCP connection that is answered through such a "
+             "device. The default gateway and networks that answer from a table need no such line. "
+             "Never list a cluster node here. This directive is new in ha-suite."},
 
     // ---- routed addresses
     {.name = "bgp_socket",

@@ -128,6 +128,24 @@ void HaCfParser::take_drain(const Statement& s) {
         out_.settings.drained.emplace_back(words[i].text);
 }
 
+// auto_failback on [GROUP...]|off|legacy
+void HaCfParser::take_auto_failback(const Statement& s) {
+    const std::vector<Word> words = split_words(s.rest, kBlanks);
+    const bool has_groups = words.size() > 1 && words[0].text == "on";
+    out_.settings.failing_back.clear();
+    if (!has_groups) return read(s, out_.settings.auto_failback);
+    out_.settings.auto_failback = AutoFailback::kOn;
+    for (std::size_t i = 1; i < words.size(); i++)
+        out_.settings.failing_back.emplace_back(words[i].text);
+}
+
+std::string auto_failback_text(const Directive& d, const Settings& s) {
+    std::string words = text_of(d, s.auto_failback);
+    for (const std::string& group : s.failing_back)
+        words += " " + group;
+    return words;
+}
+
 void print_drain(const Settings& s, CanonicalText& text) {
     std::string words = print_interval(s.drain);
     for (const std::string& group : s.drained)

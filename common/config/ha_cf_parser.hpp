@@ -53,6 +53,7 @@ class HaCfParser {
     void check_nothing(const Statement&) {}
 
     void take_nodes(const Statement& s);
+    void take_auto_failback(const Statement& s);
     void take_nice_failback(const Statement& s);
     void take_crm(const Statement& s);
     void take_udpport(const Statement& s);
@@ -172,6 +173,7 @@ void print_env(const Settings& s, CanonicalText& text);
 void print_monitor(const Settings& s, CanonicalText& text);
 void print_provider_address(const Settings& s, CanonicalText& text);
 void print_local_data(const Settings& s, CanonicalText& text);
+std::string auto_failback_text(const Directive& d, const Settings& s);
 void print_drain(const Settings& s, CanonicalText& text);
 void print_agent_timeout(const Settings& s, CanonicalText& text);
 void print_restarts(const Settings& s, CanonicalText& text);

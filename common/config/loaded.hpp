@@ -32,7 +32,8 @@ struct GivenTexts {
     const FileSet* files = nullptr;  // these texts are used instead of the files with their names
     bool lacks_haresources = false;
     const std::vector<Group>* groups =
-        nullptr;  // these are used instead of those of haresources (N8)
+        nullptr;               // these are used instead of those of haresources (N8)
+    bool is_checkout = false;  // on a machine that has neither the keys nor the services
 };
 
 }  // namespace hb::config

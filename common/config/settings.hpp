@@ -382,6 +382,7 @@ struct Settings {
     std::uint16_t udpport = 694;
     std::vector<Medium> media;  // by LinkId
     AutoFailback auto_failback = AutoFailback::kLegacy;
+    std::vector<std::string> failing_back;  // groups that this line names, as written; empty: all
     std::vector<RespawnLine> respawn;
     std::vector<NotifyLine> notify;
     std::vector<HealthCheck> health;  // in file order
@@ -407,7 +408,7 @@ struct Settings {
     std::optional<WitnessHost> witness;      // of two nodes (Q1)
     std::string bgp_socket;                  // empty: the usual ones of BIRD and FRR
     std::vector<std::string> bgp_neighbors;  // whose sessions count; empty: all
-    std::vector<MacAddress> gate_ignore;     // they answer for addresses of others: no holders (G8)
+    std::vector<MacAddress> gate_ignore;     // their ARP answers prove no holder (G8)
     std::string logfile;                     // empty: none
     std::string debugfile;
     std::string logfacility;         // empty: not given
@@ -441,6 +442,7 @@ struct Settings {
               HB_F_AS(isolation_stop, isolation_keep, Inverted{}), HB_F(quorum, YesOrNo{}),
               HB_F(handover), HB_F(sick_timeout), HB_F(failback_delay), HB_F(learn_ports),
               HB_F(wake_clients), HB_F(drain), HB_F(drain_reload), HB_F(drain_move),
+              HB_F(failing_back, Most{kFileLines}, Bytes{kWordBytes}),
               HB_F(drained, Most{kFileLines}, Bytes{kWordBytes}),
               HB_F(local_data, Most{kFileLines}, Bytes{kWordBytes}),
               HB_F(provider_addresses, Most{kFileLines}), HB_F(watchdog, Bytes{kWordBytes}),

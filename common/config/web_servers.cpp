@@ -82,7 +82,7 @@ bool suits_a_drain(std::string_view unit) {
     return known_program(unit).suits_a_drain;
 }
 
-bool is_named_for_drain(const std::string& word, const Group& group) {
+bool is_named_by(const std::string& word, const Group& group) {
     HealthCheck named;  // a group has the same names in both lines
     named.groups = {word};
     return is_check_of(named, group);
@@ -90,7 +90,7 @@ bool is_named_for_drain(const std::string& word, const Group& group) {
 
 std::vector<Service> services_against_drain(const Settings& settings, const Group& group) {
     if (std::ranges::any_of(settings.drained,
-                            [&](const auto& word) { return is_named_for_drain(word, group); }))
+                            [&](const auto& word) { return is_named_by(word, group); }))
         return {};
     std::vector<Service> services = services_of(settings, group);
     std::erase_if(services, [](const Service& one) { return suits_a_drain(one.unit); });

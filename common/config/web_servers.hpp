@@ -20,7 +20,7 @@ namespace hb::config {
 // The services of the group that forbid a drain if clients can reach them.
 [[nodiscard]] std::vector<Service> services_against_drain(const Settings& settings,
                                                           const Group& group);
-[[nodiscard]] bool is_named_for_drain(const std::string& word, const Group& group);
+[[nodiscard]] bool is_named_by(const std::string& word, const Group& group);
 [[nodiscard]] bool can_let_clients_go(std::string_view unit);
 // The units of the group that run on all hosts, and can let their clients go.
 [[nodiscard]] std::vector<std::string> units_to_reload(const Settings& settings,

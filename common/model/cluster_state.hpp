@@ -305,6 +305,7 @@ struct Report {
     // G18: the host's own addresses, if a group has none. `macs` then has their MAC addresses too.
     static constexpr std::size_t kMostOwnAddresses = 16;
     std::vector<IpAddress> own_addresses;
+    NodeSet remembered;  // H8: members that this host has known in an earlier generation
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
               HB_F(macs, Most{limits::kMacs}), HB_F(is_removing), HB_F(leftover, Shared{}),
@@ -313,7 +314,7 @@ struct Report {
               HB_F(standby_persists), HB_F(lost), HB_F(asks), HB_F(answers, Most{limits::kNodes}),
               HB_F(working_routes), HB_F(has_false_device), HB_F(has_slow_device),
               HB_F(ordered_off), HB_F(watchdog, OrNone{}), HB_F(drains), HB_F(is_host_stopping),
-              HB_F(own_addresses, Most{kMostOwnAddresses}),
+              HB_F(own_addresses, Most{kMostOwnAddresses}), HB_F(remembered),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

@@ -124,7 +124,7 @@ void NodeMemory::fill(ipc::Setup& setup, ipc::Program program) const {
                 setup.untried_checks.push_back(page_question_of(check));
     }
     if (program == ipc::Program::kResource) setup.route_serial = generations_.route_serial();
-    if (program != ipc::Program::kComm) return;
+    if (program != ipc::Program::kComm && program != ipc::Program::kResource) return;
     for (const auto& [name, generation] : generations_.generations().peers)
         if (const auto node = settings.find_node(name); node && node != setup.self)
             setup.known_generations[*node] = generation;

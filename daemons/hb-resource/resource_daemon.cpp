@@ -36,6 +36,12 @@ bool has_only_addresses(const config::Group& group) {
     });
 }
 
+bool fails_back(const config::Settings& settings, const config::Group& group) {
+    return settings.failing_back.empty() ||
+           std::ranges::any_of(settings.failing_back,
+                               [&](const auto& word) { return config::is_named_by(word, group); });
+}
+
 OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings result) {
     const config::Settings& settings = setup.settings;
     result.self = setup.self;
@@ -49,7 +55,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, OwnershipSettings 
              config::services_of(settings, group), config::units_to_reload(settings, group),
              config::services_against_drain(settings, group),
              config::asks_for_hosts(settings, group),
-             config::why_not_reserved(settings, group).empty()});
+             config::why_not_reserved(settings, group).empty(), fails_back(settings, group)});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);
@@ -92,6 +98,7 @@ OwnershipSettings with_past(OwnershipSettings result, const ipc::Setup& setup, S
                 result.stored.files.push_back({row.file, std::move(*text)});
     result.memory = memory_for(host, setup.settings);
     result.untried = untried_groups(setup, host);
+    result.generations = setup.known_generations;
     for (const config::Group& group : KnownGroups(host, setup.settings).retired())
         result.retired.push_back({group.name, group.preferred,
                                   group.label.empty() ? retired_label(group) : group.label});
@@ -120,7 +127,6 @@ ResourceDaemon::ResourceDaemon(skeleton::Host& host, const ipc::Setup& setup,
       setup_(setup),
       memory_(std::move(memory)),
       known_(*memory_, setup.settings),
-      untried_(untried_groups(setup, *memory_)),
       basis_(basis),
       agents_(make_agents(known_.retired(), [this](HostNews news) { from_host(std::move(news)); })),
       failback_windows_(setup.settings.failback_windows),
@@ -309,20 +315,12 @@ void ResourceDaemon::look_at_the_clock() {
 void ResourceDaemon::store(const ipc::Store& file) {
     if (state_row(file.file).survives == Survives::kPowerLoss) {
         host_.tell_master(file);
+        if (file.file == StateFile::kUntried) std::ignore = memory_->write(file.file, "");
     } else if (const Result<void> written = memory_->write(file.file, file.text); !written) {
         host_.log({"memory-not-written", Level::kError, written.error().text, {}});
         // G17: the old text may name a group that this node is about to hand over.
         if (file.file == StateFile::kLastOwner) std::ignore = memory_->write(file.file, "");
     }
-}
-
-void ResourceDaemon::note_tried(const GroupName& group) {
-    if (untried_.erase(group) == 0) return;
-    std::string text;
-    for (const GroupName& name : untried_)
-        text.append(name).append("\n");
-    store({StateFile::kUntried, text});
-    std::ignore = memory_->write(StateFile::kUntried, "");
 }
 
 // What agents do, they do within a transition that only the core knows.
@@ -345,10 +343,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](ipc::Watch& m) { host_.send(Program::kComm, ipc::ResourceToComm(std::move(m))); },
             [&](ipc::FenceWishes& m) { to_fence(m); },
             [&](ipc::FenceRequest& m) { to_fence(m); },
-            [&](StartGroup& m) {
-                note_tried(m.group);
-                agents_->start(m.group);
-            },
+            [&](StartGroup& m) { agents_->start(m.group); },
             [&](StopGroup& m) { agents_->stop(m.group); },
             [&](EndStart& m) { agents_->end_start(m.group); },
             [&](RemoveAddresses& m) { agents_->remove_addresses(m.group); },

@@ -59,14 +59,12 @@ class ResourceDaemon final
     void before_deadline() override;
     void carry_out(OwnershipAction& action) override;
     void store(const ipc::Store& file);
-    void note_tried(const GroupName& group);
     void say(Event event);
 
     const ipc::Setup& setup_;
     std::unique_ptr<StateFiles> memory_;
     KnownGroups known_;
     std::string noted_containers_{setup_.stored.text(StateFile::kContainers)};
-    std::set<GroupName> untried_;  // H8
     OwnershipSettings basis_;
     std::unique_ptr<GroupAgents> agents_;
     std::vector<config::FailbackWindow> failback_windows_;

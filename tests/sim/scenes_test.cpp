@@ -210,5 +210,33 @@ TEST_F(Scene, WhatAPeerLacksDoesNotRunOnWithoutTheSuite) {
     EXPECT_EQ(cluster_->holders(1), "a");
 }
 
+TEST_F(Scene, NoGroupFailsBackToARebuiltHostUntilItHasRunThere) {
+    settled(2, [](ClusterConfig& c) { c.auto_failback = true; });
+    const auto reboot = [&](char name, bool loses_disk) {
+        node(name).power_off();
+        run_for(3s);
+        node(name).boot(loses_disk);
+        run_for(10s);
+    };
+    reboot('a', /*loses_disk=*/true);
+    EXPECT_EQ(owner(), "b");
+    reboot('a', /*loses_disk=*/false);
+    EXPECT_EQ(owner(), "b");
+    reboot('b', /*loses_disk=*/false);
+    EXPECT_EQ(owner(), "a") << "a failover still goes there";
+    reboot('a', /*loses_disk=*/false);
+    EXPECT_EQ(owner(), "a");
+}
+
+TEST_F(Scene, AGroupFailsBackToANodeThatStartsLateInANewCluster) {
+    build(2, [](ClusterConfig& c) { c.auto_failback = true; });
+    node('b').boot();
+    run_for(5s);
+    EXPECT_EQ(owner(), "b");
+    node('a').boot();
+    run_for(5s);
+    EXPECT_EQ(owner(), "a");
+}
+
 }  // namespace
 }  // namespace hb::sim

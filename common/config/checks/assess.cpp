@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <optional>
 #include <set>
 
@@ -14,9 +15,11 @@
 #include "common/config/checks/check_traps.hpp"
 #include "common/config/data_guards.hpp"
 #include "common/config/groups_file.hpp"
+#include "common/config/lexer.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/reload_plan.hpp"
 #include "common/config/resolved.hpp"
+#include "common/config/web_servers.hpp"
 #include "common/model/state_table.hpp"
 #include "common/runtime/state_file.hpp"
 
@@ -59,7 +62,18 @@ std::vector<BadAddress> bad_new_addresses(const Subject& subject) {
 // ---- the checks
 
 void assess_programs(const Subject& subject, Diagnostics& to) {
-    check_system(subject.fresh.settings, agent_directories(subject.inquiry.config_dir), to);
+    const AgentDirectories directories = agent_directories(subject.inquiry.config_dir);
+    if (!subject.inquiry.texts.is_checkout)
+        return check_system(subject.fresh.settings, directories, to);
+    to.note({"ha.cf", 0, 0},
+            "this machine is no node, so the users, programs, units and devices that the files "
+            "name are not checked");
+    for (const Group& group : subject.fresh.settings.groups)
+        for (const Resource& resource : group.resources)
+            if (const BuiltInAgent* const own = find_built_in(resource.type);
+                own != nullptr && !own->gives_way)
+                if (const Result<FoundAgent> found = find_agent(resource, directories); !found)
+                    to.error(resource.position, found.error().text);
 }
 
 // A node that has no link now must still be able to change something else.
@@ -114,6 +128,15 @@ void assess_traps(const Subject& subject, Diagnostics& to) {
     check_fence_traps(fresh, subject.before, to);
     for (const BootStart& start : boot_starts(fresh, agent_directories(subject.inquiry.config_dir)))
         to.warning(start.at, start.warning);
+}
+
+void assess_failback(const Subject& subject, Diagnostics& to) {
+    const Settings& fresh = subject.fresh.settings;
+    if (subject.inquiry.texts.lacks_haresources) return;
+    for (const std::string& word : fresh.failing_back)
+        if (std::ranges::none_of(fresh.groups, std::bind_front(is_named_by, word)))
+            to.error(subject.fresh.places.directives.at("auto_failback"),
+                     fmt::format("auto_failback: haresources has no group '{}'", printable(word)));
 }
 
 void assess_order(const Subject& subject, Diagnostics& to) {
@@ -171,6 +194,7 @@ constexpr auto kCheckTable = [] {
         {assess_data, {kWarns, kRefuses, kRefuses, kSkipped}},
         {assess_traps, {kWarns, kRefuses, kRefuses, kSkipped}},
         {assess_order, {kSkipped, kWarns, kWarns, kSkipped}},
+        {assess_failback, {kWarns, kRefuses, kRefuses, kRefuses}},
         {assess_watchdog, {kSkipped, kRefuses, kRefuses, kSkipped}},
         {assess_routes, {kWarns, kRefuses, kRefuses, kWarns}},
         {assess_by_probe, {kRefuses, kRefuses, kRefuses, kRefuses}},

@@ -263,9 +263,9 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const G
     if (const Result<std::string> text = source.read("ha.cf")) {
         result.texts.put({.name = "ha.cf", .text = *text});
         Parsed parsed = parse_ha_cf(*text);
-        if (parsed.places.fence_file)
+        if (parsed.places.fence_file && !given.is_checkout)
             read_fence_file(*parsed.places.fence_file, parsed.settings, parsed.diagnostics);
-        read_secrets(parsed.settings, parsed.diagnostics);
+        if (!given.is_checkout) read_secrets(parsed.settings, parsed.diagnostics);
         validate(parsed.settings, parsed.places, result.own_node, parsed.diagnostics);
         diagnostics.append(parsed.diagnostics);
         result.settings = std::move(parsed.settings);
@@ -289,6 +289,12 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const G
         diagnostics.error({"haresources", 0, 0}, text.error().text);
     }
     if (given.groups != nullptr) result.settings.groups = *given.groups;
+    if (given.is_checkout) {
+        diagnostics.note({kAuthkeysFile, 0, 0},
+                         "this machine is no node, so the keys and other secrets are not checked");
+        result.diagnostics = diagnostics.sorted();
+        return result;
+    }
     ParsedKeys keys = read_keys(source, result.texts);
     diagnostics.append(keys.diagnostics);
     result.keys = std::move(keys.keys);

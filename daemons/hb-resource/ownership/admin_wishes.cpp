@@ -247,7 +247,7 @@ void AdminWishes::move_back(const ipc::AdminRequest& r, MonoTime now) {
         if (is_home && !g.row()->pinned) continue;
         if (!is_home && !known_.in_view(home)) {
             n.refused++;
-            if (!g.row() || !g.row()->pinned || !known_.s.auto_failback()) continue;
+            if (!g.row() || !g.row()->pinned || !known_.s.auto_failback(g.settings)) continue;
         }
         note(r, g, {.move_to = home, .move_back = true, .move_since = now});
         n.asked++;
@@ -314,8 +314,8 @@ void AdminWishes::drop_move(const Group& g, MonoTime now) {
         g.row() && g.row()->owner == *w.move_to && !(w.move_back && g.row()->pinned);
     // If the preferred node cannot have the group yet, auto_failback moves it later. Otherwise the
     // wish has to stay, because a failback_window may be closed.
-    const bool is_free = w.move_back && g.row() && !g.row()->pinned && known_.s.auto_failback() &&
-                         !can_have(*w.move_to, g);
+    const bool is_free = w.move_back && g.row() && !g.row()->pinned &&
+                         known_.s.auto_failback(g.settings) && !can_have(*w.move_to, g);
     if (!is_there && !is_free) {
         if (now - *w.move_since < patience()) return;
         outbox_.say_group(

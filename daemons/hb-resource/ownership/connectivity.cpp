@@ -36,15 +36,15 @@ bool Connectivity::is_unsteady(NodeId n, const Group& g, MonoTime now) const {
     const bool is_disturbed = disturbed_at_ && !known_.s.dropped.h8_steady &&
                               now < *disturbed_at_ + known_.s.config.failback_delay;
     // A node that has just booted may have files with which the service cannot start.
-    const bool is_unproven = known_.files_of(g).is_unchecked ||
-                             untried_.contains(g.settings.name) || g.starts.has_recovered;
-    return (is_disturbed || is_unproven || routes_.has_lost_route(g)) && known_.s.auto_failback() &&
-           g.settings.preferred == n && !g.is_ours();
+    const bool is_unproven =
+        known_.files_of(g).is_unchecked || untried_.contains(g) || g.starts.has_recovered;
+    return (is_disturbed || is_unproven || routes_.has_lost_route(g)) &&
+           known_.s.auto_failback(g.settings) && g.settings.preferred == n && !g.is_ours();
 }
 
 // A node reports it only of groups that would come back to it by failback.
 bool Connectivity::port_is_silent(const Group& g, MonoTime now) const {
-    if (!known_.s.auto_failback() || g.settings.preferred != known_.s.self || g.is_ours())
+    if (!known_.s.auto_failback(g.settings) || g.settings.preferred != known_.s.self || g.is_ours())
         return false;
     if (!g.addresses.known)
         return now - known_.born < PortWatch::kPatience;  // the kernel was not asked yet
@@ -263,7 +263,8 @@ void Connectivity::note_no_pings(const Group& g, const Connection& owner_has) {
 
 void Connectivity::note_preferred(const Group& g, bool worse_now, MonoTime now) {
     const bool is_news = reach_[g].preferred_is(worse_now, now);
-    if (!is_news || !known_.s.auto_failback() || g.row()->owner == g.settings.preferred) return;
+    if (!is_news || !known_.s.auto_failback(g.settings) || g.row()->owner == g.settings.preferred)
+        return;
     outbox_.say_group(
         Level::kInfo, "failback-waits", g,
         fmt::format("the network connectivity of {0} is now as good as that of {1}; {2} may move "

@@ -38,6 +38,7 @@
 #include "daemons/hb-resource/ownership/port_watch.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 #include "daemons/hb-resource/ownership/timeout_latch.hpp"
+#include "daemons/hb-resource/ownership/untried_groups.hpp"
 
 namespace hb::resource {
 
@@ -45,13 +46,14 @@ class Connectivity {
   public:
     Connectivity(const Situation& known, Outbox& outbox, const Contact& contact,
                  const ClientRoutes& routes, const NodeConditions& conditions,
-                 const TimeoutLatch& latch)
+                 const TimeoutLatch& latch, const UntriedGroups& untried)
         : known_(known),
           outbox_(outbox),
           contact_(contact),
           routes_(routes),
           conditions_(conditions),
           latch_(latch),
+          untried_(untried),
           ports_(known.born) {}
 
     // ---- what is heard
@@ -60,7 +62,6 @@ class Connectivity {
     void ping_nodes_are(const PingPlaces& m) { ping_places_ = m; }
     // H8: this node was paused, cut off or sick until now.
     void was_disturbed(MonoTime now) { disturbed_at_ = now; }
-    void has_run(const Group& g) { untried_.erase(g.settings.name); }
     void port_answered(const std::string& interface, MonoTime when) {
         ports_.heard(interface, when);
     }
@@ -122,7 +123,7 @@ class Connectivity {
     const ClientRoutes& routes_;
     const NodeConditions& conditions_;
     const TimeoutLatch& latch_;
-    std::set<GroupName> untried_ = known_.s.untried;  // not run here since this host joined (H8)
+    const UntriedGroups& untried_;
     PerGroup<GroupReach> reach_;
     std::optional<PingReport> own_ping_;  // by this node's hb-ipfail
     bool pings_answer_a_node_ = false;    // by what any hb-ipfail says

@@ -22,8 +22,8 @@ namespace hb::resource {
 class Drains {
   public:
     static constexpr Duration kToPrepare = 5s;
-    static constexpr std::size_t kMostAtOnce = 16;     // each is a process
-    static constexpr std::size_t kMostAddresses = 32;  // of a group; each is tried
+    static constexpr std::size_t kMostAtOnce = limits::kDrainsAtOnce;
+    static constexpr std::size_t kMostAddresses = limits::kDrainedAddresses;
 
     Drains(const Situation& known, Outbox& outbox, const Contact& contact,
            const NodeConditions& conditions)

@@ -83,7 +83,7 @@ PlacementInput OwnerTable::placement_input(const Group& g, const View& members,
     const OwnershipSettings& s = known_.s;
     PlacementInput in;
     in.preferred = g.settings.preferred;
-    in.auto_failback = s.auto_failback() && failback_allowed_;
+    in.auto_failback = s.auto_failback(g.settings) && failback_allowed_;
     in.holds_failback = g.copies.holds_failback;
     in.row = g.row();
     in.maintenance = g.maintenance.on && !s.dropped.m1_no_start;

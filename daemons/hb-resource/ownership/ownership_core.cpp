@@ -212,6 +212,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     fencing.judge(now);
     follow_losses(now);
     contact.judge(known.holds_anything(), now);
+    untried.judge();
     claims.forget_conflicts(now);
     claims.follow_unwatched(now);
     regrouping.block_what_waits();

@@ -56,6 +56,7 @@ struct GroupSettings {
     std::vector<config::Service> against_drain = {};
     bool asks_for_hosts = false;  // G18
     bool reserves_disk = false;   // G19
+    bool fails_back = true;       // if auto_failback is on
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
@@ -83,13 +84,18 @@ struct OwnershipSettings {
     bool is_changing = false;          // N2
     std::uint64_t route_serial = 0;    // R3
     std::set<GroupName> untried = {};  // H8
-    ipc::StoredFiles stored = {};      // each part reads its own files when it is made
+    // H8: the peers' generations as this host has last heard them. Empty on a host without state.
+    std::optional<std::map<NodeId, std::uint64_t>> generations = {};
+    ipc::StoredFiles stored = {};  // each part reads its own files when it is made
 
     Duration start_retry{2s};  // T10: first back-off after a failed start, doubles to 60 s
     TestOnlyRulesDropped dropped;
 
     [[nodiscard]] bool auto_failback() const {
         return config.auto_failback != config::AutoFailback::kOff;
+    }
+    [[nodiscard]] bool auto_failback(const GroupSettings& group) const {
+        return auto_failback() && group.fails_back;
     }
     [[nodiscard]] bool has_ping_nodes() const { return !config.pings.empty(); }
     [[nodiscard]] bool has_ipfail() const {

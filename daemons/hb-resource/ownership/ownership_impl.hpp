@@ -157,7 +157,8 @@ struct OwnershipCore::Impl {
     ClientRoutes routes{known, outbox};
     NodeConditions conditions{known, outbox, contact, routes};
     TimeoutLatch latch{known, outbox};
-    Connectivity connectivity{known, outbox, contact, routes, conditions, latch};
+    UntriedGroups untried{known, outbox};
+    Connectivity connectivity{known, outbox, contact, routes, conditions, latch, untried};
     AdminWishes wishes{known, outbox, contact, conditions};
     StandingOrders orders{known, outbox, wishes};
     PassedRequests passed{known, outbox};
@@ -183,10 +184,10 @@ struct OwnershipCore::Impl {
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims,      orders};
     Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas, drains};
-    Publication publication{known,       contact,     connectivity, conditions,    routes,
-                            maintenance, fencing,     replicas,     table,         serials,
-                            stop_times,  orders,      passed,       pair_watchdog, drains,
-                            latch,       reservations};
+    Publication publication{known,       contact,      connectivity, conditions,    routes,
+                            maintenance, fencing,      replicas,     table,         serials,
+                            stop_times,  orders,       passed,       pair_watchdog, drains,
+                            latch,       reservations, untried};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

@@ -213,7 +213,7 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
             // A stop that was asked for meanwhile is still under way; its own answer follows.
             if (was == GroupState::kStopping) return;
             failed_starts.started(g);
-            connectivity.has_run(g);
+            untried.has_run(g);
             if (was != GroupState::kRunning) g.note_running_since(now);
             if (MaintenanceRules::covers(g) && known.removed_part_of(g) != nullptr)
                 maintenance.found_in_part(g);

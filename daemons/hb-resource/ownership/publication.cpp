@@ -82,6 +82,7 @@ Report Publication::make(MonoTime now) const {
     orders_.describe(r);
     passed_.describe(r);
     routes_.describe(r);
+    untried_.describe(r);
     if (r.routing.serial != 0) r.routing.bgp = conditions_.bgp();
     r.groups.reserve(known_.groups.size());
     const bool with_resources = names_resources();

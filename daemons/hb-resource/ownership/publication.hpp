@@ -31,7 +31,8 @@ class Publication {
                 const Replicas& replicas, OwnerTable& table, const RouteSerials& serials,
                 const StopTimes& stop_times, const StandingOrders& orders,
                 const PassedRequests& passed, const PairWatchdog& pair_watchdog,
-                const Drains& drains, const TimeoutLatch& latch, const Reservations& reservations)
+                const Drains& drains, const TimeoutLatch& latch, const Reservations& reservations,
+                const UntriedGroups& untried)
         : known_(known),
           contact_(contact),
           connectivity_(connectivity),
@@ -48,7 +49,8 @@ class Publication {
           pair_watchdog_(pair_watchdog),
           drains_(drains),
           latch_(latch),
-          reservations_(reservations) {}
+          reservations_(reservations),
+          untried_(untried) {}
 
     // An hb-membership is there that may know nothing of this process.
     [[nodiscard]] ipc::ResourceHello hello() const;
@@ -90,6 +92,7 @@ class Publication {
     const Drains& drains_;
     const TimeoutLatch& latch_;
     const Reservations& reservations_;
+    const UntriedGroups& untried_;
     Report last_;
     bool published_ = false;
     bool adopted_ = false;

@@ -115,7 +115,11 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
     if (eligible.find(holders) == std::string::npos)
         return fmt::format("the owner of {} is not eligible", spec.name);
     const std::string preferred = config.node_name(spec.preferred);
-    if (config.auto_failback && !pinned && holders != preferred &&
+    const StateDirectory& disk = cluster.node(spec.preferred).disk();
+    const auto untried = disk.texts.find(StateFile::kUntried);  // H8
+    const bool is_untried =
+        disk.was_lost && untried != disk.texts.end() && untried->second.contains(spec.name + "\n");
+    if (config.auto_failback && !pinned && !is_untried && holders != preferred &&
         eligible.find(preferred) != std::string::npos)
         return fmt::format("T4: {} has not come back to {}", spec.name, preferred);
     return std::nullopt;

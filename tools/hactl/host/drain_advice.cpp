@@ -1,12 +1,35 @@
 #include "tools/hactl/host/drain_advice.hpp"
 
+#include <fmt/ranges.h>
+
 #include <functional>
 #include <set>
 
+#include "common/base/limits.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/resolved.hpp"
 
 namespace hb::hactl {
+
+static void name_limits(const config::Settings& settings, const config::Position& at,
+                        config::Diagnostics& to) {
+    std::size_t drained = 0;
+    std::vector<std::string> wide;
+    for (const config::Group& group : settings.groups) {
+        if (!std::ranges::all_of(group.resources, config::is_address)) continue;
+        if (group.resources.size() > limits::kDrainedAddresses)
+            wide.push_back(group.shown());
+        else
+            ++drained;
+    }
+    if (!wide.empty())
+        to.note(at, fmt::format("a group with more than {} addresses is never drained: {}",
+                                limits::kDrainedAddresses, fmt::join(wide, ", ")));
+    if (drained > limits::kDrainsAtOnce)
+        to.note(at, fmt::format("a node drains at most {} groups at once, and there are {}. At a "
+                                "standby or a reboot, the clients of the others are reset",
+                                limits::kDrainsAtOnce, drained));
+}
 
 void advise_on_draining(const config::Settings& settings, const config::Places& places,
                         config::Diagnostics& to) {
@@ -20,12 +43,12 @@ void advise_on_draining(const config::Settings& settings, const config::Places& 
                    fmt::format("'{}' has no effect, because {}", directive, why));
     };
     for (const std::string& word : settings.drained)
-        if (std::ranges::none_of(settings.groups,
-                                 std::bind_front(config::is_named_for_drain, word)))
+        if (std::ranges::none_of(settings.groups, std::bind_front(config::is_named_by, word)))
             to.warning(
                 places.directives.at("drain"),
                 fmt::format("drain: haresources has no group '{}'", config::printable(word)));
     const bool drains = settings.drain != Duration{};
+    if (drains) name_limits(settings, places.directives.at("drain"), to);
     if (settings.drain_move != Duration{} && !settings.drain_reload)
         warn("drain_move", "ha.cf lacks the line 'drain_reload on'");
     else if (settings.drain_move != Duration{} && settings.drain_move < settings.drain)

@@ -97,12 +97,13 @@ Result<Joiner> parse_joiner(std::string_view message) try {
 
 std::string lacks_local_data(const Joiner& joiner) {
     return joiner.facts.name +
-           " runs an older version of ha-suite, which knows neither 'local_data' nor a 'drain' "
-           "line with groups. Upgrade ha-suite on that host";
+           " runs an older version of ha-suite, which knows neither 'local_data' nor a 'drain' or "
+           "'auto_failback' line with groups. Upgrade ha-suite on that host";
 }
 
 Result<void> check_release(const Joiner& joiner, const config::Settings& settings) {
-    if (!joiner.knows_local_data && !(settings.local_data.empty() && settings.drained.empty()))
+    if (!joiner.knows_local_data &&
+        !(settings.local_data.empty() && settings.drained.empty() && settings.failing_back.empty()))
         return failure(lacks_local_data(joiner));
     return {};
 }

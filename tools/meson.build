@@ -87,6 +87,7 @@ tool_sources = files(
   'hactl/setup/link_verdict.cpp',
   'hactl/setup/node.cpp',
   'hactl/setup/node_reset.cpp',
+  'hactl/setup/other_files.cpp',
   'hactl/setup/own_files.cpp',
   'hactl/setup/same_site.cpp',
   'hactl/setup/set_up.cpp',

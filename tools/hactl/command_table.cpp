@@ -63,7 +63,9 @@ std::vector<Command> set_up_commands() {
          "prints on the second",
          run_init,
          kAsRoot,
-         {{"--address", &Options::address, "the floating IP address, such as 10.0.0.5/24"},
+         {{"--address", &Options::address,
+           "the floating IP address, such as 10.0.0.5/24. On a running cluster, a new address adds "
+           "a group"},
           {"--on-both", &Options::on_both,
            "a service that runs on both hosts, so that only the address moves: nginx.service, or "
            "any other systemd unit. This is the best form for a web server or a proxy. On a "
@@ -76,6 +78,11 @@ std::vector<Command> set_up_commands() {
           {"--local-data",
            &Options::local_data,
            "a path or volume:NAME whose data may stay behind in a move, such as a cache",
+           {.takes_one_value = true}},
+          {"--files",
+           &Options::files,
+           "a directory with the service's configuration, to be kept equal on both hosts. nginx, "
+           "HAProxy, Apache and PostgreSQL need none",
            {.takes_one_value = true}},
           {"--heartbeat", &Options::heartbeats,
            "an interface for heartbeats (default: all networks that the two hosts share)"},
@@ -506,6 +513,10 @@ std::vector<Command> inspecting_commands() {
            &Options::awaits_health,
            "with --check: wait until the cluster has no problems",
            {.needs = "--check"}},
+          {"group",
+           &Options::group,
+           "with --check: only ask whether this group is served",
+           {.needs = "--check", .excludes = "--nagios"}},
           needing(kTimeoutOption, "--wait"),
           {"--details", &Options::details, "explain each problem in full"},
           {"--nagios",
@@ -576,7 +587,9 @@ std::vector<Command> testing_commands() {
            "replace both files",
            {.needs = "--as"}},
           {"--node", &Options::node,
-           "check the files as if this host were the named node (default: this host's name)"},
+           "check the files as if this host were the named node (default: this host's name). With "
+           "a directory, on a machine that is none of the nodes, the keys and what must be "
+           "installed are not checked"},
           {"--agents", &Options::agents,
            "let the OCF agents validate their parameters (validate-all)"},
           {"--print",

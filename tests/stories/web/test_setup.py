@@ -401,7 +401,7 @@ def test_haproxy_is_set_up_as_its_recipe_says(pair):
     recipe = recipes.Recipe('HAProxy on both hosts')
     pair.nodes['node1'].append('/etc/haproxy/haproxy.cfg', recipe.shows('frontend'))
     first, _ = recipes.create_pair(pair, recipe)
-    first.append('/etc/ha.d/ha.cf', recipe.shows('health all'))
+    first.append('/etc/ha.d/ha.cf', recipe.shows('health haproxy'))
     first.run('hactl', 'apply')
     first.wait_well()
     owner = pair.wait_for_owner()
@@ -412,9 +412,13 @@ def test_haproxy_is_set_up_as_its_recipe_says(pair):
 def test_a_second_address_and_fence_devices_are_added_as_the_recipes_say(pair):
     """The laboratory plays the failovers of these recipes, because it has a shared disk and a BMC."""
     recipe = recipes.Recipe('Two addresses, one for each host')
-    first, second = recipes.create_pair(pair, recipe)
-    first.write('/etc/ha.d/haresources', recipe.shows('node1'))
-    first.run('hactl', 'apply')
+    first, second = start_afresh(pair)
+    pair.on_both('systemctl disable --now haproxy; systemctl start nginx')
+    creates, adds = recipe.shows('hactl init').splitlines()
+    pair.begin(first, *creates.split())
+    second.run(*pair.invitation(first))
+    first.wait_well()
+    second.run(adds)
     wait(lambda: recipes.SECOND_ADDRESS in second.run('ip', 'address'), 'node2 has its address')
     first.wait_well()
 
@@ -424,3 +428,32 @@ def test_a_second_address_and_fence_devices_are_added_as_the_recipes_say(pair):
     first.run('hactl', 'apply', '--restart')  # as 'hactl edit' does
     second.run('pidof', 'hb-fence')
     pair.check_no_move(began)
+
+
+def test_a_further_group_takes_one_command_and_only_the_named_groups_fail_back(pair):
+    first, second = start_afresh(pair)
+    pair.on_both('systemctl start nginx')
+    recipes.create_pair(pair, recipes.Recipe('Setting it up', PAGE))
+    began = time.monotonic()
+    for node in first, second:
+        node.write('/etc/systemd/system/shop.service', '[Service]\nExecStart=python3 -m http.server -b 0.0.0.0 2525\n'
+                                                       'ExecReload=true\n')
+        node.run('mkdir -p /etc/shop; systemctl daemon-reload')
+    first.write('/etc/shop/shop.conf', 'open\n')
+    second.run('hactl init --address 10.77.0.101/24 --name web2 --on-both nginx.service')
+    first.run('hactl init --address 10.77.0.102/24 --files /etc/shop shop.service')
+    assert first.call('hactl init --address 10.77.0.103/24 --on-both nginx')[0] != 0, 'two groups have one name'
+    first.run('hactl status --check --wait shop')
+    pair.wait_well()
+    pair.check_no_move(began)
+    assert second.run('cat /etc/shop/shop.conf') == 'open\n'
+    checked = {(one['group'], one['runs_on'], one['checked'])
+               for one in json.loads(first.run('hactl check --json'))['services']}
+    assert checked == {('nginx', 'all', 'queue'), ('web2', 'all', 'queue'), ('shop', 'owner', 'queue')}
+
+    def owners():
+        return {group['address']: group['owner'] for group in second.status()['groups'] if group['served']}
+
+    first.run("sed -i 's/^auto_failback.*/auto_failback on shop/' /etc/ha.d/ha.cf; hactl apply")
+    first.run('systemctl', 'restart', UNIT)
+    wait(lambda: owners() == {ADDRESS: 'node2', '10.77.0.101': 'node2', '10.77.0.102': 'node1'}, 'only shop is back')

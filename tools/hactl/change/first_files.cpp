@@ -55,6 +55,17 @@ std::string label_of(const Wanted& wanted) {
     return {};
 }
 
+std::vector<std::string> resource_words(const Wanted& wanted) {
+    std::vector<std::string> words = wanted.resources;
+    words.insert(words.begin() + static_cast<std::ptrdiff_t>(wanted.before_address),
+                 wanted.address);
+    // The address comes when the database takes writes.
+    if (!wanted.replicated.empty())
+        words.insert(words.begin(),
+                     fmt::format("{}::{}", config::kReplicatedType, wanted.replicated));
+    return words;
+}
+
 // A third node brings quorum, for which deadtime has to be five times keepalive.
 constexpr int kHeartbeatsInDeadtime = 5;
 
@@ -156,6 +167,17 @@ std::string deadtime_advice(const Wanted& wanted) {
                             "for longer.");
 }
 
+std::string group_line(const Wanted& wanted, const std::string& preferred) {
+    const std::string label = label_of(wanted);
+    return fmt::format("{}{} {}\n", preferred, label.empty() ? "" : " " + label + " =",
+                       fmt::join(resource_words(wanted), " "));
+}
+
+std::string group_word(const Wanted& wanted) {
+    const std::string label = label_of(wanted);
+    return label.empty() ? resource_words(wanted).front() : label;
+}
+
 std::string service_lines(const Wanted& wanted, const std::string& group) {
     return health_lines(wanted, group) +
            (wanted.moves_only_address() ? drain_lines(wanted.on_both) : "");
@@ -192,14 +214,6 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here, cons
                                FirstLinks links) {
     const auto networks = shared_networks(wanted, here, there, links);
     if (!networks) return std::unexpected(networks.error());
-    const std::string label = label_of(wanted);
-    std::vector<std::string> words = wanted.resources;
-    words.insert(words.begin() + static_cast<std::ptrdiff_t>(wanted.before_address),
-                 wanted.address);
-    // The address comes when the database takes writes.
-    if (!wanted.replicated.empty())
-        words.insert(words.begin(),
-                     fmt::format("{}::{}", config::kReplicatedType, wanted.replicated));
     std::string witness = wanted.witness;
     std::ranges::replace(witness, ',', ' ');
     const auto ha_cf = [&](LinkEnd SharedNetwork::* end) {
@@ -218,14 +232,11 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here, cons
                "\n" + kNoLabelLines +
                (witness.empty() ? ""
                                 : fmt::format("\n{}\nwitness {}\n", kWitnessComment, witness)) +
-               service_lines(wanted, label.empty() ? words.front() : label);
+               service_lines(wanted, group_word(wanted));
     };
-    return FirstFiles{
-        .ha_cf = ha_cf(&SharedNetwork::here),
-        .ha_cf_there = ha_cf(&SharedNetwork::there),
-        .haresources = kHeadOfHaresources + fmt::format("{}{} {}\n", here.name,
-                                                        label.empty() ? "" : " " + label + " =",
-                                                        fmt::join(words, " "))};
+    return FirstFiles{.ha_cf = ha_cf(&SharedNetwork::here),
+                      .ha_cf_there = ha_cf(&SharedNetwork::there),
+                      .haresources = kHeadOfHaresources + group_line(wanted, here.name)};
 }
 
 }  // namespace hb::hactl

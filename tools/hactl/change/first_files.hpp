@@ -49,6 +49,9 @@ struct Wanted {
 // One line that tells the admin what that deadtime means, and when to choose another.
 [[nodiscard]] std::string deadtime_advice(const Wanted& wanted);
 
+// The group's line of haresources, and the word by which ha.cf names it.
+[[nodiscard]] std::string group_line(const Wanted& wanted, const std::string& preferred);
+[[nodiscard]] std::string group_word(const Wanted& wanted);
 // The lines of ha.cf for the group's services, with their comments.
 [[nodiscard]] std::string service_lines(const Wanted& wanted, const std::string& group);
 

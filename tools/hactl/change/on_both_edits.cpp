@@ -106,8 +106,6 @@ std::string lacking_lines(std::string_view lines, const config::Places& places) 
 // `drain` also holds for the groups of addresses whose services are not known, and may harm them.
 void add_drain(CompletedFiles& files, const config::Settings& settings,
                const std::vector<config::Group>& groups, const Units& units) {
-    if (std::ranges::none_of(groups, [&](const auto& g) { return keeps_only_addresses(g, units); }))
-        return;
     const config::Places places = config::parse_ha_cf(files.ha_cf).places;
     // The further lines have no effect where the admin has turned one of these off.
     if (places.directives.contains("drain_reload") ||
@@ -211,8 +209,17 @@ CompletedFiles completed(CompletedFiles files, const config::Settings& settings,
     files.ha_cf = with_lines_replaced(before, lines);
     const std::size_t kept = files.ha_cf.size();
     files.ha_cf += health_lines(wanted, fmt::format("{}", fmt::join(names, ",")));
-    add_drain(files, settings, groups, units);
+    if (std::ranges::any_of(groups, [&](const auto& g) { return keeps_only_addresses(g, units); }))
+        add_drain(files, settings, groups, units);
     if (lines.empty() && files.ha_cf.size() == kept) files.ha_cf = before;
+    return files;
+}
+
+CompletedFiles with_new_group(CompletedFiles files, const config::Settings& settings,
+                              const Wanted& wanted, const std::string& preferred) {
+    files.haresources = with_lines_replaced(files.haresources, {}) + group_line(wanted, preferred);
+    files.ha_cf = with_lines_replaced(files.ha_cf, {}) + health_lines(wanted, group_word(wanted));
+    if (wanted.moves_only_address()) add_drain(files, settings, {}, wanted.on_both);
     return files;
 }
 

@@ -1,4 +1,4 @@
-// The edits by which `hactl init --on-both` completes the groups of an existing cluster. Lines that
+// The edits by which `hactl init` adds or completes a group of an existing cluster. Lines that
 // need no edit stay as they are. Pure.
 #pragma once
 
@@ -29,5 +29,9 @@ struct CompletedFiles {
 // lacks. `settings` are those of `files`.
 [[nodiscard]] CompletedFiles completed(CompletedFiles files, const config::Settings& settings,
                                        const std::vector<config::Group>& groups, Wanted wanted);
+
+// Adds the group, with the lines that the first group of a new pair gets.
+[[nodiscard]] CompletedFiles with_new_group(CompletedFiles files, const config::Settings& settings,
+                                            const Wanted& wanted, const std::string& preferred);
 
 }  // namespace hb::hactl

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "common/base/event.hpp"
 #include "common/config/address_spec.hpp"
@@ -40,7 +41,8 @@ class Report {
         if (diagnostic.severity == config::Severity::kWarning) warnings_++;
     }
     void say(const ServiceRemark& remark) {
-        if (to_ != nullptr) fmt::print(to_, "{}", remark.text());
+        if (to_ != nullptr && said_.insert(remark.text()).second)
+            fmt::print(to_, "{}", remark.text());
         std::vector<std::string> blind_spots;
         for (const config::BlindSpot spot : remark.coverage.blind_spots)
             blind_spots.emplace_back(keyword_of(spot));
@@ -69,6 +71,7 @@ class Report {
 
   private:
     std::FILE* to_;
+    std::set<std::string> said_;  // many groups may have the same service
     nlohmann::ordered_json findings_ = nlohmann::ordered_json::array();
     nlohmann::ordered_json services_ = nlohmann::ordered_json::array();
     std::size_t errors_ = 0;
@@ -144,6 +147,15 @@ bool is_candidate(const Options& options) {
            !std::filesystem::exists(path.parent_path() / "haresources");
 }
 
+// As in a CI job, which has the files from git.
+bool is_checkout(const Options& options) {
+    if (options.node.empty() || options.agents || !options.peer.empty() ||
+        options.print == "authkeys" || !std::filesystem::is_directory(options.path))
+        return false;
+    const config::Loaded here = config::load_directory(options.path, {}, {.is_checkout = true});
+    return !here.settings.nodes.empty() && !here.self;
+}
+
 // Of another node, only the agents can be asked here.
 void probe_for_check(const Options& options, const config::Loaded& loaded,
                      config::Diagnostics& to) {
@@ -178,7 +190,8 @@ ExitCode run_check(Options options) {
                                   .config_dir = options.config_dir,
                                   .node = options.node,
                                   .run_dir = options.run_dir,
-                                  .texts = {.lacks_haresources = has_candidate && options.alone},
+                                  .texts = {.lacks_haresources = has_candidate && options.alone,
+                                            .is_checkout = is_checkout(options)},
                                   .probe = std::bind_front(probe_for_check, options)};
     const config::Loaded loaded =
         has_candidate
@@ -198,7 +211,8 @@ ExitCode run_check(Options options) {
         has_candidate ? options.path : options.config_dir,
         has_candidate
             ? "the file is consistent with the rest of the configuration in " + options.config_dir
-            : "ha-suite would start with the node name " + loaded.own_node,
+        : inquiry.texts.is_checkout ? "the files are consistent"
+                                    : "ha-suite would start with the node name " + loaded.own_node,
         "correct the errors before you start ha-suite or apply this configuration");
     if (options.json) fmt::print("{}\n", report.json());
     if (!options.print.empty() && loaded.ok())

@@ -107,7 +107,22 @@ ExitCode answer_nagios(const Session& session) {
 
 }  // namespace
 
+static ExitCode check_group(const Session& session) {
+    const auto is_served = [&](const ClusterStatus& status) {
+        return judge(status).of(*must(control::find_group(status, session.group))).is_served();
+    };
+    if (session.awaits_health) session.await(session.patience(), is_served);
+    const ClusterStatus status = session.status();
+    const bool is_well = is_served(status);
+    if (session.json)
+        print(status_json(status, 2) + "\n");
+    else
+        print(fmt::format("{} is {}served\n", session.group, is_well ? "" : "not "));
+    return is_well ? ExitCode::kDone : ExitCode::kTrouble;
+}
+
 ExitCode run_status(const Session& session) {
+    if (!session.group.empty()) return check_group(session);
     if (session.nagios) return answer_nagios(session);
     if (session.awaits_health)
         session.await(session.patience(),

@@ -75,6 +75,7 @@ struct Options {
     std::vector<std::string> resources;
     std::vector<std::string> on_both;
     std::vector<std::string> local_data;
+    std::vector<std::string> files;
     bool sets_up_certbot = false;
     std::vector<std::string> heartbeats;
     std::string replicated;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <iostream>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -60,15 +61,16 @@ control::HasAdvanced watch_databases(const Options& options) {
 // A drain has a deadline of its own, so its beginning and its end count as progress too.
 control::HasAdvanced watch_progress(const Options& options, const control::Wish& wish) {
     return [&options, &wish, databases = watch_databases(options),
-            seen = std::string()](const ClusterStatus& now) mutable {
-        std::string lines;
+            seen = std::set<std::string>()](const ClusterStatus& now) mutable {
+        std::set<std::string> draining;
         for (const GroupSummary& group : now.groups)
-            if (wish.awaits_drain(group))
-                lines += fmt::format("Waiting until the open connections of {} have finished.\n",
-                                     group.shown());
-        const bool is_news = std::exchange(seen, lines) != lines;
-        if (is_news && !options.json && !lines.empty())
-            fmt::print(stderr, "{}{}", lines, note_on_drained_login());
+            if (wish.awaits_drain(group)) draining.insert(group.shown());
+        const std::set<std::string> before = std::exchange(seen, draining);
+        const bool is_news = before != draining;
+        std::erase_if(draining, [&](const std::string& group) { return before.contains(group); });
+        if (!options.json && !draining.empty())
+            fmt::print(stderr, "Waiting until the open connections of {} have finished.\n{}",
+                       fmt::join(draining, ", "), note_on_drained_login());
         return databases(now) || (is_news && !options.is_timeout_given);
     };
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "common/base/text.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/resolved.hpp"
@@ -17,8 +18,11 @@
 #include "tools/hactl/host/service_remarks.hpp"
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
+#include "tools/hactl/host/wanted_data.hpp"
 #include "tools/hactl/setup/first_services.hpp"
+#include "tools/hactl/setup/other_files.hpp"
 #include "tools/hactl/setup/set_up.hpp"
+#include "tools/hactl/setup/wanted_checks.hpp"
 #include "tools/hactl/show/show.hpp"
 
 namespace hb::hactl {
@@ -31,13 +35,16 @@ class Completion {
     Completion(const Session& session, Wanted wanted)
         : session_(session),
           wanted_(std::move(wanted)),
-          groups_(must(groups_to_complete(wanted_, settings_), ExitCode::kBadConfig)) {}
+          local_data_(must(local_data_lines(session.local_data), ExitCode::kUsage)) {
+        if (!adds_group())
+            groups_ = must(groups_to_complete(wanted_, settings_), ExitCode::kBadConfig);
+    }
 
     [[nodiscard]] Plan plan() {
         expect_able_nodes(session_.status());
         if (files_on_disk() != old_)
             refuse("someone else has changed the files meanwhile, so nothing was changed");
-        look_at_services();
+        adds_group() ? look_at_new_group() : look_at_services();
         const CompletedFiles fresh = edited_files();
         Plan planned{.consent = Consent::kOnTerminal};
         std::string changes;
@@ -48,13 +55,16 @@ class Completion {
                 changes += in_words(change) + "\n";
         }
         said_ = fresh.said;
-        planned.consequences += fmt::format(
-            "{}{} will be enabled and started on all nodes, and gets a drop-in for systemd.\n",
-            changes, fmt::join(wanted_.on_both, ", "));
+        planned.consequences += changes;
+        if (!wanted_.on_both.empty())
+            planned.consequences += fmt::format(
+                "{} will be enabled and started on all nodes, and gets a drop-in for systemd.\n",
+                fmt::join(wanted_.on_both, ", "));
         return planned;
     }
 
     [[nodiscard]] ExitCode carry_out() {
+        if (adds_group()) turn_on_tls(only_new_group());
         if (proposal_) proposal_->carry_out();
         await_rest(session_);
         prepare_units();
@@ -62,14 +72,75 @@ class Completion {
         const config::Settings now = config::load_directory(session_.config_dir).settings;
         for (const ServiceRemark& remark :
              service_remarks(now, session_.config_dir, UnitPorts::kTried))
-            if (std::ranges::count(wanted_.on_both, remark.service.unit) > 0)
+            if (adds_group() ? remark.group == now.groups.back().shown()
+                             : std::ranges::count(wanted_.on_both, remark.service.unit) > 0)
                 fmt::print("{}", remark.text());
+        name_groups_without_check(now);
         if (const std::string why = why_renewal_would_fail(now); !why.empty())
             fmt::print("Warning: {}.\n", why);
         return report(now);
     }
 
   private:
+    [[nodiscard]] bool adds_group() const { return !wanted_.address.empty(); }
+
+    [[nodiscard]] config::Settings settings_of(const CompletedFiles& texts) const {
+        const Files files{{"ha.cf", {texts.ha_cf, true}},
+                          {"haresources", {texts.haresources, true}}};
+        return check_files(files, session_.config_dir).settings;
+    }
+
+    [[nodiscard]] CompletedFiles with_group() const {
+        return with_new_group(old_, settings_, wanted_, own_node(session_.status()).name);
+    }
+
+    [[nodiscard]] config::Settings only_new_group() const {
+        config::Settings settings = settings_of(with_group());
+        std::erase_if(settings.groups, [&](const config::Group& group) {
+            return std::ranges::count(settings_.groups, group.name, &config::Group::name) > 0;
+        });
+        return settings;
+    }
+
+    static void expect_none(const std::vector<std::string>& problems) {
+        if (!problems.empty())
+            fail(ExitCode::kBadConfig, fmt::to_string(fmt::join(problems, "\n")));
+    }
+
+    // The proposal checks the rest, as it does for an edit.
+    void look_at_new_group() {
+        if (std::exchange(has_tried_, true)) return;
+        expect_none(word_problems(wanted_));
+        if (std::ranges::count(settings_.groups, group_word(wanted_), &config::Group::label) > 0)
+            fail(ExitCode::kUsage,
+                 fmt::format("there is a group {} already: give the new one a name with --name",
+                             group_word(wanted_)));
+        const IpAddress address = config::parse_address_spec(wanted_.address)->address;
+        wanted_.replicated = must(with_instance(session_.replicated), ExitCode::kBadConfig);
+        wanted_.before_address = resources_before_address(wanted_, address);
+        expect_none(missing_units(wanted_.on_both, session_.config_dir));
+        expect_none(binding_problems(wanted_, address));
+        expect_none(moving_and_on_both(wanted_, settings_of(with_group())));
+        expect_none(
+            data_problems_here(only_new_group(), session_.config_dir, /*is_first_host=*/true));
+        must(try_services(wanted_, address, /*may_start=*/!session_.dry_run), ExitCode::kBadConfig);
+    }
+
+    // Without --name, the command has chosen the groups that check the units already.
+    void name_groups_without_check(const config::Settings& now) const {
+        if (adds_group() || !wanted_.label.empty()) return;
+        for (const config::Group& group : now.groups)
+            if (std::ranges::all_of(group.resources, config::is_address) &&
+                std::ranges::none_of(now.health, [&](const config::HealthCheck& check) {
+                    return config::is_check_of(check, group);
+                }))
+                fmt::print(
+                    "Warning: the group {0} still has no check. If it needs one, run: hactl init "
+                    "--on-both {1} --name {2}\n",
+                    group.shown(), fmt::join(wanted_.on_both, " --on-both "),
+                    shell_word(group.shown()));
+    }
+
     [[nodiscard]] CompletedFiles files_on_disk() const {
         return {must(text_of_file(session_.config_dir + "/ha.cf")),
                 must(text_of_file(session_.config_dir + "/haresources"))};
@@ -94,23 +165,33 @@ class Completion {
                 problems.push_back(fmt::format(
                     "{} does not run here. Give this command on the node that runs its group",
                     service.unit));
-        if (!problems.empty())
-            fail(ExitCode::kBadConfig, fmt::to_string(fmt::join(problems, "\n")));
+        expect_none(problems);
         if (!std::exchange(has_tried_, true))
             must(try_services(wanted_, address, /*may_start=*/!session_.dry_run),
                  ExitCode::kBadConfig);
     }
 
-    [[nodiscard]] CompletedFiles edited_files() const {
-        CompletedFiles fresh = completed(old_, settings_, groups_, wanted_);
-        const Files files{{"ha.cf", {fresh.ha_cf, true}},
-                          {"haresources", {fresh.haresources, true}}};
-        config::Settings after = check_files(files, session_.config_dir).settings;
+    [[nodiscard]] CompletedFiles edited_files() {
+        CompletedFiles fresh =
+            adds_group() ? with_group() : completed(old_, settings_, groups_, wanted_);
+        const config::Settings after = settings_of(fresh);
         const FirstFilesLines more =
             first_files_lines(after, {config::agent_directories(session_.config_dir)});
         // A line that would not work is a comment, which a second run must not add again.
         if (!fresh.ha_cf.contains(more.ha_cf)) fresh.ha_cf += more.ha_cf;
         fresh.said += more.said;
+        // The plan is made again after the admin's answer, who is asked this only once.
+        if (!other_files_) {
+            const config::Settings known = settings_of(fresh);
+            const auto group = std::ranges::find_if(known.groups, [&](const config::Group& one) {
+                const bool is_old =
+                    std::ranges::count(settings_.groups, one.name, &config::Group::name) > 0;
+                return adds_group() ? !is_old : !is_old || one.name == groups_.front().name;
+            });
+            other_files_ =
+                group == known.groups.end() ? "" : other_files_lines(session_, known, *group);
+        }
+        fresh.ha_cf += *other_files_ + local_data_;
         return fresh;
     }
 
@@ -154,8 +235,12 @@ class Completion {
             return verdict.problems.empty() && verdict.in_progress.empty() && is_prepared_here();
         });
         const ClusterStatus last = well ? *well : session_.status();
-        fmt::print("All nodes have the lines for {}, and have been told to run it.\n{}",
-                   fmt::join(wanted_.on_both, ", "), show_verdict(last, judge(last)));
+        if (adds_group())
+            fmt::print("All nodes have the group {}.\n", now.groups.back().shown());
+        else
+            fmt::print("All nodes have the lines for {}, and have been told to run it.\n",
+                       fmt::join(wanted_.on_both, ", "));
+        fmt::print("{}", show_verdict(last, judge(last)));
         return is_prepared_here() ? ExitCode::kDone : ExitCode::kNotYet;
     }
 
@@ -163,7 +248,9 @@ class Completion {
     Wanted wanted_;
     CompletedFiles old_ = files_on_disk();
     config::Settings settings_ = config::load_directory(session_.config_dir).settings;
-    std::vector<config::Group> groups_;
+    std::string local_data_;  // lines of ha.cf
+    std::optional<std::string> other_files_;
+    std::vector<config::Group> groups_;  // to be completed
     bool has_tried_ = false;
     std::optional<Proposal> proposal_;
     std::string said_;
@@ -172,14 +259,18 @@ class Completion {
 }  // namespace
 
 bool is_completion(const Session& session, const Wanted& wanted) {
-    if (wanted.on_both.empty() || !session.peer.empty() || session.no_start ||
-        session.sets_up_certbot || !wanted.address.empty() || !wanted.resources.empty() ||
-        !wanted.heartbeats.empty() || !wanted.witness.empty() || !session.replicated.empty())
+    if (!session.peer.empty() || session.no_start || session.sets_up_certbot ||
+        !wanted.heartbeats.empty() || !wanted.witness.empty())
         return false;
+    const bool only_completes =
+        !wanted.on_both.empty() && wanted.resources.empty() && session.replicated.empty();
+    if (wanted.address.empty() && !only_completes) return false;
     const std::optional<ClusterStatus> status = session.status_if_running();
     if (!status) return false;
-    const std::vector<std::string> known =
-        config::units_on_all_hosts(config::load_directory(session.config_dir).settings);
+    const config::Settings settings = config::load_directory(session.config_dir).settings;
+    if (!wanted.address.empty())
+        return !not_configured({.address = wanted.address}, settings).empty();
+    const std::vector<std::string> known = config::units_on_all_hosts(settings);
     return std::ranges::all_of(status->nodes, &NodeSummary::in_view) ||
            std::ranges::any_of(wanted.on_both, [&](const std::string& unit) {
                return std::ranges::count(known, unit) == 0;

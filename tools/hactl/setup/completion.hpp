@@ -1,5 +1,5 @@
-// `hactl init --on-both UNIT` on a running cluster: one change gives all nodes the lines that a new
-// pair would have, and then each node prepares the unit.
+// `hactl init` on a running cluster, with a new address or only with --on-both: one change gives
+// all nodes the lines that a new pair would have, and then each node prepares the units.
 #pragma once
 
 #include "tools/hactl/change/first_files.hpp"

@@ -14,7 +14,6 @@
 #include "common/config/files_lines.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/lexer.hpp"
-#include "common/config/local_data_line.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/services.hpp"
 #include "common/config/values.hpp"
@@ -38,6 +37,7 @@
 #include "tools/hactl/setup/first_services.hpp"
 #include "tools/hactl/setup/invitation.hpp"
 #include "tools/hactl/setup/link_trial.hpp"
+#include "tools/hactl/setup/other_files.hpp"
 #include "tools/hactl/setup/set_up.hpp"
 #include "tools/hactl/setup/wanted_checks.hpp"
 
@@ -56,15 +56,11 @@ class FirstHost {
           wanted_(std::move(wanted)),
           here_(std::move(here)),
           files_(std::move(there_already)) {
-        if (!session.local_data.empty()) local_data_ = kLocalDataComment;
-        for (const std::string& place : session.local_data) {
-            if (!config::can_be_local_data(place) || !is_new())
-                fail(ExitCode::kUsage,
-                     fmt::format("--local-data '{}' must be a path or volume:NAME, and is only for "
-                                 "a new configuration. Otherwise, add a 'local_data' line to ha.cf",
-                                 config::printable(place)));
-            local_data_ += fmt::format("local_data {}\n", config::local_data_word(place));
-        }
+        if (!is_new() && !(session.local_data.empty() && session.files.empty()))
+            fail(ExitCode::kUsage,
+                 "--local-data and --files are only for a new group. Otherwise, add a 'local_data' "
+                 "or 'files' line to ha.cf");
+        local_data_ = must(local_data_lines(session.local_data), ExitCode::kUsage);
     }
 
     // What stands in the way before the other host is invited.
@@ -103,7 +99,10 @@ class FirstHost {
 
     // The question comes before the invitation, because the other host would not wait for the
     // answer.
-    void ask_about_certbot() {
+    void ask_about_files() {
+        if (is_new() && settings_.groups.size() == 1)
+            other_files_ =
+                other_files_lines(session_, with_files_lines(), settings_.groups.front());
         certbot_ = wanted_certbot_files(session_, with_files_lines(), /*is_first_host=*/true);
     }
 
@@ -231,14 +230,13 @@ class FirstHost {
         Checked checked = check_files(files_, session_.config_dir, session_.run_dir);
         settings_ = std::move(checked.settings);
         if (const auto ignored = not_configured(wanted_, settings_); !ignored.empty())
-            checked.problems.push_back(fmt::format(
-                "{0} already contains a configuration, which does not match your "
-                "arguments ({1}). Edit the configuration and run 'hactl apply'. To "
-                "start over instead, run 'hactl node reset' on both hosts{2}",
-                session_.config_dir, fmt::join(ignored, ", "),
-                wanted_.on_both.empty() ? ""
-                                        : ". While the cluster is running, 'hactl init --on-both "
-                                          "UNIT' without other options adds such a service"));
+            checked.problems.push_back(
+                fmt::format("{0} already contains a configuration, which does not match your "
+                            "arguments ({1}). Edit the configuration and run 'hactl apply'. To "
+                            "start over instead, run 'hactl node reset' on both hosts{2}",
+                            session_.config_dir, fmt::join(ignored, ", "),
+                            ". While the cluster is running, 'hactl init' with a new --address "
+                            "adds a group, and with only --on-both it adds a service to a group"));
         return checked.problems;
     }
 
@@ -247,25 +245,8 @@ class FirstHost {
         std::vector<std::string> all = heartbeat_problems(wanted_, here_);
         Wanted wanted = wanted_;
         if (!all.empty()) wanted.heartbeats.clear();  // so that the rest is checked in this run
-        for (const std::string& word : wanted.resources)
-            if (word.find_first_of("#\n") != std::string::npos)
-                all.push_back(
-                    fmt::format("the resource '{}' must not contain '#' or a line break, because "
-                                "the rest of its line in haresources would be ignored",
-                                config::printable(word)));
-        for (const std::string& word : {wanted.replicated, wanted.witness})
-            if (word.find_first_of("#\n\t ") != std::string::npos)
-                all.push_back(
-                    fmt::format("the value '{}' is not valid: --replicated and --witness do not "
-                                "accept spaces or '#'",
-                                config::printable(word)));
-        if (const auto address = config::parse_address_spec(wanted.address); !address) {
-            all.push_back(
-                fmt::format("the value of --address is not valid: {}. Write the address in the "
-                            "form 10.0.0.5/24",
-                            address.error().text));
-            return all;
-        }
+        add_problems(all, word_problems(wanted));
+        if (!config::parse_address_spec(wanted.address)) return all;
         wanted.before_address = wanted_.before_address =
             resources_before_address(wanted, floating_address());
         if (is_for_this_host()) add_problems(all, binding_problems(wanted, floating_address()));
@@ -285,11 +266,7 @@ class FirstHost {
         if (checked.problems.empty())
             add_problems(all, databases_opened(settings_, {}, session_.config_dir));
         add_problems(all, addresses_in_use(config::group_addresses(settings_), here_, settings_));
-        for (const std::string& unit : wanted.on_both)
-            if (std::ranges::count(config::moving_services(settings_), unit,
-                                   &config::Service::unit) > 0)
-                all.push_back(fmt::format(
-                    "{} cannot both run on both hosts and move with the address", unit));
+        add_problems(all, moving_and_on_both(wanted, settings_));
         add_problems(all, write_problems(files->first, session_.config_dir,
                                          is_for_this_host() ? session_.run_dir : ""));
         return all;
@@ -310,7 +287,7 @@ class FirstHost {
         const auto made = first_files(wanted, here_, other, links);
         if (!made) return std::unexpected(made.error());
         const auto with = [&](const std::string& ha_cf) {
-            Files files{{"ha.cf", {ha_cf + files_lines_.ha_cf + local_data_, true}},
+            Files files{{"ha.cf", {ha_cf + files_lines_.ha_cf + other_files_ + local_data_, true}},
                         {"haresources", {made->haresources, true}},
                         {"authkeys", {keys_, false}}};
             if (!wanted.witness.empty())
@@ -406,7 +383,8 @@ class FirstHost {
     Files files_;                // empty: they are made when the other host is known
     config::Settings settings_;  // of those files, as far as they are known before that
     FirstFilesLines files_lines_;
-    std::string local_data_;  // lines of ha.cf
+    std::string other_files_;  // lines of ha.cf
+    std::string local_data_;   // likewise
     std::vector<CertbotFile> certbot_;
     bool has_advised_ = false;
     bool has_named_waits_ = false;
@@ -465,7 +443,7 @@ ExitCode run_init(const Session& session) {
                     there.contains("ha.cf") ? there : Files{});
     if (!session.decide([&] { return first.plan(); })) return ExitCode::kDone;
     first.look_at_services();
-    first.ask_about_certbot();
+    first.ask_about_files();
     session.peer.empty() ? first.wait_for_the_other_host() : first.write_without_peer();
     return session.no_start || !session.peer.empty() ? ExitCode::kDone : first.start();
 }

@@ -6,7 +6,10 @@
 
 #include "common/config/checks/check_addresses.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/lexer.hpp"
+#include "common/config/local_data_line.hpp"
 #include "common/config/services.hpp"
+#include "tools/hactl/host/data_advice.hpp"
 
 namespace hb::hactl {
 
@@ -61,6 +64,50 @@ std::vector<std::string> not_configured(const Wanted& wanted, const config::Sett
         if (std::ranges::count(settings.media, name, &config::Medium::interface) == 0)
             missing.push_back("--heartbeat " + name);
     return missing;
+}
+
+std::vector<std::string> word_problems(const Wanted& wanted) {
+    std::vector<std::string> all;
+    for (const std::string& word : wanted.resources)
+        if (word.find_first_of("#\n") != std::string::npos)
+            all.push_back(
+                fmt::format("the resource '{}' must not contain '#' or a line break, because "
+                            "the rest of its line in haresources would be ignored",
+                            config::printable(word)));
+    for (const std::string& word : {wanted.replicated, wanted.witness})
+        if (word.find_first_of("#\n\t ") != std::string::npos)
+            all.push_back(
+                fmt::format("the value '{}' is not valid: --replicated and --witness do not "
+                            "accept spaces or '#'",
+                            config::printable(word)));
+    if (const auto address = config::parse_address_spec(wanted.address); !address) {
+        all.push_back(
+            fmt::format("the value of --address is not valid: {}. Write the address in the "
+                        "form 10.0.0.5/24",
+                        address.error().text));
+    }
+    return all;
+}
+
+std::vector<std::string> moving_and_on_both(const Wanted& wanted,
+                                            const config::Settings& settings) {
+    std::vector<std::string> all;
+    for (const std::string& unit : wanted.on_both)
+        if (std::ranges::count(config::moving_services(settings), unit, &config::Service::unit) > 0)
+            all.push_back(
+                fmt::format("{} cannot both run on both hosts and move with the address", unit));
+    return all;
+}
+
+Result<std::string> local_data_lines(const std::vector<std::string>& places) {
+    std::string lines = places.empty() ? "" : kLocalDataComment;
+    for (const std::string& place : places) {
+        if (!config::can_be_local_data(place))
+            return failure(fmt::format("--local-data '{}' must be a path or volume:NAME",
+                                       config::printable(place)));
+        lines += fmt::format("local_data {}\n", config::local_data_word(place));
+    }
+    return lines;
 }
 
 }  // namespace hb::hactl

@@ -20,4 +20,10 @@ namespace hb::hactl {
 [[nodiscard]] std::vector<std::string> not_configured(const Wanted& wanted,
                                                       const config::Settings& settings);
 
+// What cannot be written into haresources or ha.cf.
+[[nodiscard]] std::vector<std::string> word_problems(const Wanted& wanted);
+[[nodiscard]] std::vector<std::string> moving_and_on_both(const Wanted& wanted,
+                                                          const config::Settings& settings);
+[[nodiscard]] Result<std::string> local_data_lines(const std::vector<std::string>& places);
+
 }  // namespace hb::hactl

@@ -139,6 +139,9 @@ Json group_json(const ClusterStatus& status, const GroupSummary& group,
         {"may_run_twice", group.may_run_twice},
         {"slow_stop", slow_stop},
         {"label", group.label.empty() ? Json(nullptr) : Json(group.label)},
+        {"address", group.addresses.empty()
+                        ? Json(nullptr)
+                        : Json(group.addresses.substr(0, group.addresses.find(',')))},
         {"unreachable", group.unreachable},
         {"cannot_run", cannot_run},
         {"health_fails", ill},

@@ -198,6 +198,8 @@ std::string witness_text(const ClusterStatus& status, const WitnessSummary& witn
 std::string group_text(const ClusterStatus& status, const GroupSummary& group,
                        const Verdict& verdict) {
     std::string text = group.label.empty() ? "" : group.name + ", ";
+    if (!group.addresses.empty() && !group.name.contains(group.addresses))
+        text = group.addresses + ", ";
     text += has_failed_in_maintenance(group, verdict) ? "not working" : to_string(group.state);
     if (group.owner) {
         text += group.state == GroupState::kStopped ? ", to run on " : " on ";
@@ -282,7 +284,10 @@ std::string show(const ClusterStatus& status, const Look& look) {
     text += "\nGroups\n";
     for (const GroupSummary& group : status.groups) {
         add(group.shown(), group_text(status, group, verdict));
-        if (!group.reason.empty() && !verdict.of(group).is_explained) add("", group.reason);
+        const bool is_history =
+            verdict.of(group).is_served() && !group.maintenance && !look.details;
+        if (!group.reason.empty() && !verdict.of(group).is_explained && !is_history)
+            add("", group.reason);
         for (const ServiceSummary& service : group.services)
             if (look.details && !service.checked.empty()) add("", service.checked);
     }

@@ -40,7 +40,6 @@ TEST(Show, AHealthyPairWithAFault) {
         "\n"
         "Groups\n"
         "  10.0.0.5    running on node1, for 3 min\n"
-        "              preferred node (decided by node1)\n"
         "  10.0.0.6    stopped, to run on node2\n");
 }
 

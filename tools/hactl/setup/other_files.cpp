@@ -1,0 +1,96 @@
+#include "tools/hactl/setup/other_files.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <map>
+
+#include "common/base/text.hpp"
+#include "common/config/files_lines.hpp"
+#include "common/config/host/find_agent.hpp"
+#include "common/config/services.hpp"
+#include "common/runtime/package_manager.hpp"
+#include "common/runtime/program.hpp"
+#include "tools/hactl/host/known_services.hpp"
+
+namespace hb::hactl {
+namespace {
+
+// dpkg may know the unit by its path from before /lib became a link.
+std::string files_of_package(const std::string& unit_file) {
+    const std::string script = runtime::uses_dnf()
+                                   ? R"(rpm -qlf "$0")"
+                                   : R"sh(dpkg -L $(dpkg -S "*/system/${0##*/}" | cut -d: -f1))sh";
+    std::string list;
+    return runtime::run_program({"sh", "-c", script, unit_file}, &list) == 0 ? list : "";
+}
+
+// Many packages put a file into directories such as /etc/default and /etc/logrotate.d.
+std::string directory_of_package(const std::string& unit_file) {
+    constexpr std::array kShared{"default", "sysconfig", "systemd",    "ufw",
+                                 "ppp",     "network",   "resolvconf", "logcheck"};
+    constexpr std::string_view kEtc = "/etc/";
+    std::map<std::string, unsigned> entries;
+    const std::string list = files_of_package(unit_file);
+    for (std::string_view path : split(list, '\n')) {
+        if (!path.starts_with(kEtc)) continue;
+        path.remove_prefix(kEtc.size());
+        const std::string name(take_until(path, '/'));
+        std::error_code unreadable;
+        if (!name.ends_with(".d") && !name.starts_with("cron.") &&
+            std::ranges::count(kShared, name) == 0 &&
+            std::filesystem::is_directory(std::string(kEtc) + name, unreadable))
+            ++entries[name];
+    }
+    const auto most = std::ranges::max_element(entries, {}, [](const auto& e) { return e.second; });
+    return most == entries.end() ? "" : std::string(kEtc) + most->first;
+}
+
+}  // namespace
+
+std::string other_files_lines(const Session& session, const config::Settings& settings,
+                              const config::Group& group) {
+    const std::vector<config::Service> services = config::services_of(settings, group);
+    const auto is_other = [](const config::Service& one) {
+        return !one.unit.empty() && !is_known_service(one.unit);
+    };
+    const auto line_for = [&](const std::vector<std::string>& paths, const config::Service* of) {
+        config::FilesLine line{.group = group.shown(), .paths = paths};
+        if (of != nullptr) line.reload = of->unit;
+        line.reloads_everywhere = of != nullptr && of->runs_on_all_hosts();
+        return fmt::format("files {}\n", config::line_of(line));
+    };
+    if (!session.files.empty()) {
+        const auto first = std::ranges::find_if(services, is_other);
+        return line_for(session.files, first == services.end() ? nullptr : &*first);
+    }
+    std::string lines;
+    for (const config::Service& service : services) {
+        if (!is_other(service)) continue;
+        const auto unit =
+            config::find_unit(service.unit, config::agent_directories(session.config_dir));
+        const std::string directory = unit ? directory_of_package(unit->path) : "";
+        const auto covers = [&](const config::FilesLine& line) {
+            return std::ranges::any_of(
+                line.paths, [&](const auto& path) { return path.starts_with(directory); });
+        };
+        if (directory.empty() || std::ranges::any_of(settings.files, covers) ||
+            lines.contains(directory + " "))
+            continue;
+        const std::string line = line_for({directory}, &service);
+        if (session.wants(fmt::format("{} has its configuration in {}. ha-suite can keep that "
+                                      "directory equal on all hosts, if nothing in it must differ.",
+                                      service.unit, directory)))
+            lines += line;
+        else
+            fmt::print(
+                "Nothing copies {} to the other host. To change that, add this line to ha.cf:\n  "
+                "{}",
+                directory, line);
+    }
+    return lines;
+}
+
+}  // namespace hb::hactl

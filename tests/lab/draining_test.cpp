@@ -81,7 +81,7 @@ class Draining : public ClusterTest {
         move_to(2);
         expect_partner(0);
         expect_new_clients_at(2);
-        EXPECT_THAT(hactl(2, {"status"}), HasSubstr(cause));
+        EXPECT_THAT(hactl(2, {"status", "--details"}), HasSubstr(cause));
         wait_until_nothing_is_left();
     }
 

@@ -16,6 +16,8 @@ TEST_F(Freeze, behind_a_dead_cable_lets_go_at_the_thaw) {
     node(1).freeze();
     node(1).pull(Cable::kService, Carrier::kKept);
     cluster().wait("node2 has the address", [&] { return node(2).holds(kVip); });
+    // A group of addresses outlasts a pause that is shorter than the deadtime.
+    EXPECT_TRUE(stays([&] { return node(2).holds(kVip); }, 1s));
     begin();
     node(1).thaw();
     cluster().wait("node1 has let go", [&] { return !node(1).holds(kVip); });

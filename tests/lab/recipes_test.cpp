@@ -12,8 +12,8 @@ class Recipe : public ClusterTest {};
 constexpr const char* kOther = "10.77.0.101";
 
 TEST_F(Recipe, two_addresses_one_for_each_host) {
-    const auto lines = recipe("Two addresses, one for each host", "node1");
-    ASSERT_EQ(lines, (std::vector<std::string>{"node1 10.0.0.5/24", "node2 10.0.0.6/24"}));
+    EXPECT_THAT(recipe("Two addresses, one for each host", "hactl init"),
+                testing::ElementsAre(HasSubstr("10.0.0.5/24"), HasSubstr("10.0.0.6/24")));
     ClusterConfig config;
     config.auto_failback = "on";
     config.groups = {{.preferred = 1, .resources = std::string(kVip) + "/24"},

@@ -169,8 +169,9 @@ std::optional<Pause> GroupService::look(const GroupSummary& group, const GroupVe
     const Duration patience = writes_wait ? kSlowWrites : kStepTime;
     spell.fails_from =
         group.state == GroupState::kRunning ? std::min(spell.fails_from, now + patience) : kForever;
+    // A change with a restart holds groups in maintenance too, and doubts a database for a moment.
     if (group.state == GroupState::kFailed || group.cause.kind == CauseKind::kStartFailed ||
-        group.maintenance)
+        (group.maintenance && group.maintenance_by_admin))
         count_as_failure();
     return std::nullopt;
 }

@@ -175,6 +175,11 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
                                  const resource::OperationDone& done) {
         const Duration lag = node.cluster().config().channel.draw(node.cluster().world().prng());
         node.post(Kind::kResource, life, lag, [this, group, call, done](auto&&...) {
+            // The start of an address announces it, from which a table learns the new holder.
+            if (call.operation == resource::Operation::kStart && call.resource == 0 &&
+                done.outcome == resource::OperationDone::Outcome::kOk &&
+                node_.cluster().service().quality().table != ArpTable::kNone)
+                announce(call.group);
             if (done.outcome == resource::OperationDone::Outcome::kNotRunning)
                 node_.kernel().seen_stopped().emplace(
                     node_.cluster().config().group_index(call.group), call.resource);

@@ -453,7 +453,7 @@ const std::vector<Rule>& let_go_rules() {
         {"l3-mute", "a router drops pings: the only healthy node stops everything", "rest",
          [](C& c) { c.drop_resource.l3_mute = true; }, p::mute_pings},
         {"l5", "a paused machine comes back and keeps the group beside the new owner", "L5 bounded",
-         [](C& c) { c.drop_resource.l5_let_go = true; }, p::freezes, 47},
+         [](C& c) { c.drop_resource.l5_let_go = true; }, p::freezes, 105},
         {"l13-quiet", "a standby that was cut off draws the clients away when it returns",
          scripts::kReturnsQuietly, [](C& c) { c.drop_resource.l13_quiet = true; },
          p::standby_is_cut_off},

@@ -66,8 +66,10 @@ INSTANTIATE_TEST_SUITE_P(Each, Tables,
 // The parameter is the owner, which is the coordinator or not.
 class Hiccups : public Scene, public testing::WithParamInterface<char> {
   protected:
-    void settle(std::size_t resources, bool has_witness = false) {
+    void settle(std::size_t resources, bool has_witness = false,
+                const resource::TestOnlyRulesDropped& dropped = {}) {
         settled(2, [&](ClusterConfig& c) {
+            c.drop_resource = dropped;
             c.keepalive = 50ms;
             c.witness = has_witness;
             c.groups.front().preferred = id(GetParam());
@@ -130,6 +132,26 @@ TEST_P(Hiccups, WithASecondLinkTheGroupMovesAtOnce) {
     cluster_->set_service_cable(id(GetParam()), false, false, true);
     run_for(1s);
     EXPECT_LE(diary_->started.at(id(peer())) - out, 10ms + 4 * (kHop + kStep));
+}
+
+TEST_P(Hiccups, WithoutItsRuleAShortPauseStopsTheGroup) {
+    settle(1, /*has_witness=*/false, {.l5_short_pause = true});
+    pause(880ms);
+    EXPECT_TRUE(diary_->released.contains(id(GetParam())));
+}
+
+TEST_P(Hiccups, WithoutItsRuleTheCoordinatorGivesTheGroupToAPeerThatCannotHearIt) {
+    settle(1, /*has_witness=*/false, {.l14_keeps = true});
+    unplug(true);
+    run_for(600ms);
+    EXPECT_EQ(diary_->released.contains(id(GetParam())), GetParam() == 'a');
+}
+
+TEST_P(Hiccups, WithoutItsRuleTheGroupStaysBesideItsNewOwner) {
+    settle(1, /*has_witness=*/false, {.l14_releases = true});
+    unplug(true);
+    run_for(3s);
+    EXPECT_EQ(owner(), "ab");
 }
 
 INSTANTIATE_TEST_SUITE_P(OnEachNode, Hiccups, testing::Values('a', 'b'));

@@ -10,7 +10,7 @@
 namespace hb::wire {
 namespace {
 
-using Bytes = std::vector<std::uint8_t>;
+using Octets = std::vector<std::uint8_t>;
 
 constexpr std::uint8_t kIcmpNumber = 1, kTcpNumber = 6, kIcmpv6Number = 58;
 constexpr std::uint8_t kEchoV4 = 8, kEchoReplyV4 = 0, kEchoV6 = 128, kEchoReplyV6 = 129;
@@ -18,16 +18,16 @@ constexpr std::uint8_t kHops = 64, kSynFlag = 2;
 constexpr std::size_t kIpv4HeaderBytes = 20, kTcpHeaderBytes = 20, kEchoBytes = 12;
 
 // The order of the words does not change a sum, so one pseudo header serves both families.
-std::uint16_t sum_with_addresses(const Knock& knock, std::uint8_t protocol, const Bytes& body) {
-    Bytes summed{0, protocol, 0, static_cast<std::uint8_t>(body.size())};
+std::uint16_t sum_with_addresses(const Knock& knock, std::uint8_t protocol, const Octets& body) {
+    Octets summed{0, protocol, 0, static_cast<std::uint8_t>(body.size())};
     std::ranges::copy(knock.from.bytes, std::back_inserter(summed));
     std::ranges::copy(knock.to.bytes, std::back_inserter(summed));
     std::ranges::copy(body, std::back_inserter(summed));
     return internet_checksum(summed);
 }
 
-Bytes with_ip_header(const Knock& knock, std::uint8_t protocol, const Bytes& body) {
-    Bytes packet(knock.to.is_v4() ? kIpv4HeaderBytes : kIpv6HeaderBytes);
+Octets with_ip_header(const Knock& knock, std::uint8_t protocol, const Octets& body) {
+    Octets packet(knock.to.is_v4() ? kIpv4HeaderBytes : kIpv6HeaderBytes);
     if (knock.to.is_v4()) {
         packet[0] = 0x45;
         store_be16(&packet[2], static_cast<std::uint16_t>(packet.size() + body.size()));
@@ -50,9 +50,9 @@ Bytes with_ip_header(const Knock& knock, std::uint8_t protocol, const Bytes& bod
 
 }  // namespace
 
-Bytes encode_ping(const Knock& knock) {
+Octets encode_ping(const Knock& knock) {
     const bool is_v4 = knock.to.is_v4();
-    Bytes echo(kEchoBytes);
+    Octets echo(kEchoBytes);
     echo[0] = is_v4 ? kEchoV4 : kEchoV6;
     store_be16(&echo[4], kKnockId);
     store_be32(&echo[8], knock.token);
@@ -62,9 +62,9 @@ Bytes encode_ping(const Knock& knock) {
 }
 
 // The acknowledgement in the reply is the token.
-Bytes encode_syn(const Knock& knock, std::uint16_t port) {
+Octets encode_syn(const Knock& knock, std::uint16_t port) {
     constexpr std::uint16_t kWindow = 1024;
-    Bytes head(kTcpHeaderBytes);
+    Octets head(kTcpHeaderBytes);
     store_be16(head.data(), kKnockId);
     store_be16(&head[2], port);
     store_be32(&head[4], knock.token - 1);

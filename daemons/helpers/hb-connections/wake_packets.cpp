@@ -70,7 +70,7 @@ Result<void> send_wake_packets(const std::vector<TcpConnection>& clients) {
         const runtime::SocketAddress to = runtime::socket_address(connection.client, 0, 0);
         // The first packet opens this host's own firewall for the answer. Strict connection
         // tracking (nf_conntrack_tcp_loose=0) does so only for a SYN.
-        for (const int flags : {int{TH_SYN}, int{TH_ACK}, TH_SYN | TH_ACK}) {
+        for (const int flags : {TH_SYN, TH_ACK, TH_SYN | TH_ACK}) {
             const TcpHead head = wake_packet(connection, static_cast<std::uint8_t>(flags));
             if (::sendto(socket.get(), head.data(), head.size(), MSG_DONTWAIT, &to.any,
                          runtime::size_of(to)) >= 0)

@@ -140,8 +140,9 @@ class Evpn(Fabric):
 
     def make_leaf(self, number):
         others = [f'10.78.0.{other}' for other in PORTS.values() if other != number]
+        options = 'remote-as 65000', 'timers connect 2'
         lines = ['router bgp 65000', f'bgp router-id 10.78.0.{number}', 'no bgp default ipv4-unicast',
-                 *(f'neighbor {other} {words}' for other in others for words in ('remote-as 65000', 'timers connect 2')),
+                 *(f'neighbor {other} {words}' for other in others for words in options),
                  'address-family l2vpn evpn', *(f'neighbor {other} activate' for other in others), 'advertise-all-vni']
         self.tools.write(f'/etc/frr/{number}/bgpd.conf', '\n'.join(lines) + '\n')
         self.tools.write(f'/etc/frr/{number}/zebra.conf', '')

@@ -184,7 +184,8 @@ def play(name, stories, root, packages):
 
 @pytest.fixture(scope='module')
 def outcome_of(request, build):
-    root = prepare_root(build / 'roots/networks', 'trixie', debs_in(build / 'debs'), ['--no-install-recommends'], PROGRAMS)
+    root = prepare_root(build / 'roots/networks', 'trixie', debs_in(build / 'debs'), ['--no-install-recommends'],
+                        PROGRAMS)
     with side_by_side(request, play, len(FABRICS), root, build / 'debs') as value_of:
         yield value_of
 

@@ -92,8 +92,8 @@ def test_the_playbook_of_the_manual_sets_a_pair_up_and_changes_it(pair):
     controller.play('--limit=ha', succeeds=False)
     assert '41s' not in ''.join(configuration(nodes)), 'the play has gone on with other keys'
     first.run('mv /run/authkeys /etc/ha.d')
-    third.write('/root/files/ha.cf', (controller.directory / 'files/ha.cf').read_text())
-    third.write('/root/files/haresources', (controller.directory / 'files/haresources').read_text() + 'node2 a.service\n')
+    for name, more in ('ha.cf', ''), ('haresources', 'node2 absent.service\n'):
+        third.write(f'/root/files/{name}', (controller.directory / 'files' / name).read_text() + more)
     third.run('hactl check /root/files --node node1; sed -i "s/^health ./health x/" /root/files/ha.cf')
     assert not third.succeeds('hactl check /root/files --node node1'), 'a misspelt group is accepted'
 

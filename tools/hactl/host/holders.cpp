@@ -15,9 +15,9 @@ namespace {
 constexpr Duration kWindow = probe_window(1s);
 constexpr std::size_t kMostTried = 4;  // for one address; any further answers stand
 
-using Place = std::pair<int, IpAddress>;
+using AskedPlace = std::pair<int, IpAddress>;
 
-Place place_of(const AskedAddress& asked) {
+AskedPlace place_of(const AskedAddress& asked) {
     return {asked.interface->index, asked.address};
 }
 
@@ -63,7 +63,7 @@ class Trials {
             listener_.listen(
                 next, [](const HeardPacket&) {},
                 [&](const HeardAnswer& answer) {
-                    const Place place{answer.interface, answer.address};
+                    const AskedPlace place{answer.interface, answer.address};
                     const auto at = running_.find(place);
                     if (at == running_.end()) return;
                     HolderTrial& trial = at->second.second;
@@ -82,7 +82,7 @@ class Trials {
     }
 
   private:
-    [[nodiscard]] HolderAnswer as_it_counts(const Place& place, const MacAddress& by,
+    [[nodiscard]] HolderAnswer as_it_counts(const AskedPlace& place, const MacAddress& by,
                                             HolderAnswer kind) const {
         const std::optional<IpAddress>& gateway = place.second.is_v4() ? gateway_ : gateway_v6_;
         const bool is_gateways = kind == HolderAnswer::kToHost && gateway &&
@@ -106,8 +106,8 @@ class Trials {
     const std::vector<MacAddress>& proxies_;
     const std::optional<IpAddress> gateway_ = default_gateway(IpAddress());
     const std::optional<IpAddress> gateway_v6_ = default_gateway(wire::unspecified_v6());
-    std::set<Place> gateways_asked_;
-    std::map<Place, std::pair<Asker, HolderTrial>> running_;
+    std::set<AskedPlace> gateways_asked_;
+    std::map<AskedPlace, std::pair<Asker, HolderTrial>> running_;
 };
 
 // A proxy passes pings on, so it stands for a host only if no host has answered for itself.

@@ -440,6 +440,8 @@ def test_a_further_group_takes_one_command_and_only_the_named_groups_fail_back(p
                                                        'ExecReload=true\n')
         node.run('mkdir -p /etc/shop; systemctl daemon-reload')
     first.write('/etc/shop/shop.conf', 'open\n')
+    first.run('systemctl start shop')
+    wait(lambda: ':2525' in first.run('ss -Hltn'), 'the shop listens')
     second.run('hactl init --address 10.77.0.101/24 --name web2 --on-both nginx.service')
     first.run('hactl init --address 10.77.0.102/24 --files /etc/shop shop.service')
     assert first.call('hactl init --address 10.77.0.103/24 --on-both nginx')[0] != 0, 'two groups have one name'
@@ -449,7 +451,7 @@ def test_a_further_group_takes_one_command_and_only_the_named_groups_fail_back(p
     assert second.run('cat /etc/shop/shop.conf') == 'open\n'
     checked = {(one['group'], one['runs_on'], one['checked'])
                for one in json.loads(first.run('hactl check --json'))['services']}
-    assert checked == {('nginx', 'all', 'queue'), ('web2', 'all', 'queue'), ('shop', 'owner', 'queue')}
+    assert checked == {('nginx', 'all', 'connection'), ('web2', 'all', 'connection'), ('shop', 'owner', 'queue')}
 
     def owners():
         return {group['address']: group['owner'] for group in second.status()['groups'] if group['served']}

@@ -12,6 +12,7 @@
 #include "common/config/resolved.hpp"
 #include "common/config/services.hpp"
 #include "common/status/verdict.hpp"
+#include "tools/hactl/change/group_files.hpp"
 #include "tools/hactl/change/on_both_edits.hpp"
 #include "tools/hactl/change/proposal.hpp"
 #include "tools/hactl/host/known_services.hpp"
@@ -29,6 +30,7 @@ namespace hb::hactl {
 namespace {
 
 constexpr Duration kUnitsPreparedWithin = 30s;
+constexpr Duration kFilesSeenWithin = 10s;
 
 class Completion {
   public:
@@ -66,6 +68,7 @@ class Completion {
     [[nodiscard]] ExitCode carry_out() {
         if (adds_group()) turn_on_tls(only_new_group());
         if (proposal_) proposal_->carry_out();
+        if (adds_group()) send_files_of_new_group();
         await_rest(session_);
         prepare_units();
         fmt::print("{}", said_);
@@ -206,6 +209,19 @@ class Completion {
             wanted.texts.put({.name = "haresources", .text = fresh.haresources});
         }
         return wanted;
+    }
+
+    // The first group's files arrive with `hactl join`.
+    void send_files_of_new_group() const {
+        const config::Settings now = config::load_directory(session_.config_dir).settings;
+        if (now.files.size() == settings_.files.size()) return;
+        Session about_it = session_;
+        about_it.group = now.groups.back().shown();
+        session_.await(kFilesSeenWithin, [&](const ClusterStatus& status) {
+            return own_node(status).record.group_files.find(now.groups.back().name) != nullptr;
+        });
+        // The verdict at the end names what has not arrived, and the remedy.
+        fmt::print("{}\n", apply_group_files(about_it, {}).text);
     }
 
     void prepare_units() const {

@@ -31,10 +31,16 @@ Asker asker_for(const AskedAddress& asked, std::uint32_t token) {
     Asker asker{.interface = asked.interface->index, .mac = asked.interface->mac, .token = token};
     if (asked.own != IpAddress()) asker.neighbour = asked.own;
     asker.port = asked.port;
-    for (const LocalAddress& own : asked.interface->addresses)
-        if (own.address.family == asked.address.family && own.address != asked.address &&
-            (!asker.source || in_network(asked.address, own)))
-            asker.source = own.address;
+    // As hb-comm does, it takes the oldest address, because a later one may float, and then the
+    // reply may stay on the other host. The kernel lists IPv6 addresses from the newest on.
+    std::vector<LocalAddress> by_age = asked.interface->addresses;
+    if (!asked.address.is_v4()) std::ranges::reverse(by_age);
+    std::ranges::stable_partition(
+        by_age, [&](const LocalAddress& own) { return in_network(asked.address, own); });
+    const auto own = std::ranges::find_if(by_age, [&](const LocalAddress& each) {
+        return each.address.family == asked.address.family && each.address != asked.address;
+    });
+    if (own != by_age.end()) asker.source = own->address;
     return asker;
 }
 

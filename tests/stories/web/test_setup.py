@@ -436,10 +436,11 @@ def test_a_further_group_takes_one_command_and_only_the_named_groups_fail_back(p
     recipes.create_pair(pair, recipes.Recipe('Setting it up', PAGE))
     began = time.monotonic()
     for node in first, second:
-        node.write('/etc/systemd/system/shop.service', '[Service]\nExecStart=python3 -m http.server -b 0.0.0.0 2525\n'
-                                                       'ExecReload=true\n')
-        node.run('mkdir -p /etc/shop; systemctl daemon-reload')
+        # As Redis, it cannot reload, and its directory belongs to its user.
+        node.write('/etc/systemd/system/shop.service', '[Service]\nExecStart=python3 -m http.server -b 0.0.0.0 2525\n')
+        node.run('install -d -o www-data -g www-data /etc/shop; systemctl daemon-reload')
     first.write('/etc/shop/shop.conf', 'open\n')
+    first.run('chown www-data: /etc/shop/shop.conf')
     first.run('systemctl start shop')
     wait(lambda: ':2525' in first.run('ss -Hltn'), 'the shop listens')
     second.run('hactl init --address 10.77.0.101/24 --name web2 --on-both nginx.service')

@@ -1,6 +1,8 @@
 #include "tools/hactl/setup/other_files.hpp"
 
 #include <fmt/format.h>
+#include <pwd.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <array>
@@ -14,6 +16,7 @@
 #include "common/runtime/package_manager.hpp"
 #include "common/runtime/program.hpp"
 #include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -48,6 +51,14 @@ std::string directory_of_package(const std::string& unit_file) {
     return most == entries.end() ? "" : std::string(kEtc) + most->first;
 }
 
+// Root copies no directory that another user can write.
+std::string owner_unless_root(const std::string& path) {
+    struct stat found{};
+    if (::stat(path.c_str(), &found) != 0 || found.st_uid == 0) return {};
+    const passwd* const owner = ::getpwuid(found.st_uid);
+    return owner == nullptr ? "" : owner->pw_name;
+}
+
 }  // namespace
 
 std::string other_files_lines(const Session& session, const config::Settings& settings,
@@ -58,8 +69,11 @@ std::string other_files_lines(const Session& session, const config::Settings& se
     };
     const auto line_for = [&](const std::vector<std::string>& paths, const config::Service* of) {
         config::FilesLine line{.group = group.shown(), .paths = paths};
-        if (of != nullptr) line.reload = of->unit;
-        line.reloads_everywhere = of != nullptr && of->runs_on_all_hosts();
+        line.user = owner_unless_root(paths.front());
+        if (of != nullptr && unit_property(of->unit, "CanReload") == "yes") {
+            line.reload = of->unit;
+            line.reloads_everywhere = of->runs_on_all_hosts();
+        }
         return fmt::format("files {}\n", config::line_of(line));
     };
     if (!session.files.empty()) {

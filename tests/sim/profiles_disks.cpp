@@ -82,8 +82,11 @@ void give_standby_a_group(Cluster& cluster) {
 // Two attempts at fencing fit into this time.
 void expect_one_survivor(Cluster& cluster) {
     pass(cluster, 100);
-    expect_power(cluster, cluster.node(kOwner).powered() != cluster.node(kStandby).powered(),
-                 "no node has fenced the other");
+    const int on =
+        (cluster.node(kOwner).powered() ? 1 : 0) + (cluster.node(kStandby).powered() ? 1 : 0);
+    // G16 accepts that both go off where the network passes no marked packet.
+    const bool passes_marks = cluster.config().service.table != ArpTable::kForAnyMac;
+    expect_power(cluster, on == 1 || (on == 0 && !passes_marks), "no node has fenced the other");
 }
 
 }  // namespace

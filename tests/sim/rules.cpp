@@ -145,7 +145,7 @@ const std::vector<Rule>& start_rules() {
          12002},
         {"claim-starting",
          "A is starting and its address is not up yet: B's probes are not answered",
-         "I7 claims outlive", [](C& c) { c.drop_resource.claim_starting = true; }, p::boots},
+         "I7 claim before start", [](C& c) { c.drop_resource.claim_starting = true; }, p::boots},
         {"claim-unheard", "A starts while hb-comm is dead: B's probes are not answered",
          "I7 claim before start", [](C& c) { c.drop_resource.claim_unheard = true; },
          p::wishes_without_comm, 350},

@@ -59,7 +59,10 @@ void LeaveChecker::expect_successor(NodeId node, std::size_t group, WorldTime re
     // Nodes that left in order count as absent (L2): the rest may be no majority.
     if (c.quorum && 2 * (c.nodes - leaving) <= c.nodes) return;
     if (!second_look && leaving > 1) {
-        cluster_.world().after(c.window() * 5 / 2 - bound, [this, node, group, released] {
+        // A table answers for the node that has left, and its trial takes three windows (G8).
+        const Duration trial =
+            c.service.table == ArpTable::kNone ? Duration::zero() : 3 * c.window();
+        cluster_.world().after(c.window() * 5 / 2 + trial - bound, [this, node, group, released] {
             expect_successor(node, group, released, true);
         });
         return;

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "common/base/text.hpp"
+#include "common/config/check_target.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/resolved.hpp"

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <fstream>
 #include <sstream>
+#include <thread>
 
 #include "daemons/lib/control/client.hpp"
 #include "tests/ha-lab/lab/watchdog_stand_in.hpp"
@@ -148,6 +149,16 @@ void Cluster::start_all() {
 void Cluster::run() {
     start_all();
     wait_settled();
+    // A host that loses its power before it has stored a peer looks rebuilt, and gets no group
+    // back. Some tests begin with a disk that stores nothing, so the wait may end in vain.
+    const auto has_stored_a_peer = [this](unsigned n) {
+        const std::string path = "/var/lib/ha-suite/generations";
+        return node(n).has_file(path) && node(n).read_file(path).contains("peer node");
+    };
+    const LabTime limit = LabClock::now() + 2s;
+    for (unsigned n = 1; config_.nodes > 1 && n <= config_.nodes; ++n)
+        while (!has_stored_a_peer(n) && LabClock::now() < limit)
+            std::this_thread::sleep_for(10ms);
 }
 
 bool Cluster::is_ready(unsigned n) {

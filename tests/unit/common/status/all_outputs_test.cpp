@@ -331,6 +331,7 @@ bool is_outage_after(const Scene& scene, Duration time) {
 TEST(AllOutputs, AGroupThatLostItsHostInMaintenanceIsDown) {
     Scene scene;
     scene.web().maintenance = true;
+    scene.web().maintenance_by_admin = true;
     scene.web().owner.reset();
     scene.web_is(GroupState::kStopped);
     EXPECT_TRUE(is_outage_after(scene, 50s)) << "after the reboot";

@@ -289,7 +289,7 @@ HB_VALUES(CheckKind, kTcp, kService)
 enum class PortProbe : std::uint8_t {
     kConnect = 0,  // it connects each time
     kQueue,        // it connects only while clients are waiting to be accepted
-    kListen,       // it never connects
+    kListen,       // it connects only while systemd is silent
     kDns           // it sends a DNS query
 };
 HB_VALUES(PortProbe, kConnect, kDns)

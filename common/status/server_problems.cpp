@@ -15,7 +15,7 @@ namespace {
 
 constexpr Duration kUpgradeTakes = 3min;
 constexpr Duration kEditOfAllNodesTakes = 10s;
-// The name of a trait that stands for files begins like this (docs/reference/drivers.md).
+// The name of a trait that stands for files begins like this (docs/interfaces/drivers.md).
 constexpr std::string_view kFilesTrait = "files:";
 
 const std::string& host_of(const ClusterStatus& status, const CopySummary& copy) {

@@ -27,6 +27,15 @@ bool has_state(const std::string& path, const char* list, auto is_sought) {
 
 }  // namespace
 
+// The instances of a template share a slice, in whose name a dash would begin another level.
+std::string usual_control_group(const std::string& unit) {
+    if (!unit.contains('@')) return "/system.slice/" + unit;
+    std::string path = "/system.slice/system-";
+    for (const char letter : unit.substr(0, unit.find('@')))
+        path += letter == '-' ? std::string("\\x2d") : std::string(1, letter);
+    return path + ".slice/" + unit;
+}
+
 bool has_process(const std::string& path) {
     return !path.empty() && !has_event(path, "populated 0");
 }

@@ -6,6 +6,9 @@
 
 namespace hb::health {
 
+// Unless the unit names a slice of its own, or this is an alias.
+[[nodiscard]] std::string usual_control_group(const std::string& unit);
+
 [[nodiscard]] bool has_process(const std::string& path);
 // As during the freeze for a snapshot, or while the host thrashes.
 [[nodiscard]] bool waits_for_disk(const std::string& path);

@@ -103,7 +103,7 @@ class UnitCheck final : public RunningCheck {
           refusals_(refusals),
           id_(id),
           unit_(config::checked_unit(check)),
-          control_group_("/system.slice/" + unit_),
+          control_group_(usual_control_group(unit_)),
           server_(config::server_of(check)),
           where_(server_ ? server_->endpoint() : config::checked_socket(check)),
           probe_(check.probe),
@@ -129,7 +129,7 @@ class UnitCheck final : public RunningCheck {
 
     [[nodiscard]] CheckResult overdue() const override {
         if (stage_ == Stage::kAsksSystemd) return without_systemd("systemd did not answer in time");
-        if (has_accepted()) return {};
+        if (stage_ == Stage::kSounds || has_accepted()) return {};
         // A restart would hang too, and the self-test judges disks.
         if (is_monitored_ && waits_for_disk(control_group_))
             return {unit_ + " is waiting for a disk", false};
@@ -152,7 +152,9 @@ class UnitCheck final : public RunningCheck {
         kAwaitsServer,
         kAwaitsAnswer,  // to the DNS query
         kWatchesQueue,  // of a socket to which the check cannot connect
-        kAsksSystemd
+        kAsksSystemd,
+        kSounds,  // whether the host still gets anything done
+        kHolds,   // its connection, to see whether the other end closes it
     };
 
     [[nodiscard]] Result<Listening> listening() const {
@@ -169,6 +171,7 @@ class UnitCheck final : public RunningCheck {
 
     // A TCP proxy keeps the connection for as long as its backend does.
     [[nodiscard]] bool has_accepted() const {
+        if (probe_ == PortProbe::kListen) return !has_queue();
         if (stage_ == Stage::kWatchesQueue)
             return !listening().value_or(Listening{}).has_bound_queue;
         return stage_ != Stage::kAwaitsAnswer && is_taken_by_server(socket_.get());
@@ -178,6 +181,10 @@ class UnitCheck final : public RunningCheck {
         if (!is_half_over_) return {"the check was held up on this host", false};
         if (stage_ == Stage::kAwaitsAnswer)
             return {.problem = fmt::format("{} answers no DNS query on {}", unit_, where_),
+                    .stall = Stall::kHangs};
+        if (probe_ == PortProbe::kListen)
+            return {.problem = fmt::format("{} takes no connection on {}, and systemd is silent",
+                                           unit_, where_),
                     .stall = Stall::kHangs};
         if (!clients_) return {};
         if (stage_ == Stage::kConnects && !had_queue_ && !has_queue())
@@ -204,7 +211,7 @@ class UnitCheck final : public RunningCheck {
         if (probe_ == PortProbe::kDns && seen->is_wide)
             return connect(fmt::format("{}:{}", server_->address.is_v4() ? "127.0.0.1" : "[::1]",
                                        server_->port));
-        if (probe_ == PortProbe::kListen) return made_({});
+        if (probe_ == PortProbe::kListen) return sound_host();
         if (!seen->has_queue && !is_monitored_ && are_all_stopped(control_group_))
             return made_({fmt::format("all processes of {} are stopped", unit_)});
         if (!seen->has_queue && !(may_visit_ && refusals_.is_visit_due(runtime::now())))
@@ -212,6 +219,15 @@ class UnitCheck final : public RunningCheck {
         if (server_ && is_on_this_host(*server_)) return connect(where_);
         if (!seen->has_bound_queue) return made_({});
         stage_ = Stage::kWatchesQueue;
+    }
+
+    // The port of a container stays open on a host that thrashes, or whose engine hangs. A
+    // connection would show that, but the server may log it, so it is made only if systemd is
+    // silent.
+    void sound_host() {
+        if (is_monitored_ || !server_ || !server_->is_loopback()) return made_({});
+        stage_ = Stage::kSounds;
+        units_.ask(id_, unit_, [this](const CheckResult&) { made_({}); });
     }
 
     void connect(const std::string& endpoint) {
@@ -238,6 +254,7 @@ class UnitCheck final : public RunningCheck {
         socklen_t size = sizeof error;
         ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
         const bool is_reset = error == ECONNRESET || error == EPIPE;
+        if (stage_ == Stage::kHolds) return made_(judge_held_connection());
         if (waits_ && (stage_ == Stage::kWaits || is_reset)) return made_(judge_early_answer());
         if (stage_ == Stage::kAwaitsServer || is_reset) return made_({});
         if (error != 0) return found_closed();
@@ -246,6 +263,10 @@ class UnitCheck final : public RunningCheck {
             return made_({});
         }
         event_.watch(socket_.get(), runtime::Interest::kRead);
+        if (probe_ == PortProbe::kListen) {
+            stage_ = Stage::kHolds;
+            return;
+        }
         if (!waits_) return end_connection();
         stage_ = Stage::kWaits;
         waited_.arm(runtime::now() + Refusals::kWait);
@@ -260,6 +281,13 @@ class UnitCheck final : public RunningCheck {
     void end_connection() {
         stage_ = Stage::kAwaitsServer;
         ::shutdown(socket_.get(), SHUT_WR);
+    }
+
+    [[nodiscard]] CheckResult judge_held_connection() const {
+        char greeting = 0;
+        if (::recv(socket_.get(), &greeting, 1, 0) > 0) return {};
+        return {.problem = fmt::format("{} closes new connections on {} at once", unit_, where_),
+                .stall = Stall::kHangs};
     }
 
     [[nodiscard]] CheckResult judge_early_answer() {
@@ -294,6 +322,10 @@ class UnitCheck final : public RunningCheck {
 
     void is_slow() {
         is_half_over_ = true;
+        if (stage_ == Stage::kSounds) {
+            stage_ = Stage::kConnects;
+            return connect(where_);
+        }
         const bool is_waiting = !has_accepted();
         had_queue_ = stage_ == Stage::kConnects && has_queue();
         if (!is_waiting && stage_ == Stage::kWatchesQueue) return made_({});
@@ -324,8 +356,7 @@ class UnitCheck final : public RunningCheck {
     Refusals& refusals_;
     std::uint64_t id_;
     std::string unit_;
-    // The usual one until systemd has told. That of an instance or of an alias is another.
-    std::string control_group_;
+    std::string control_group_;  // the usual one until systemd has told
     std::optional<config::CheckedServer> server_;
     std::string where_;  // that server, or the path of a Unix socket; empty: only systemd is asked
     PortProbe probe_;

@@ -55,9 +55,9 @@ inline constexpr std::size_t kDrainsAtOnce = 16;      // each is a process
 inline constexpr std::size_t kDrainedAddresses = 32;  // of a group; each is tried
 
 // The files of one group. They are configuration, and each node reads all of them at its start.
-inline constexpr std::size_t kTreeFiles = 5000;               // with the links
+inline constexpr std::size_t kTreeFiles = 30000;              // with the links
 inline constexpr std::size_t kTreeEntries = 2 * kTreeFiles;   // with the directories, too
-inline constexpr std::size_t kTreeBytes = 32 * 1024 * 1024;
+inline constexpr std::size_t kTreeBytes = 96 * 1024 * 1024;
 inline constexpr std::size_t kTreePathBytes = 1024;
 inline constexpr std::size_t kTreeTextBytes = 500;  // a path, and what is wrong with it
 inline constexpr std::size_t kTreeGroups = 32;      // each has an inotify instance

@@ -34,6 +34,8 @@ struct TreeEntry {
     // Under `user=`, these name another owner or group on which the access to the entry depends.
     std::string needed_owner = {};
     std::string needed_group = {};
+    // It is still as its package wrote it. Only a node that has no agreed version says so (S3).
+    bool is_of_package = false;
     HB_FIELDS(TreeEntry, HB_F(path, Bytes{limits::kTreePathBytes}), HB_F(kind),
               HB_F(mode, Within{0, 07777}), HB_F(owner, NameOrNone{limits::kGroupNameBytes}),
               HB_F(group, NameOrNone{limits::kGroupNameBytes}),
@@ -41,7 +43,7 @@ struct TreeEntry {
               HB_F(modified), HB_F(stamp), HB_F(is_private), HB_F(hides_others),
               HB_F(content, Bytes{limits::kTreeBytes}),
               HB_F(needed_owner, NameOrNone{limits::kGroupNameBytes}),
-              HB_F(needed_group, NameOrNone{limits::kGroupNameBytes}))
+              HB_F(needed_group, NameOrNone{limits::kGroupNameBytes}), HB_F(is_of_package))
 };
 HB_VALUES(TreeEntry::Kind, kFile, kLink)
 

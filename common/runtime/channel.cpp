@@ -175,9 +175,7 @@ bool Channel::drain() {
 }
 
 Channel::Step Channel::read_one() {
-    std::vector<char>& buffer = loop_.scratch();
-    // One byte more than allowed, so that one too many is seen.
-    if (buffer.size() < limits::kChannelBytes + 1) buffer.resize(limits::kChannelBytes + 1);
+    const std::span<char> buffer = loop_.scratch();
     iovec data{.iov_base = buffer.data(), .iov_len = buffer.size()};
     alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int) * kMostDescriptors)> control{};
     msghdr message{};

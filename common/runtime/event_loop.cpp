@@ -137,6 +137,12 @@ void EventLoop::entering_callback() noexcept {
     if (gaps_.watches()) gaps_.entering(now());
 }
 
+// It is not filled, so the pages that no message has reached cost no memory.
+std::span<char> EventLoop::scratch() {
+    if (!scratch_) scratch_ = std::make_unique_for_overwrite<Scratch>();
+    return *scratch_;
+}
+
 void EventLoop::keep(std::shared_ptr<void> object) {
     if (kept_.size() == kKept) {
         dying_.push_back(std::move(kept_.front()));

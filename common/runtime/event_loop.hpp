@@ -11,11 +11,14 @@
 // other callback runs, that the process stood still.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <map>
 #include <memory>
+#include <span>
 #include <vector>
 
+#include "common/base/limits.hpp"
 #include "common/base/time.hpp"
 #include "common/runtime/clock.hpp"
 #include "common/runtime/gap_watch.hpp"
@@ -57,7 +60,8 @@ class EventLoop : public Clock {
 
     // One buffer for whoever reads inside a callback, so that not each reader owns a large one.
     // Valid until the callback returns to the loop.
-    [[nodiscard]] std::vector<char>& scratch() { return scratch_; }
+    // It has room for one byte more than a message may have, so that one too many is seen.
+    [[nodiscard]] std::span<char> scratch();
 
     // Keeps `object` alive until it is released or the loop dies: for what outlives its owner.
     // At most `kKept`; the oldest goes first.
@@ -75,6 +79,7 @@ class EventLoop : public Clock {
     friend class ChildProcess;
     std::map<int, ChildProcess*> children_;  // by pid
 
+    using Scratch = std::array<char, limits::kChannelBytes + 1>;
     struct FreeBase {
         void operator()(event_base* base) const;
     };
@@ -90,7 +95,7 @@ class EventLoop : public Clock {
     UniqueFd clock_;
     MonoTime clock_set_to_ = kForever;
     std::unique_ptr<FdEvent> clock_event_;  // once there was a timer
-    std::vector<char> scratch_;
+    std::unique_ptr<Scratch> scratch_;
     std::vector<std::shared_ptr<void>> kept_;
     std::vector<std::shared_ptr<void>> dying_;
     GapWatch gaps_;

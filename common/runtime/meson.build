@@ -6,5 +6,5 @@ process_sources += files(
 )
 daemon_sources += files(
   'background_writer.cpp', 'cgroup_tree.cpp', 'child.cpp', 'program.cpp', 'resolver.cpp',
-  'firewall.cpp', 'sd_service.cpp',
+  'firewall.cpp', 'package_manager.cpp', 'sd_service.cpp',
 )

@@ -1,7 +1,10 @@
-// Tells which kind of packages this host has, so that a message can name the right one.
+// What the package manager of this host knows.
 #pragma once
 
 #include <unistd.h>
+
+#include <set>
+#include <string>
 
 namespace hb::runtime {
 
@@ -9,5 +12,9 @@ namespace hb::runtime {
 [[nodiscard]] inline bool uses_dnf() {
     return ::access("/usr/bin/dnf", X_OK) == 0 && ::access("/etc/debian_version", F_OK) != 0;
 }
+
+// Those of the paths that the package manager has installed, and finds unchanged. It waits for
+// programs.
+[[nodiscard]] std::set<std::string> untouched_among(const std::set<std::string>& paths);
 
 }  // namespace hb::runtime

@@ -65,5 +65,7 @@ struct PrivilegePlan {
 [[nodiscard]] std::vector<std::string> apply_realtime(int priority);
 // Locked memory alone; empty: done.
 [[nodiscard]] std::string lock_memory();
+// After rare work that needed much memory, which would otherwise stay locked for ever.
+void give_memory_back();
 
 }  // namespace hb::runtime

@@ -39,11 +39,12 @@ constexpr int kHeapStep = 512 * 1024;  // more of it, when it has to grow
         pages[i] = 0;
 }
 
-// Heap that is there before it is needed, and is never given back.
+// Heap that is there before it is needed. A very large block, such as the files of a group on their
+// way to a peer, is given back when it is freed.
 void grow_heap() {
     ::mallopt(M_TRIM_THRESHOLD, -1);
     ::mallopt(M_TOP_PAD, kHeapStep);
-    ::mallopt(M_MMAP_THRESHOLD, 32 * 1024 * 1024);
+    ::mallopt(M_MMAP_THRESHOLD, 2 * kHeapBytes);
     void* heap = ::malloc(kHeapBytes);
     if (heap != nullptr) std::memset(heap, 1, kHeapBytes);
     // Not optimised away: the compiler sees that somebody may look.
@@ -104,6 +105,10 @@ std::string lock_memory() {
     // allocations fail. What is there now is what a heartbeat needs.
     if (lock_present() && (!no_limit || ::mlockall(MCL_FUTURE) == 0)) return {};
     return fmt::format("cannot lock the process's memory into RAM: {}", std::strerror(errno));
+}
+
+void give_memory_back() {
+    ::malloc_trim(kHeapStep);
 }
 
 std::vector<std::string> apply_realtime(int priority) {

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "common/config/files_lines.hpp"
+#include "common/runtime/privileges.hpp"
 #include "daemons/hb-master/hb-files/tree_work.hpp"
 #include "daemons/lib/shared/tree_access.hpp"
 #include "proto/codec.hpp"
@@ -24,9 +25,10 @@ constexpr Duration kTreeJobKilledAfter = 3min;
 TreeResult result_in(int output) {
     ::lseek(output, 0, SEEK_SET);
     const Result<std::string> bytes = read_rest(output, 2 * limits::kLetterBytes);
-    const Result<TreeResult> result =
+    Result<TreeResult> result =
         bytes ? proto::decode<TreeResult>(*bytes) : std::unexpected(bytes.error());
-    return result ? *result : TreeResult{.problem = "hb-files has failed: " + result.error().text};
+    return result ? std::move(*result)
+                  : TreeResult{.problem = "hb-files has failed: " + result.error().text};
 }
 
 }  // namespace
@@ -110,6 +112,8 @@ void HostTrees::deliver() noexcept {
     for (const Child& child : ended)
         child.done(child.failure->empty() ? result_in(child.output.get())
                                           : TreeResult{.problem = *child.failure});
+    ended.clear();
+    runtime::give_memory_back();
 }
 
 }  // namespace hb::master

@@ -9,6 +9,7 @@
 #include "common/base/fingerprint.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/files_lines.hpp"
+#include "common/config/services.hpp"
 #include "common/config/web_servers.hpp"
 
 namespace hb::master {
@@ -44,8 +45,12 @@ void GroupFiles::configure(const config::Settings& settings, config::FindDriver 
         for (const config::Resource& resource : group.resources)
             if (const auto spec = config::address_of(resource))
                 addresses.push_back(spec->address.to_string());
+        std::vector<std::string> units;
+        for (const config::Service& service : config::services_of(settings, group))
+            if (service.runs_on_all_hosts() && config::web_server_named(service.unit) == nullptr)
+                units.push_back(service.unit);
         keeper->configure(std::move(lines), group.shown(), std::move(addresses),
-                          config::addresses_after_web_server(group));
+                          config::addresses_after_web_server(group), std::move(units));
     }
     for (const auto& [key, keeper] : keepers_)
         if (!named.contains(key)) keeper->configure({}, keeper->group(), {});

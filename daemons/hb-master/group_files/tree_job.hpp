@@ -35,6 +35,7 @@ struct TreeJob {
     Taking taking = {};
     std::string refusal = {};  // kAnswer: the answer is only this
     TreeRecord record = {};
+    std::vector<std::string> restarts = {};  // kReload: units
 
     // Every job has these.
     std::uint64_t key = 0;

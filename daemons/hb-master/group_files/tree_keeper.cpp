@@ -47,11 +47,13 @@ TreeKeeper::TreeKeeper(TreeWorld& world, GroupName group)
       timer_(world.clock, [this]() noexcept { step(); }) {}
 
 void TreeKeeper::configure(FilesLines lines, std::string shown, std::vector<std::string> addresses,
-                           std::vector<std::string> late_addresses) {
+                           std::vector<std::string> late_addresses,
+                           std::vector<std::string> units) {
     lines_ = std::move(lines);
     shown_ = std::move(shown);
     addresses_ = std::move(addresses);
     late_addresses_ = std::move(late_addresses);
+    units_ = std::move(units);
     look_at_ = test_at_ = kNever;
     is_touched_ = true;
     copying_ = comparing_ = {};

@@ -45,7 +45,8 @@ class TreeKeeper {
 
     // Without lines it only finishes what it has begun.
     void configure(FilesLines lines, std::string shown, std::vector<std::string> addresses,
-                   std::vector<std::string> late_addresses = {});
+                   std::vector<std::string> late_addresses = {},
+                   std::vector<std::string> units = {});
     void touched();  // something has happened to a file
     void receive(Letter letter);
     void wake();  // the world has changed
@@ -55,6 +56,7 @@ class TreeKeeper {
     void commit(Then then);
     void withdraw();
     [[nodiscard]] bool reloads_here() const;
+    [[nodiscard]] std::vector<std::string> units_to_restart() const;
     // A receiver's part. It keeps the files, or takes them back, as the sender's report says.
     void check(const config::GroupOffer& offer, FilesNumber number, Then then);
     // Whether `auto=on` wants an offer. It returns true once for each attempt.
@@ -141,6 +143,7 @@ class TreeKeeper {
     std::string shown_;
     std::vector<std::string> addresses_;
     std::vector<std::string> late_addresses_;
+    std::vector<std::string> units_;  // that run on all nodes, and may not read all at a reload
 
     GroupFilesState state_;
     TreeRecord record_;

@@ -112,9 +112,17 @@ bool TreeKeeper::reloads_here() const {
     });
 }
 
+// Before its first files, a standby's service has run with the defaults of its package. Many
+// programs open no other port at a reload, and some have no reload.
+std::vector<std::string> TreeKeeper::units_to_restart() const {
+    const bool is_first = record_.versions.empty() && trial_ && trial_->has_steps;
+    return is_first && !use().is_running ? units_ : std::vector<std::string>();
+}
+
 void TreeKeeper::reload(bool is_needed, Then then) {
     if (!is_needed) return then({});
-    if (!reloads_here()) {
+    const TreeJob job{.kind = TreeJob::Kind::kReload, .restarts = units_to_restart()};
+    if (!reloads_here() && job.restarts.empty()) {
         // A start that is under way may have read other files, unless a hold has come before it.
         if (!use().is_starting)
             loaded_ = state_.digest;
@@ -122,7 +130,7 @@ void TreeKeeper::reload(bool is_needed, Then then) {
             owes_reload_ = true;
         return then({});
     }
-    run({.kind = TreeJob::Kind::kReload}, [this, then = std::move(then)](const TreeResult& done) {
+    run(job, [this, then = std::move(then)](const TreeResult& done) {
         if (!done.problem.empty()) {
             say("group-files-reload-fails", Level::kError,
                 fmt::format("the reload of {} has failed: {}", shown_, done.problem));

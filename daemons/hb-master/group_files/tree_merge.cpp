@@ -31,6 +31,10 @@ bool holds_directory(const TreeEntry* entry) {
     return entry != nullptr && entry->kind == TreeEntry::Kind::kDirectory;
 }
 
+bool is_of_package(const TreeEntry* entry) {
+    return entry != nullptr && entry->is_of_package;
+}
+
 DifferingPaths differing_paths(const Tree& own, const Tree& theirs) {
     DifferingPaths all;
     for (const TreeEntry& entry : own.entries)
@@ -168,7 +172,8 @@ bool is_known_to(const TreeRecord& record, const TreeRecord& other) {
 // what its agreed version was.
 TreeHistory history_of(const TreeRecord& record, const Tree& tree, const TreeRecord& other) {
     std::vector<PathState> states = record.history;
-    if (states.empty() && is_known_to(record, other))
+    // A later record is empty too if all its paths are in conflict.
+    if (states.empty() && record.history_from == 0 && is_known_to(record, other))
         for (const PathState& state : other.history)
             if (state.serial <= record.agreed().serial) states.push_back(state);
     TreeHistory history(states);
@@ -196,7 +201,9 @@ void judge_by_history(DifferingPaths& all, const TwoTrees& both) {
         if (there.is_ahead_of(here, path)) return Changed::kThere;
         if (here.is_ahead_of(there, path)) return Changed::kHere;
         if (is_renewal_of(one.theirs, one.own)) return Changed::kThere;
-        return is_renewal_of(one.own, one.theirs) ? Changed::kHere : Changed::kOnBoth;
+        if (is_renewal_of(one.own, one.theirs)) return Changed::kHere;
+        if (is_of_package(one.own) == is_of_package(one.theirs)) return Changed::kOnBoth;
+        return is_of_package(one.own) ? Changed::kThere : Changed::kHere;
     };
     for (auto& [path, one] : all)
         one.changed = judge(fingerprint64(path), one);
@@ -235,7 +242,9 @@ Tree merged_tree(const TwoTrees& both, Urge urge) {
     for (const auto& [path, one] : all) {
         const bool is_overruled =
             is_forced || (urge == Urge::kResolving && one.changed == Changed::kOnBoth);
-        if (one.changed == Changed::kThere ||
+        // As on a host that joins, a package's file goes if the sender's admin has removed it.
+        const bool is_unwanted = one.theirs == nullptr && is_of_package(one.own);
+        if (one.changed == Changed::kThere || is_unwanted ||
             (is_overruled && !newer.contains(certificate_of(path))))
             chosen[path] = one.theirs;
     }

@@ -30,6 +30,17 @@ std::string invocation_of(const std::string& unit) {
     return id != lines.end() && std::ranges::any_of(lines, runs) ? std::string(*id) : "";
 }
 
+bool can_reload(const std::string& unit) {
+    std::string said;
+    runtime::run_program({"systemctl", "show", "--value", "--property=CanReload", "--", unit},
+                         &said);
+    return !said.starts_with("no");
+}
+
+std::string restart_unit(const std::string& unit) {
+    return failure_of_command({"systemctl", "try-restart", "--", unit}, {});
+}
+
 // Apache passes its test with a certificate that does not fit the key, reports the reload as done,
 // and ends a moment later. The other nodes must not keep such files.
 std::string reload_unit(const std::string& unit, bool may_be_stopped) {
@@ -87,13 +98,21 @@ std::string run_tests(const TreeJob& job) {
 }
 
 std::string run_reloads(const TreeJob& job) {
+    for (const std::string& unit : job.restarts)
+        if (std::string failure = restart_unit(unit); !failure.empty()) return failure;
     for (const config::FilesLine& line : job.lines) {
-        if (line.reload.empty() || !(job.is_owner || line.reloads_everywhere)) continue;
+        if (line.reload.empty() || !(job.is_owner || line.reloads_everywhere) ||
+            std::ranges::count(job.restarts, line.reload) > 0)
+            continue;
         const bool is_unit = line.reload.ends_with(".service") &&
                              line.reload.find_first_of(" \t/") == std::string::npos;
-        std::string failure = is_unit
-                                  ? reload_unit(line.reload, line.reloads_everywhere)
-                                  : failure_of_command({"/bin/sh", "-c", line.reload}, line.user);
+        std::string failure;
+        if (!is_unit)
+            failure = failure_of_command({"/bin/sh", "-c", line.reload}, line.user);
+        else if (!line.reloads_everywhere || can_reload(line.reload))
+            failure = reload_unit(line.reload, line.reloads_everywhere);
+        else if (!job.is_owner)  // on the owner, a restart would cut the clients off
+            failure = restart_unit(line.reload);
         if (!failure.empty()) return failure;
     }
     return {};

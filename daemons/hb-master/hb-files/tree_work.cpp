@@ -6,10 +6,12 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 #include <utility>
 
 #include "common/base/text.hpp"
 #include "common/config/files_lines.hpp"
+#include "common/runtime/package_manager.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-master/group_files/tree_history.hpp"
@@ -45,6 +47,29 @@ Result<void> read_public(const FilesLines& lines, std::vector<TreeEntry*> entrie
     for (TreeEntry* entry : entries)
         if (entry->content && !is_public_text(*entry->content)) entry->content.reset();
     return done;
+}
+
+// The scripts of packages make links to their files, such as those in sites-enabled.
+void mark_package_files(std::vector<TreeEntry>& entries) {
+    const auto file_of = [](const TreeEntry& entry) -> std::string {
+        if (entry.kind != TreeEntry::Kind::kLink) return entry.path;
+        return (std::filesystem::path(parent_of(entry.path)) / entry.mark).lexically_normal();
+    };
+    std::set<std::string> files;
+    for (const TreeEntry& entry : entries)
+        if (entry.kind != TreeEntry::Kind::kDirectory) files.insert(file_of(entry));
+    const std::set<std::string> untouched = runtime::untouched_among(files);
+    for (TreeEntry& entry : entries)
+        entry.is_of_package = untouched.contains(file_of(entry));
+}
+
+// On a rebuilt host, a package's script has made them for an empty database. With those settings,
+// the cluster's database would refuse its clients.
+void mark_database_settings(const FilesLines& lines, std::vector<TreeEntry>& entries) {
+    for (TreeEntry& entry : entries)
+        for (const config::FilesLine& line : lines)
+            entry.is_of_package |=
+                entry.path.ends_with(".conf") && config::is_driver_file(line, entry.path);
 }
 
 class TreeWork {
@@ -185,6 +210,7 @@ class TreeWork {
         if (!own) return std::unexpected(own.error());
         TreeLetter letter = answer_to(question, *own);
         letter.record = job_.record;
+        if (job_.record.versions.empty()) mark_package_files(letter.entries);
         std::vector<TreeEntry*> all;
         for (TreeEntry& entry : letter.entries)
             all.push_back(&entry);
@@ -215,6 +241,11 @@ class TreeWork {
         Result<Tree> theirs = tree_of_peer(*letter, *own, job_.lines);
         if (!theirs) return std::unexpected(theirs.error());
         letter->entries.clear();
+        if (job_.record.versions.empty()) {
+            mark_package_files(own->entries);
+            if (!job_.is_owner && !letter->record.versions.empty())
+                mark_database_settings(job_.lines, own->entries);
+        }
         return TwoTrees{std::move(*own), job_.record, std::move(*theirs), std::move(*letter)};
     }
 

@@ -19,7 +19,6 @@
 #include "common/config/services.hpp"
 #include "common/config/values.hpp"
 #include "common/runtime/package_manager.hpp"
-#include "common/runtime/program.hpp"
 #include "daemons/lib/shared/tree_access.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/known_services.hpp"
@@ -97,40 +96,6 @@ void add_files_below(const std::string& root, const config::FilesLine& line,
     }
 }
 
-// Those of the paths that the package manager has installed, and finds unchanged.
-std::set<std::string> untouched_among(const std::set<std::string>& paths) {
-    const bool is_rpm = runtime::uses_dnf();
-    std::string said;
-    // Both print lines of the form "PACKAGE: PATH".
-    if (is_rpm)
-        runtime::run_program({"rpm", "-qa", "--queryformat", "[%{=NAME}: %{FILENAMES}\n]"}, &said);
-    else {
-        std::vector<std::string> search = {"dpkg-query", "--search"};
-        search.insert(search.end(), paths.begin(), paths.end());
-        runtime::run_program(std::move(search), &said);
-    }
-    std::set<std::string> untouched;
-    std::vector<std::string> verify = {is_rpm ? "rpm" : "dpkg", "--verify"};
-    for (const std::string_view line : split(said, '\n')) {
-        const std::size_t end = line.find(": /");
-        if (end == std::string_view::npos || line.find(' ') < end ||
-            !paths.contains(std::string(line.substr(end + 2))))
-            continue;
-        untouched.emplace(line.substr(end + 2));
-        if (std::ranges::count(verify, line.substr(0, end)) == 0)
-            verify.emplace_back(line.substr(0, end));
-    }
-    said.clear();
-    // rpm's exit code counts the packages with changes.
-    if (untouched.empty() ||
-        runtime::run_program(std::move(verify), &said) >= (is_rpm ? runtime::kNotStarted : 1))
-        return {};
-    for (const std::string_view line : split(said, '\n'))
-        if (const std::size_t at = line.find(" /"); at != std::string_view::npos)
-            untouched.erase(std::string(line.substr(at + 1)));
-    return untouched;
-}
-
 // The scripts of packages make links to their files, such as those in sites-enabled.
 FilesByPath files_of_groups(const config::Settings& settings) {
     FilesByPath all;
@@ -141,8 +106,7 @@ FilesByPath files_of_groups(const config::Settings& settings) {
     std::set<std::string> paths;
     for (const auto& [path, file] : all)
         if (!file.is_leftover) paths.insert(file.target.empty() ? path : file.target);
-    if (paths.empty()) return all;
-    const std::set<std::string> untouched = untouched_among(paths);
+    const std::set<std::string> untouched = runtime::untouched_among(paths);
     for (auto& [path, file] : all)
         file.is_of_package = untouched.contains(file.target.empty() ? path : file.target);
     return all;

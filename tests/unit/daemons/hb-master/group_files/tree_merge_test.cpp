@@ -112,6 +112,42 @@ TEST_F(TreeMerge, ACertificateTravelsBesideOtherChangesAndConflicts) {
     EXPECT_EQ(compare().conflicts, 1U);
 }
 
+TEST_F(TreeMerge, FilesThatAreStillAsTheirPackageWroteThemAreNoConflict) {
+    owner_ = standby_ = {};
+    for (const char* path : {"/w/main.conf", "/w/edited.conf", "/w/site.conf"})
+        owner_.write(path, "o");
+    for (const char* path : {"/w/main.conf", "/w/edited.conf", "/w/default.conf", "/w/own.conf"})
+        standby_.write(path, "s");
+    for (const char* path : {"/w/main.conf", "/w/default.conf"})
+        standby_.files[path].is_of_package = true;
+    EXPECT_EQ(compare().conflicts, 1U);
+    ASSERT_TRUE(send(owner_, standby_));
+    EXPECT_EQ(standby_.read("/w/main.conf") + standby_.read("/w/site.conf"), "oo");
+    EXPECT_EQ(standby_.read("/w/default.conf"), "-");
+    EXPECT_EQ(standby_.read("/w/edited.conf") + standby_.read("/w/own.conf"), "ss");
+}
+
+TEST_F(TreeMerge, TheOnlyFileOfAGroupStaysAConflict) {
+    owner_ = standby_ = {};
+    owner_.write("/w", "o");
+    standby_.write("/w", "s");
+    ASSERT_TRUE(send(owner_, standby_));
+    EXPECT_EQ(compare().conflicts, 1U);
+    ASSERT_TRUE(send(standby_, owner_));
+    EXPECT_EQ(owner_.read("/w"), "o");
+    ASSERT_TRUE(send(owner_, standby_, Urge::kResolving));
+    EXPECT_EQ(standby_.read("/w"), "o");
+}
+
+TEST_F(TreeMerge, APackagesFileNeverReplacesAnEditedOne) {
+    owner_ = standby_ = {};
+    owner_.write("/w/main.conf", "o");
+    standby_.write("/w/main.conf", "s");
+    standby_.files["/w/main.conf"].is_of_package = true;
+    ASSERT_TRUE(send(standby_, owner_));
+    EXPECT_EQ(owner_.read("/w/main.conf"), "o");
+}
+
 TEST_F(TreeMerge, NoOptionBringsAnOldCertificateBack) {
     standby_.write("/w/b", "s");
     owner_.write("/w/b", "o");

@@ -42,6 +42,7 @@ struct KnownProgram {
     // It blocks a host after many connections that end before the login, so this command asks it.
     const char* ping = nullptr;
     bool logs_refused_queries = false;  // of DNS
+    const char* own_file = nullptr;  // in its directory, which each installation makes for itself
 
     // ---- for a web server whose process and whose directory in /etc have its name too
     const char* test = nullptr;  // of its files
@@ -65,7 +66,7 @@ inline constexpr auto kKnownPrograms = std::to_array<KnownProgram>({
 
     {.name = "angie", .suits_a_drain = true},
     {.name = "apache", .usual_ports = {80, 443}},
-    {.name = "bind9", .usual_ports = {53}, .logs_refused_queries = true},
+    {.name = "bind9", .usual_ports = {53}, .logs_refused_queries = true, .own_file = "rndc.key"},
     {.name = "caddy", .usual_ports = {80, 443}, .suits_a_drain = true},
     {.name = "dnsmasq*", .usual_ports = {53}, .accepts_at_once = true},
     {.name = "dovecot", .usual_ports = {143}},
@@ -79,7 +80,7 @@ inline constexpr auto kKnownPrograms = std::to_array<KnownProgram>({
     {.name = "mariadb*", .usual_ports = {3306}, .ping = "/usr/bin/mariadb-admin ping"},
     {.name = "mosquitto*", .listens_when_ready = true},
     {.name = "mysql*", .usual_ports = {3306}, .ping = "/usr/bin/mysqladmin ping"},
-    {.name = "named*", .usual_ports = {53}, .logs_refused_queries = true},
+    {.name = "named*", .usual_ports = {53}, .logs_refused_queries = true, .own_file = "rndc.key"},
     {.name = "nfs-kernel-server", .usual_ports = {2049}},
     {.name = "nfs-server", .usual_ports = {2049}},
     {.name = "nfsserver", .usual_ports = {2049}},

@@ -57,8 +57,9 @@ std::string label_of(const Wanted& wanted) {
 
 std::vector<std::string> resource_words(const Wanted& wanted) {
     std::vector<std::string> words = wanted.resources;
+    const auto spec = config::parse_address_spec(wanted.address);
     words.insert(words.begin() + static_cast<std::ptrdiff_t>(wanted.before_address),
-                 wanted.address);
+                 (spec && !spec->address.is_v4() ? "IPv6addr::" : "") + wanted.address);
     // The address comes when the database takes writes.
     if (!wanted.replicated.empty())
         words.insert(words.begin(),

@@ -19,6 +19,7 @@
 #include "tools/control/names.hpp"
 #include "tools/hactl/change/proposal.hpp"
 #include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/units_on_both.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -200,6 +201,27 @@ void name_files_left_out(const Session& session, const ClusterStatus& status) {
         fmt::print(stderr, "{}: note: {}\n", to_string(note.at), note.text);
 }
 
+// "In effect" would otherwise let the admin believe that the owner's service has read the files.
+void name_restart(const Session& session, const ClusterStatus& status, const GroupName& group) {
+    const GroupFilesState* const own = own_files(status).find(group);
+    if (session.json || session.dry_run || own == nullptr || own->agreed.serial == 0 ||
+        own->digest == own->agreed.digest)
+        return;
+    const config::Settings settings =
+        config::load_directory(session.config_dir, own_node(status).name, {}).settings;
+    const auto found = std::ranges::find(settings.groups, group, &config::Group::name);
+    const auto reloads = [](const config::FilesLine& line) {
+        return !line.reload.empty() && (!line.reload.ends_with(".service") ||
+                                        unit_property(line.reload, "CanReload") != "no");
+    };
+    if (found != settings.groups.end() &&
+        std::ranges::none_of(config::files_of(settings, *found), reloads))
+        fmt::print(stderr,
+                   "note: nothing reloads the service of {} on its owner. If it has to read the "
+                   "new files, restart it there\n",
+                   found->shown());
+}
+
 }  // namespace
 
 void try_group_files(const Session& session, const ReloadOutcome& planned) {
@@ -247,6 +269,7 @@ ReloadOutcome apply_group_files(const Session& session, ReloadOutcome outcome) {
     for (const GroupName& group : groups) {
         auto sent = send_files(session, status, group, session.dry_run);
         if (sent.ok) add_what_stays(session, group, sent);
+        if (sent.ok) name_restart(session, status, group);
         if (!sent.ok) std::ranges::move(sent.changes, std::back_inserter(outcome.changes));
         std::ranges::move(sent.findings, std::back_inserter(outcome.findings));
         (sent.ok ? done : refused)

@@ -8,6 +8,7 @@
 
 #include "common/base/text.hpp"
 #include "common/config/check_target.hpp"
+#include "common/config/files_lines.hpp"
 #include "common/config/host/load.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/resolved.hpp"
@@ -59,6 +60,7 @@ class Completion {
         }
         said_ = fresh.said;
         planned.consequences += changes;
+        if (adds_group()) planned.consequences += name_restarts();
         if (!wanted_.on_both.empty())
             planned.consequences += fmt::format(
                 "{} will be enabled and started on all nodes, and gets a drop-in for systemd.\n",
@@ -69,8 +71,8 @@ class Completion {
     [[nodiscard]] ExitCode carry_out() {
         if (adds_group()) turn_on_tls(only_new_group());
         if (proposal_) proposal_->carry_out();
-        if (adds_group()) send_files_of_new_group();
-        await_rest(session_);
+        const bool has_sent_all = !adds_group() || send_files_of_new_group();
+        if (has_sent_all) await_rest(session_);
         prepare_units();
         fmt::print("{}", said_);
         const config::Settings now = config::load_directory(session_.config_dir).settings;
@@ -82,7 +84,10 @@ class Completion {
         name_groups_without_check(now);
         if (const std::string why = why_renewal_would_fail(now); !why.empty())
             fmt::print("Warning: {}.\n", why);
-        return report(now);
+        if (has_sent_all) return report(now);
+        fmt::print("All nodes have the group {}, but its files still differ.\n",
+                   now.groups.back().shown());
+        return ExitCode::kNotYet;
     }
 
   private:
@@ -104,6 +109,17 @@ class Completion {
             return std::ranges::count(settings_.groups, group.name, &config::Group::name) > 0;
         });
         return settings;
+    }
+
+    // The suite stops what it finds of a group, and then starts the whole group in order.
+    [[nodiscard]] std::string name_restarts() const {
+        std::string said;
+        for (const config::Service& service : config::moving_services(only_new_group()))
+            if (!service.unit.empty() && unit_runs(service.unit))
+                said += fmt::format(
+                    "{} will be restarted on this host, and stopped on the other nodes.\n",
+                    service.unit);
+        return said;
     }
 
     static void expect_none(const std::vector<std::string>& problems) {
@@ -212,17 +228,47 @@ class Completion {
         return wanted;
     }
 
-    // The first group's files arrive with `hactl join`.
-    void send_files_of_new_group() const {
+    // The first group's files arrive with `hactl join`. Returns whether all files have arrived.
+    [[nodiscard]] bool send_files_of_new_group() const {
         const config::Settings now = config::load_directory(session_.config_dir).settings;
-        if (now.files.size() == settings_.files.size()) return;
+        if (now.files.size() == settings_.files.size()) return true;
         Session about_it = session_;
         about_it.group = now.groups.back().shown();
         session_.await(kFilesSeenWithin, [&](const ClusterStatus& status) {
             return own_node(status).record.group_files.find(now.groups.back().name) != nullptr;
         });
-        // The verdict at the end names what has not arrived, and the remedy.
-        fmt::print("{}\n", apply_group_files(about_it, {}).text);
+        ReloadOutcome sent = apply_group_files(about_it, {});
+        about_it.resolve = !sent.ok && only_settings_of_empty_copies_differ(now);
+        if (about_it.resolve) sent = apply_group_files(about_it, {});
+        fmt::print("{}\n", sent.text);
+        for (const ReloadFinding& finding : sent.findings)
+            fmt::print("{}: {}\n", finding.at, finding.text);
+        return sent.ok;
+    }
+
+    // No package owns them, but they go with their database, as on a host that joins. The suite
+    // replaces a copy unasked only if it is empty.
+    [[nodiscard]] bool only_settings_of_empty_copies_differ(const config::Settings& now) const {
+        const config::Group& group = now.groups.back();
+        const auto is_replaced = [](const CopySummary& copy) {
+            return copy.report && (copy.report->state == CopyState::kGood ||
+                                   copy.report->state == CopyState::kRebuilding);
+        };
+        const auto is_source = [&](const ClusterStatus& status) {
+            const auto data = std::ranges::find(status.data, group.name, &DataSummary::group);
+            return data != status.data.end() && data->primary() != nullptr &&
+                   data->primary()->node == status.self &&
+                   std::ranges::all_of(data->copies, is_replaced);
+        };
+        if (wanted_.replicated.empty() || !session_.await(kFilesSeenWithin, is_source))
+            return false;
+        const GroupDifferences found = compare_group_files(session_);
+        for (const config::FilesLine& line : config::files_of(now, group))
+            for (const std::string& root : line.paths)
+                for (const PathDifference& one : found.paths)
+                    if (config::is_below(one.path, root) && !config::is_driver_file(line, one.path))
+                        return false;
+        return found.failures.empty();
     }
 
     void prepare_units() const {

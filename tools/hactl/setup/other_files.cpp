@@ -12,6 +12,7 @@
 #include "common/base/text.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/config/host/find_agent.hpp"
+#include "common/config/known_programs.hpp"
 #include "common/config/services.hpp"
 #include "common/runtime/package_manager.hpp"
 #include "common/runtime/program.hpp"
@@ -70,10 +71,12 @@ std::string other_files_lines(const Session& session, const config::Settings& se
     const auto line_for = [&](const std::vector<std::string>& paths, const config::Service* of) {
         config::FilesLine line{.group = group.shown(), .paths = paths};
         line.user = owner_unless_root(paths.front());
-        if (of != nullptr && unit_property(of->unit, "CanReload") == "yes") {
+        if (of == nullptr) return fmt::format("files {}\n", config::line_of(line));
+        if (const char* const own = config::known_program(of->unit).own_file)
+            line.exceptions = {own};
+        line.reloads_everywhere = of->runs_on_all_hosts();
+        if (line.reloads_everywhere || unit_property(of->unit, "CanReload") == "yes")
             line.reload = of->unit;
-            line.reloads_everywhere = of->runs_on_all_hosts();
-        }
         return fmt::format("files {}\n", config::line_of(line));
     };
     if (!session.files.empty()) {

@@ -512,8 +512,9 @@ std::string MessageCore::state(const std::set<std::string>& said) const {
 // The rest of the subject names only one group.
 std::string MessageCore::how_many() const {
     const auto has_news = [this](const auto& group) {
-        const auto story = std::ranges::find(stories_, outage_key(group.first),
-                                             &std::pair<std::string, Story>::first);
+        const std::string key =
+            health() == Health::kOutage ? outage_key(group.first) : "group " + group.first;
+        const auto story = std::ranges::find(stories_, key, &std::pair<std::string, Story>::first);
         return story != stories_.end() && story->second.weight != Weight::kGoodNews;
     };
     const auto count = std::ranges::count_if(labels_, has_news);

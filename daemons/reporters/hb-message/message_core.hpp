@@ -1,5 +1,5 @@
 // MessageCore: makes few messages for people of the many lines that a `notify` program is told
-// (docs/reference/notify-events.md). The first ones go out at once; what flaps is told in
+// (docs/interfaces/notify-events.md). The first ones go out at once; what flaps is told in
 // summaries. Neither a change for the worse nor an all-clear waits for a summary. While a host
 // reboots in order, only what harms clients is told.
 //

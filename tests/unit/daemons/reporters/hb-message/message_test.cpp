@@ -120,6 +120,21 @@ TEST(MessageCore, ATakeoverIsOneMessage) {
     EXPECT_EQ(core.due(kBegin + 61s)->health, Health::kGood);
 }
 
+TEST(MessageCore, TheSubjectCountsTheGroupsOfAnOutageOrATakeover) {
+    for (const bool is_outage : {false, true}) {
+        MessageCore core;
+        for (const std::string group : {"a", "b", "c"})
+            core.take(told(R"("event":"group-reason","group":")" + group + '"'), kBegin);
+        if (is_outage) core.take(down({"a", "b"}), kBegin);
+        for (const std::string group : {"a", "b"})
+            if (!is_outage)
+                core.take(
+                    told(R"("event":"group-runs","interval_ms":1030,"group":")" + group + '"'),
+                    kBegin);
+        EXPECT_THAT(core.due(kBegin + 1min).value().subject, StartsWith("2 groups: "));
+    }
+}
+
 TEST(MessageCore, AnAdminsStopIsToldButIsNoOutage) {
     MessageCore core;
     core.take(kBlocked, kBegin);

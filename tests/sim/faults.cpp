@@ -598,8 +598,10 @@ void Faults::end(bool keep_start_failures) {
     cluster_.world().after(cluster_.config().agents.timeout * 2, [this, clean_up] {
         // With slow agents, VerdictTrial may have broken one by now. A cleanup says that it works.
         for (std::size_t r = 0; r < cluster_.size(); r++)
-            for (std::size_t g = 0; g < cluster_.config().groups.size(); g++)
-                cluster_.node(r).kernel().faults(g).start_fails = false;
+            for (std::size_t g = 0; g < cluster_.config().groups.size(); g++) {
+                AgentFaults& faults = cluster_.node(r).kernel().faults(g);
+                faults.start_fails = faults.hangs = false;
+            }
         clean_up();
         // It was leaving just then, and its stop failed: an admin looks after it.
         for (std::size_t r = 0; r < cluster_.size(); r++) {

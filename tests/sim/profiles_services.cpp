@@ -1,5 +1,7 @@
 #include "tests/sim/profiles_services.hpp"
 
+#include <utility>
+
 #include "tests/sim/checkers/rest_checker.hpp"
 #include "tests/sim/data_scripts.hpp"
 
@@ -64,9 +66,14 @@ Profile worker_is_broken() {
 Profile database_keeps_crashing() {
     return database_and_worker([](Cluster& cluster) {
         constexpr const char* kProperty = "T10 a database that starts well is not paused";
+        const Node* last = nullptr;
+        unsigned turns = 0;
         const auto crash = [&] {
             Node* const owner = await_writer(cluster, kProperty);
             if (owner == nullptr) return;
+            if (std::exchange(last, owner) != owner && ++turns > 2)
+                return cluster.violated("T10 a group leaves only for a fit node",
+                                        "it has returned to " + owner->name());
             pass(cluster, 3);
             cluster.disturbed();
             cluster.data().front().kill_backend(owner->id());

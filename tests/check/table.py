@@ -73,6 +73,10 @@ JOBS = [
           [stories('database/test_galera', f'-k {suite}')])
       for suite in ('bookworm', 'trixie')),
     Row('services', 20, 'the recipes for containers and providers', HOSTS, [stories('containers/test_services')]),
+    Row('image', 10, "the suite's own image in Docker, with the manual's commands", HOSTS,
+        [stories('containers/test_image')]),
+    Row('many-services', 10, 'one pair gets four groups from the manual, and then a playbook takes it over', HOSTS,
+        [stories('suite/test_many_services')]),
     Row('no-harm', 20, 'an ordinary year of a web pair, beside a host without the suite', HOSTS,
         [stories('web/test_nginx_year web/test_stack_year', '-k not(OnBoth) --maxfail=0')]),
     Row('no-harm-on-both', 15, 'the same year with nginx on both hosts', HOSTS,

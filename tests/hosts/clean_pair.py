@@ -12,6 +12,7 @@ from hosts.namespaces import Image, why_not
 from hosts.systemd_pair import SystemdPair, give_network
 
 PACKAGES = '/srv/ha-suite'  # as in docs/guide/installing.md
+BOOTABLE = ('systemd', 'systemd-sysv', 'dbus', 'iproute2', 'curl')
 
 # A container engine needs the settings of its host's own network, which are read-only on the hosts of these tests.
 # If Docker had to turn forwarding on, it would also drop the packets for Podman's containers.
@@ -29,7 +30,7 @@ def debs_in(packages):
     return [next(packages.rglob(f'{name}_*_{architecture()}.deb')) for name in ('ha-suite', 'ha-suite-witness')]
 
 
-def prepare_root(root, suite, debs, others, installed=()):
+def prepare_root(root, suite, debs, others, installed=(), base=BOOTABLE):
     """Returns the root, which is kept for the next run. This needs the machine's own network."""
     if reason := why_not():
         pytest.skip(reason)
@@ -43,8 +44,7 @@ def prepare_root(root, suite, debs, others, installed=()):
             draft = root.with_suffix('.new')
             shutil.rmtree(draft, ignore_errors=True)
             draft.mkdir()
-            run(TREE / 'tools/packaging/make-root', draft, suite, architecture(),
-                'systemd', 'systemd-sysv', 'dbus', 'iproute2', 'curl', *installed)
+            run(TREE / 'tools/packaging/make-root', draft, suite, architecture(), *base, *installed)
             draft.rename(root)
         stamp.write_text(' '.join(installed))
         for deb in debs:

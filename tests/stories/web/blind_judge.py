@@ -43,6 +43,7 @@ class Draw:
     records: list[tuple[str, Span]] = dataclasses.field(default_factory=list)  # the outages that each node has
     cut_off: dict[str, Span] = dataclasses.field(default_factory=dict)  # when a node had no network at all
     is_named_blind_spot: bool = False
+    seen_within: float = 0  # a named blind spot may be found so much later by a slow probe
     oracle_answers: list[float] | None = None  # when keepalived's client got one, if there is one
 
 
@@ -111,8 +112,11 @@ def judge_records(draw, gaps, verdict):
                 or max((pause.length for pause in pauses(draw.answers, draw.span) if pause.touches(record, 0)),
                        default=0))
         if abs(record.length - real) > SLACK and not real / FACTOR <= record.length <= real * FACTOR:
-            verdict.lies.append(('wrong-length', f'{node} recorded {record.length:.1f} s, and the client had no '
-                                                 f'answer for {real:.1f} s'))
+            text = f'{node} recorded {record.length:.1f} s, and the client had no answer for {real:.1f} s'
+            if draw.is_named_blind_spot and 0 < real - record.length <= draw.seen_within:
+                verdict.excuses.append(('seen-late', text))
+            else:
+                verdict.lies.append(('wrong-length', text))
 
 
 def judge_end(draw, gaps, verdict):

@@ -23,7 +23,7 @@ UNITS = ['nginx', 'haproxy', 'dnsmasq', 'postfix', 'postgresql', 'docker', 'dock
          'keepalived']
 WEBHOOK_PORT = 8099
 PACE, TIMEOUT = 0.25, 2  # of the client
-LEARNING_TIME = 30  # a port that is closed sooner after the start counts as closed on purpose (limits.md)
+LEARNING_TIME = 30  # a port that is closed sooner after the start counts as closed on purpose (sick-hosts.md)
 KEEPALIVED_START = 3  # until its script has run, and it listens as a backup
 UNSERVED = OSError, EOFError, asyncio.TimeoutError, Refusal
 

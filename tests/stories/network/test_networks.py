@@ -22,6 +22,8 @@ UNITS = ['keepalived', 'frr', 'ovn-central', 'ovn-host', 'openvswitch-switch']
 RIVALS = {ADDRESS: '10.77.0.101', ADDRESS_V6: 'fd77::101'}
 TRIALS, WORST_RATIO = 5, 1.2
 GIVEN_UP = 20  # seconds
+ON_BOTH = '10.77.0.200/24'
+REFUSED = 3  # the exit code
 
 # Open vSwitch in user space does not complete checksums.
 ONE_CARD = '''[Service]
@@ -158,6 +160,11 @@ def blocked_heartbeats(pair):
     owner.run('nft', NO_HEARTBEATS)
     pair.wait(lambda: pair.other(owner).status()['groups'][0]['owner'] != owner.name, 'the standby misses the owner')
     time.sleep(10)
+    # The reply to a question from this address would stay on the owner.
+    pair.on_both(f'ip address add {ON_BOTH} dev eth0')
+    code, said = pair.other(owner).call('hactl', 'lost', owner.name, '--yes')
+    pair.on_both(f'ip address delete {ON_BOTH} dev eth0')
+    assert code == REFUSED, said
     owner.run('nft delete table inet wall')
     pair.wait_well()
     pair.check_no_move(since)

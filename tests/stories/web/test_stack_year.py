@@ -40,7 +40,7 @@ EXTRAS = '''services:
   spare: {image: localhost/web, command: busybox sleep 1000, stop_signal: SIGKILL, restart: always, scale: REPLICAS}
 '''
 NEEDS = '''services:
-  web: {volumes: ["./site:/site:ro", "uploads:/uploads"]}
+  web: {volumes: ["./site:/site:ro", "uploads:/uploads:ro"]}
 volumes:
   uploads: {external: true}
 '''

@@ -5,6 +5,6 @@ foreach page, section : {'ha.cf.5': 'man5', 'hactl.8': 'man8'}
     command: [hb_manual, '@INPUT@'], build_by_default: true, install: true,
     install_dir: get_option('mandir') / section)
 endforeach
-foreach part : ['guide', 'reference']
+foreach part : ['guide', 'reference', 'interfaces']
   install_subdir(part, install_dir: get_option('datadir') / 'doc/ha-suite')
 endforeach

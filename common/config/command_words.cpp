@@ -98,7 +98,7 @@ class Splitter {
         take_letter();
     }
 
-    // JSON and programs for awk need their double quotes, and `health` lines of 0.1.0 have them
+    // JSON and programs for awk need their double quotes, and installed `health` lines have them
     // without any protection.
     [[nodiscard]] bool begins_data() {
         const std::size_t end = closing_quote(rest_);

@@ -221,7 +221,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .redact = shown_notify_line,
      .help =
          "Runs a program that receives the cluster's events on its standard input. Each event "
-         "is one line of JSON (see docs/reference/notify-events.md). The program runs as USER, by "
+         "is one line of JSON (see docs/interfaces/notify-events.md). The program runs as USER, by "
          "default hacluster. PROGRAM must be an absolute path. Put an argument in quotes if it "
          "contains spaces. To pass a secret, write `${file:PATH}`, which is replaced by the "
          "contents of the file PATH. This directive is new in ha-suite."},

@@ -101,8 +101,7 @@ struct Mount {
 // Whether it is this address, or has it as an argument: ip=10.0.0.5, 10.0.0.5/24.
 [[nodiscard]] bool mentions_address(const Resource& resource, const IpAddress& address);
 
-// The releases up to 0.4.0 knew fewer spellings. Nodes still exchange fingerprints of this
-// identity.
+// The identity whose fingerprints the nodes exchange. It treats fewer spellings as the same.
 [[nodiscard]] std::string released_identity_of(const Resource& resource);
 // Only a mount point that they saw may be the reason for an error at a start. Empty: they saw none.
 [[nodiscard]] std::string released_mount_point_of(const Resource& resource);

@@ -189,7 +189,7 @@ struct DataTrait {
     HB_FIELDS(DataTrait, HB_F(name, Name{limits::kDataWordBytes}), HB_F(mark))
 };
 
-// What a driver says about its server, apart from the data (docs/reference/drivers.md).
+// What a driver says about its server, apart from the data (docs/interfaces/drivers.md).
 struct DataServer {
     std::uint64_t id = 0;  // of the running server; 0: none runs, or it cannot be restarted
     std::string unready = {};

@@ -1,5 +1,5 @@
 // The metrics for Prometheus, one row each. hb-web takes their names, labels and help from here,
-// and docs/reference/metrics.md is generated from it.
+// and docs/interfaces/metrics.md is generated from it.
 #pragma once
 
 #include <stdexcept>
@@ -48,7 +48,7 @@ inline constexpr MetricRow kMetricTable[] = {
      "See [the gate](../internals/protocol.md#6-the-gate)."},
     {"group_reachable", "group", "Whether the group runs on a node that clients can reach."},
     {"group_served", "group", "Whether the group's service is available to clients.",
-     "See [what counts as an outage](status.md#what-counts-as-an-outage)."},
+     "See [what counts as an outage](../reference/status.md#what-counts-as-an-outage)."},
     {"group_takeover", "group node",
      "Whether the node could take the group over: 1 is yes, 0.5 is maybe, and 0 is no.",
      "The owner has no value."},
@@ -78,13 +78,13 @@ inline constexpr MetricRow kMetricTable[] = {
     {"data_rebuild_ratio", "group data node", "Progress of rebuilding the node's copy of the data.",
      "It goes from 0 to 1."},
     {"problems", "id", "The problems that 'hactl status' reports, by problem id.",
-     "See [the ids](problems.md)."},
+     "See [the ids](../reference/problems.md)."},
     {"problems_by_severity", "id severity group nodes",
      "The same problems, with their severity and group.",
-     "See [the severities](status.md#severities)."},
+     "See [the severities](../reference/status.md#severities)."},
     {"recent_outages", "", "Number of outages in the last seven days.",
-     "It comes from the [record of outages](status.md#the-record-of-outages), and survives "
-     "restarts."},
+     "It comes from the [record of outages](../reference/status.md#the-record-of-outages), and "
+     "survives restarts."},
     {"recent_downtime_seconds", "",
      "Time without service in the last seven days, including planned moves.",
      "It survives restarts too."},
@@ -99,7 +99,7 @@ inline constexpr MetricRow kMetricTable[] = {
     {"late_heartbeats_total", "node",
      "Number of heartbeats from the node that arrived later than warntime."},
     {"bad_frames_total", "reason", "Number of packets that this node rejected, by reason.",
-     "See [the reasons](log.md#why-packets-are-rejected)."},
+     "See [the reasons](../reference/log.md#why-packets-are-rejected)."},
     {"program_restarts_total", "program",
      "Number of times that the program exited and was restarted by ha-suite."},
 };

@@ -1,4 +1,4 @@
-// The example driver of docs/reference/drivers.md: a script in replication.d makes a database fail
+// The example driver of docs/interfaces/drivers.md: a script in replication.d makes a database fail
 // over.
 #include <fmt/format.h>
 

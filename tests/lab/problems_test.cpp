@@ -1,5 +1,5 @@
-// Every problem that `hactl status` can name (docs/reference/hactl-status-json.md) is brought about
-// and named; of a healthy cluster there are none.
+// Every problem that `hactl status` can name (docs/interfaces/hactl-status-json.md) is brought
+// about and named; of a healthy cluster there are none.
 #include <fmt/format.h>
 
 #include "tests/ha-lab/lab/bmc.hpp"

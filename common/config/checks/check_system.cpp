@@ -97,7 +97,7 @@ void check_host(const Resource& resource, Diagnostics& diagnostics) {
     const ResourceAgent agent = agent_of(resource);
     const BuiltInAgent* const own = find_built_in(agent.type);
     if (own == nullptr || !agent.is_own()) return;
-    // Releases up to 0.4.0 did not look at the other spellings, so those must still start.
+    // Installed files may have such faults under the other spellings, and those must still start.
     const bool may_refuse = agent.spelling == AgentSpelling::kBuiltIn;
     for (const ParameterProblem& problem : problems_on_host(*own, agent.parameters))
         if (problem.is_error && may_refuse)

@@ -1,5 +1,5 @@
 // DriverRow: all that the suite knows about a driver of replicated data beyond the contract in
-// docs/reference/drivers.md. A built-in driver has a row in this folder, and its program in
+// docs/interfaces/drivers.md. A built-in driver has a row in this folder, and its program in
 // daemons/hb-NAME. What looks at this host is in common/config/host/installed_data.hpp.
 #pragma once
 

@@ -58,7 +58,7 @@ struct FoundAgent {
     std::string type;                                             // "apache"
     std::vector<std::string> args;                                // before the action
     std::vector<std::pair<std::string, std::string>> parameters;  // of an OCF agent
-    std::string warning;  // it will work, and not as its user expects
+    std::string warning;                         // it will work, and not as its user expects
     ResourceRole role = ResourceRole::kService;  // of an OCF agent; a script may do anything
     bool operator==(const FoundAgent&) const = default;
 };
@@ -74,7 +74,7 @@ void read_mount_files(Settings& settings, const AgentDirectories& directories);
 [[nodiscard]] std::optional<std::string> find_script(const std::string& type,
                                                      const AgentDirectories& in);
 
-// The program of a driver for replicated data (docs/reference/drivers.md). It may not exist.
+// The program of a driver for replicated data (docs/interfaces/drivers.md). It may not exist.
 [[nodiscard]] std::string driver_path(const std::string& driver,
                                       const AgentDirectories& directories);
 // The same for a built-in driver: beside the running program, or else where it is installed.

@@ -1,4 +1,4 @@
-// The actions of the driver for DRBD (docs/reference/drivers.md). Each may be repeated, and killed
+// The actions of the driver for DRBD (docs/interfaces/drivers.md). Each may be repeated, and killed
 // at any instant.
 #pragma once
 

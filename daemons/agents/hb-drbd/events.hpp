@@ -41,7 +41,7 @@ struct State {
 [[nodiscard]] Words resources_in(std::string_view events, std::string_view instance);
 // Returns a word that differs for any two states which the suite has to tell apart.
 [[nodiscard]] std::string state_word(const State& state);
-// The lines of the driver's status for this state (docs/reference/drivers.md).
+// The lines of the driver's status for this state (docs/interfaces/drivers.md).
 [[nodiscard]] std::string status_lines(const State& state);
 
 // Is this the last line of the state with which `events2` begins?

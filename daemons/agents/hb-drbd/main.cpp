@@ -1,4 +1,4 @@
-// hb-drbd, the built-in driver for DRBD (docs/reference/drivers.md), which is also
+// hb-drbd, the built-in driver for DRBD (docs/interfaces/drivers.md), which is also
 // DRBD's fence-peer handler.
 #include <fmt/format.h>
 

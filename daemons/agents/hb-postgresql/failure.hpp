@@ -11,7 +11,7 @@
 
 namespace hb::postgresql {
 
-// The exit codes of docs/reference/drivers.md.
+// The exit codes of docs/interfaces/drivers.md.
 enum class Exit { kFailed = 1, kNeedsRejoin = 20, kPrimaryLostWrites = 21, kNeedsAdmin = 22 };
 
 class Failure : public std::runtime_error {

@@ -20,7 +20,7 @@ using Lsn = std::uint64_t;  // a position in the write-ahead log (WAL)
 [[nodiscard]] std::optional<Lsn> parse_lsn(std::string_view text);
 [[nodiscard]] std::string lsn_text(Lsn position);
 
-// A NAME or a TOKEN of docs/reference/drivers.md.
+// A NAME or a TOKEN of docs/interfaces/drivers.md.
 [[nodiscard]] bool is_name(std::string_view text);
 
 struct Timeline {

@@ -1,4 +1,4 @@
-// hb-postgresql, the built-in driver for PostgreSQL (docs/reference/drivers.md).
+// hb-postgresql, the built-in driver for PostgreSQL (docs/interfaces/drivers.md).
 #include <arpa/inet.h>
 #include <sys/stat.h>
 

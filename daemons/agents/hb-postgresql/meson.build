@@ -1,4 +1,4 @@
-# The driver for PostgreSQL (docs/reference/drivers.md). It is a program file of its own, so that no daemon
+# The driver for PostgreSQL (docs/interfaces/drivers.md). It is a program file of its own, so that no daemon
 # loads libpq. The library has its pure parts, which the unit tests and the fuzzer link too.
 postgresql_deps = [fmt_dep, dependency('nettle')]
 postgresql_lib = static_library('hb_postgresql_core',

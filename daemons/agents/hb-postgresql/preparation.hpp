@@ -1,4 +1,4 @@
-// The action `prepare` (docs/reference/drivers.md). It does the slow part of a planned stop while
+// The action `prepare` (docs/interfaces/drivers.md). It does the slow part of a planned stop while
 // the primary still serves.
 #pragma once
 

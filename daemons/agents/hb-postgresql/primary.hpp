@@ -1,4 +1,4 @@
-// The actions that make, steer and end a primary (docs/reference/drivers.md). Each throws a
+// The actions that make, steer and end a primary (docs/interfaces/drivers.md). Each throws a
 // Failure.
 #pragma once
 

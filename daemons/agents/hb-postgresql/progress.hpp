@@ -1,5 +1,5 @@
 // Tells the suite that long work advances, so that its time limit begins again
-// (docs/reference/drivers.md).
+// (docs/interfaces/drivers.md).
 //
 // Many phases of a recovery have no position, and a server that recovers takes no connections. So
 // the kernel is asked whether the server's working processes still get something done.

@@ -1,4 +1,4 @@
-// The action `rejoin` (docs/reference/drivers.md). It may be killed at any instant, and throws a
+// The action `rejoin` (docs/interfaces/drivers.md). It may be killed at any instant, and throws a
 // Failure.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The action `follow` (docs/reference/drivers.md). It never discards data. Each function throws a
+// The action `follow` (docs/interfaces/drivers.md). It never discards data. Each function throws a
 // Failure.
 #pragma once
 

@@ -1,5 +1,5 @@
-// The action `status` (docs/reference/drivers.md). It changes nothing, and waits a second or two at
-// most.
+// The action `status` (docs/interfaces/drivers.md). It changes nothing, and waits a second or two
+// at most.
 #pragma once
 
 #include <string>

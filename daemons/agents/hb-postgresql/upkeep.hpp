@@ -1,5 +1,5 @@
 // The care of a running server: the action `tend`, and the lines of the status about its readiness
-// and its restart (docs/reference/drivers.md).
+// and its restart (docs/interfaces/drivers.md).
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // DatabaseSet: a set of data whose driver is told whom to follow and for whom to wait
-// (docs/reference/drivers.md; docs/internals/protocol.md, D1 to D12 and D20 to D31).
+// (docs/interfaces/drivers.md; docs/internals/protocol.md, D1 to D12 and D20 to D31).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// DriverRunner: runs the drivers of replicated data as docs/reference/drivers.md describes, each
+// DriverRunner: runs the drivers of replicated data as docs/interfaces/drivers.md describes, each
 // call in a process group and a control group of its own. Every call is answered once, never inside
 // run(), and only when nothing that had to be killed is left.
 #pragma once

@@ -1,5 +1,5 @@
-// What programs of `notify` lines are told: one JSON object a line, docs/reference/notify-events.md
-// is the contract. Pure.
+// What programs of `notify` lines are told: one JSON object a line,
+// docs/interfaces/notify-events.md is the contract. Pure.
 #pragma once
 
 #include <cstdint>

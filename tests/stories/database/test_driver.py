@@ -1,4 +1,4 @@
-"""hb-postgresql keeps the contract of docs/reference/drivers.md, with real servers on two hosts."""
+"""hb-postgresql keeps the contract of docs/interfaces/drivers.md, with real servers on two hosts."""
 import signal
 import subprocess
 import sys

@@ -1,4 +1,4 @@
-// Status and events as JSON, version 1: docs/reference/hactl-status-json.md is the contract. Pure.
+// Status and events as JSON, version 1: docs/interfaces/hactl-status-json.md is the contract. Pure.
 #pragma once
 
 #include <cstdint>

@@ -20,7 +20,7 @@ namespace hb::hactl {
 // `now_ns`: wall clock, since 1970, as all times of a story.
 [[nodiscard]] std::string show_why(const ClusterStatus& status, const GroupSummary& group,
                                    const GroupStory& story, std::int64_t now_ns);
-// docs/reference/hactl-why-json.md
+// docs/interfaces/hactl-why-json.md
 [[nodiscard]] std::string why_json(const ClusterStatus& status, const GroupSummary& group,
                                    const GroupStory& story, std::int64_t now_ns);
 

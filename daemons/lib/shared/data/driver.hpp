@@ -1,5 +1,5 @@
 // The calls of a driver for replicated data, and its answers, as values
-// (docs/reference/drivers.md). Pure.
+// (docs/interfaces/drivers.md). Pure.
 #pragma once
 
 #include <cstdint>

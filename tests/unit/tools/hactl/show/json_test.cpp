@@ -1,4 +1,4 @@
-// The JSON is a contract (docs/reference/hactl-status-json.md): to the letter.
+// The JSON is a contract (docs/interfaces/hactl-status-json.md): to the letter.
 #include "tools/hactl/show/json.hpp"
 
 #include <gtest/gtest.h>

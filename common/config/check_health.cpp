@@ -55,7 +55,7 @@ bool is_command_about(const std::string& command, const std::string& service) {
 bool is_usual_port_of(const HealthCheck& check, const std::string& service) {
     const auto server = server_of(check);
     if (!server || !server->is_loopback()) return false;
-    return std::ranges::count(known_program(service).usual_ports, server->port) > 0;
+    return std::ranges::contains(known_program(service).usual_ports, server->port);
 }
 
 bool asks_resource(const HealthCheck& check, const Resource& resource) {
@@ -218,7 +218,7 @@ std::string misused_program_warning(const HealthCheck& check) {
     const std::string program = command.program();
     const std::string name = program.substr(program.rfind('/') + 1);
     const auto is_one_of = [&](std::initializer_list<std::string_view> names) {
-        return std::ranges::find(names, name) != names.end();
+        return std::ranges::contains(names, name);
     };
     if (check.kind == CheckKind::kNagios &&
         is_one_of({"pgrep", "pidof", "killall", "grep", "test"}))
@@ -268,7 +268,7 @@ void check_groups_exist(const Settings& settings, const HealthCheck& check,
         if (!group.label.empty()) known.emplace_back(group.label);
     }
     for (const std::string& name : check.groups)
-        if (std::ranges::find(known, name) == known.end())
+        if (!std::ranges::contains(known, name))
             diagnostics.error(check.position,
                               fmt::format("health: haresources has no group '{}'{}",
                                           printable(name), did_you_mean(name, known)));

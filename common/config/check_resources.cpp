@@ -64,7 +64,7 @@ void check_monitoring(const Settings& settings, Diagnostics& diagnostics) {
             known.emplace_back(resource.type);
         }
     const auto check = [&](const char* directive, const std::string& name, const Position& at) {
-        if (std::ranges::find(known, name) == known.end())
+        if (!std::ranges::contains(known, name))
             diagnostics.error(at, fmt::format("{}: haresources has no resource '{}'{}", directive,
                                               printable(name), did_you_mean(name, known)));
     };

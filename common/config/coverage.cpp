@@ -103,7 +103,7 @@ const char* keyword_of(BlindSpot spot) {
 }
 
 bool Coverage::misses(BlindSpot spot) const {
-    return std::ranges::count(blind_spots, spot) > 0;
+    return std::ranges::contains(blind_spots, spot);
 }
 
 Coverage coverage_of(const Settings& settings, const Group& group, const Service& service) {

@@ -11,7 +11,7 @@ namespace hb::config {
 namespace {
 
 bool lists_data(const std::vector<DataSpec>& specs, const DataName& name) {
-    return std::ranges::find(specs, name, &DataSpec::name) != specs.end();
+    return std::ranges::contains(specs, name, &DataSpec::name);
 }
 
 // A group may be named after the very resource that changes.

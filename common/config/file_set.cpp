@@ -152,13 +152,13 @@ Result<FileSet> parse_file_set(std::string_view text) {
             const auto count = next_number(line);
             if (!count) return failure("the file is damaged");
             in_place = *count;
-            set.is_forced = std::ranges::count(split(line, ' '), "forced=1") > 0;
-            set.is_repair = std::ranges::count(split(line, ' '), "repair=1") > 0;
+            set.is_forced = std::ranges::contains(split(line, ' '), "forced=1");
+            set.is_repair = std::ranges::contains(split(line, ' '), "repair=1");
             continue;
         }
         SharedFile file{.name = std::string(take_until(line, ' '))};
         const auto count = next_number(line), size = next_number(line);
-        const bool is_known = std::ranges::find(kSharedFiles, file.name) != kSharedFiles.end();
+        const bool is_known = std::ranges::contains(kSharedFiles, file.name);
         file.is_pending = count > in_place;
         if (kind != "file" || !is_known || !count || !size || *size >= text.size() ||
             text[*size] != '\n' || !read_file_words(line, file))

@@ -87,7 +87,7 @@ void HaCfParser::take_files(const Statement& s) {
         }
         std::string_view value = word.text;
         const std::string_view name = take_until(value, '=');
-        if (!word.text.contains('=') || std::ranges::count(kFilesOptions, name) == 0)
+        if (!word.text.contains('=') || !std::ranges::contains(kFilesOptions, name))
             refuse(word, fmt::format("'{}' is neither a path that begins with / nor one of the "
                                      "options {}= (a command with spaces needs quotes){}",
                                      printable(name), fmt::join(kFilesOptions, "=, "),

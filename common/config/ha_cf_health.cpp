@@ -302,7 +302,7 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
         check.host = value;
     else if (name == "verify" && parse_boolean(value))
         check.unverified = !*parse_boolean(value);
-    else if (std::ranges::find(kOptions, name) != kOptions.end())
+    else if (std::ranges::contains(kOptions, name))
         bad_value(s, word.at,
                   fmt::format("the option {}= must be {}, not '{}'", name,
                               name == "verify" ? std::string("yes or no")
@@ -385,7 +385,7 @@ std::string shown_health_line(std::string_view line) {
         if (word.text.contains("://") && !is_plain_proxy) break;
         shown += fmt::format(" {}", word.text.starts_with("env=") ? "env=..." : word.text);
     }
-    if (std::ranges::find(kCheckKinds, word.text) == kCheckKinds.end()) return shown + " ...";
+    if (!std::ranges::contains(kCheckKinds, word.text)) return shown + " ...";
     return fmt::format("{} {} {}", shown, word.text, shown_target(word.text, rest.text));
 }
 

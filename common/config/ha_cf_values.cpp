@@ -12,7 +12,7 @@
 namespace hb::config {
 
 bool OnReload::replaced(ipc::Program program) const {
-    return std::ranges::find(replaces, program) != replaces.end();
+    return std::ranges::contains(replaces, program);
 }
 
 std::vector<std::string_view> Directive::words() const {
@@ -112,7 +112,7 @@ std::optional<std::size_t> HaCfParser::choice(const Statement& s) {
     if (!word) return std::nullopt;
     const std::vector<std::string_view> words = d.words();
     std::string value = to_lower(word->text);
-    if (std::ranges::find(words, "on") != words.end())
+    if (std::ranges::contains(words, "on"))
         if (const auto is_on = parse_boolean(value)) value = *is_on ? "on" : "off";
     const auto found = std::ranges::find(words, value);
     if (found != words.end()) return static_cast<std::size_t>(found - words.begin());

@@ -12,8 +12,7 @@
 namespace hb::config {
 
 [[nodiscard]] inline bool no_errors(const std::vector<Diagnostic>& diagnostics) {
-    return std::ranges::find(diagnostics, Severity::kError, &Diagnostic::severity) ==
-           diagnostics.end();
+    return !std::ranges::contains(diagnostics, Severity::kError, &Diagnostic::severity);
 }
 
 struct Loaded {

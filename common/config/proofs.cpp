@@ -32,7 +32,7 @@ bool suffice(const Proofs& proofs, GroupKind kind) {
 
 GroupKind kind_of(const Group& group, bool no_arp) {
     if (!shared_disks(group).empty()) return GroupKind::kSharedDisk;
-    return !no_arp && std::ranges::count(group.resources, ResourceRole::kAddress, role_of) > 0
+    return !no_arp && std::ranges::contains(group.resources, ResourceRole::kAddress, role_of)
                ? GroupKind::kWithAddress
                : GroupKind::kWithoutAddress;
 }

@@ -53,7 +53,7 @@ void check_provider_addresses(const Settings& settings, Diagnostics& diagnostics
                     fmt::format("provider_address: '{}' is built into ha-suite. Name the script or "
                                 "OCF agent that calls the provider's API",
                                 printable(line->resource)));
-            if (line == nullptr && std::ranges::count(kAgentsOfProviders, agent) > 0)
+            if (line == nullptr && std::ranges::contains(kAgentsOfProviders, agent))
                 diagnostics.warning(
                     resource.position,
                     fmt::format("an outage of the provider's API would stop this group. To prevent "
@@ -61,7 +61,7 @@ void check_provider_addresses(const Settings& settings, Diagnostics& diagnostics
                                 agent));
         }
     for (const NamedResource& named : settings.provider_addresses)
-        if (std::ranges::find(known, named.resource) == known.end())
+        if (!std::ranges::contains(known, named.resource))
             diagnostics.error(
                 named.position,
                 fmt::format("provider_address: haresources has no resource '{}'{}",

@@ -81,7 +81,7 @@ std::string shown_url(std::string_view text) {
     const UrlParts url = parts_of_url(text);
     const std::string_view path = url.tail.substr(0, url.tail.find('?'));
     const bool is_usual = std::ranges::all_of(split(path, '/'), [](std::string_view word) {
-        return std::ranges::find(kUsualPathWords, word) != kUsualPathWords.end();
+        return std::ranges::contains(kUsualPathWords, word);
     });
     std::string shown = std::string(url.scheme).append(url.host);
     if (!is_usual) return shown.append("/").append(kHidden);

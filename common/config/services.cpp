@@ -16,7 +16,7 @@ bool is_moving_service(const Resource& resource) {
 
 bool is_started_by_a_group(const Settings& settings, const std::string& unit) {
     return std::ranges::any_of(settings.groups, [&](const Group& group) {
-        return std::ranges::count(group.resources, unit, unit_of) > 0;
+        return std::ranges::contains(group.resources, unit, unit_of);
     });
 }
 
@@ -75,7 +75,7 @@ std::vector<std::string> units_on_all_hosts(const Settings& settings) {
 }
 
 bool belongs_on_all_nodes(const Resource& resource, const Settings& settings) {
-    return std::ranges::count(units_on_all_hosts(settings), unit_of(resource)) > 0;
+    return std::ranges::contains(units_on_all_hosts(settings), unit_of(resource));
 }
 
 }  // namespace hb::config

@@ -49,7 +49,7 @@ std::string why_disk_waits(const std::string& group, const std::string& disk) {
 }
 
 bool mounts_file_system(const Group& group) {
-    return std::ranges::count(group.resources, ResourceRole::kFileSystem, role_of) > 0;
+    return std::ranges::contains(group.resources, ResourceRole::kFileSystem, role_of);
 }
 
 bool holds_storage(const Group& group) {

@@ -106,7 +106,7 @@ std::vector<std::string> units_to_reload(const Settings& settings, const Group& 
     std::vector<std::string> units;
     const auto add = [&units](const std::string& unit) {
         if (unit.ends_with(".service") && can_let_clients_go(unit) &&
-            std::ranges::count(units, unit) == 0)
+            !std::ranges::contains(units, unit))
             units.push_back(unit);
     };
     for (const Service& service : services_of(settings, group))

@@ -38,7 +38,7 @@ bool is_identifiable(const DataHistory& history, std::size_t index) {
 OwnBranch branch_of(const DataHistory& own, const DataHistory& other) {
     for (std::size_t count = own.timelines.size(); count > 0; --count)
         if (is_identifiable(own, count - 1) &&
-            std::ranges::count(other.timelines, own.timelines[count - 1]) != 0)
+            std::ranges::contains(other.timelines, own.timelines[count - 1]))
             return {true, end_of_timeline(own, count - 1), std::span(own.timelines).subspan(count)};
     return {.later = own.timelines};
 }

@@ -38,7 +38,7 @@ void print_help(const CommandLine& line) {
 
 // Why the text is no value of the option; empty: it is taken.
 std::string take(const Option& option, std::string_view text) {
-    if (!option.words.empty() && std::ranges::find(option.words, text) == option.words.end())
+    if (!option.words.empty() && !std::ranges::contains(option.words, text))
         return fmt::format("--{} must be one of {}, not '{}'", option.name,
                            fmt::join(option.words, ", "), text);
     if (auto* const* word = std::get_if<std::string*>(&option.value)) **word = text;

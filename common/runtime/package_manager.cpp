@@ -19,7 +19,7 @@ std::set<std::string> untouched_among(const std::set<std::string>& paths) {
         run_program({"rpm", "-qa", "--queryformat", "[%{=NAME}: %{FILENAMES}\n]"}, &said);
     else {
         std::vector<std::string> search = {"dpkg-query", "--search"};
-        search.insert(search.end(), paths.begin(), paths.end());
+        search.append_range(paths);
         run_program(std::move(search), &said);
     }
     std::set<std::string> untouched;
@@ -30,7 +30,7 @@ std::set<std::string> untouched_among(const std::set<std::string>& paths) {
             !paths.contains(std::string(line.substr(end + 2))))
             continue;
         untouched.emplace(line.substr(end + 2));
-        if (std::ranges::count(verify, line.substr(0, end)) == 0)
+        if (!std::ranges::contains(verify, line.substr(0, end)))
             verify.emplace_back(line.substr(0, end));
     }
     said.clear();

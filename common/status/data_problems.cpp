@@ -74,7 +74,7 @@ class DataSearch {
             return fmt::format(
                 "correct the database's configuration on {}, which keeps it from going on alone",
                 name(primary));
-        if (std::ranges::count(unheard_nodes(status_), other->node) > 0)
+        if (std::ranges::contains(unheard_nodes(status_), other->node))
             return start_or_give_up(status_);
         return fmt::format("repair the copy on {}. To go on without it, run {}", name(other->node),
                            data_command("force", primary));

@@ -50,8 +50,8 @@ void blame_check(ClusterStatus& status, const config::Settings& settings,
                                  : "'" + check.check + "'";
     const std::vector<GroupName> groups = settings.groups_of(line);
     for (GroupSummary& group : status.groups)
-        if (is_to_blame(line, check, group, node) && std::ranges::count(groups, group.name) > 0 &&
-            std::ranges::count(group.failing_checks, node, &FailingCheck::node) == 0)
+        if (is_to_blame(line, check, group, node) && std::ranges::contains(groups, group.name) &&
+            !std::ranges::contains(group.failing_checks, node, &FailingCheck::node))
             group.failing_checks.push_back({node, name, check.said, config::checked_unit(line),
                                             !config::managed_resource_of(settings, line).empty(),
                                             static_cast<std::uint32_t>(line.position.line)});
@@ -63,7 +63,7 @@ void note_server(ClusterStatus& status, const config::Settings& settings,
     const std::vector<GroupName> groups = settings.groups_of(line);
     const std::string server = config::server_of(line).value_or(config::CheckedServer{}).endpoint();
     for (GroupSummary& group : status.groups) {
-        if (std::ranges::count(groups, group.name) == 0) continue;
+        if (!std::ranges::contains(groups, group.name)) continue;
         if (check.is_full) group.conditions[node].add({ConditionKind::kFull, check.said});
         if (check.page_error != 0 && node == group.owner && !group.maintenance)
             group.conditions[node].add(

@@ -166,7 +166,7 @@ std::vector<std::string> paths_that_no_node_has(const ClusterStatus& status) {
             const auto lacks = [&](const NodeSummary& node) {
                 const GroupFilesState* const there = node.record.group_files.find(group.name);
                 return there == nullptr || there->digest == own->digest ||
-                       std::ranges::count(there->missing, path) > 0;
+                       std::ranges::contains(there->missing, path);
             };
             if (std::ranges::all_of(status.nodes, lacks))
                 sentences.push_back(fmt::format(

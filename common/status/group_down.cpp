@@ -171,7 +171,7 @@ class DownGroup {
         for (const DataSummary& data : status_.data)
             for (const CopySummary& copy : data.copies)
                 if ((data.group == group_.name || lacks_vote()) &&
-                    std::ranges::count(unheard_, copy.node) > 0 &&
+                    std::ranges::contains(unheard_, copy.node) &&
                     (!data.record.exists() || data.record.names(copy.node) ||
                      is_doubted_by_witness(status_)))
                     return copy.node;

@@ -122,7 +122,7 @@ Event reason_event(const ClusterStatus& status, const GroupSummary& group) {
 std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& after) {
     std::vector<Event> news;
     for (const GroupSummary& group : before.groups)
-        if (std::ranges::find(after.groups, group.name, &GroupSummary::name) == after.groups.end())
+        if (!std::ranges::contains(after.groups, group.name, &GroupSummary::name))
             news.push_back({"group-removed",
                             Level::kInfo,
                             fmt::format("group {} was removed from haresources", group.shown()),

@@ -77,7 +77,7 @@ bool lacks_containers(const Report& report, const config::Group& containers) {
     if (said != report.groups.end() && said->second.resources.empty()) return false;
     return std::ranges::any_of(config::resource_fingerprints(containers), [&](std::uint64_t one) {
         return std::ranges::none_of(report.groups, [&](const auto& group) {
-            return std::ranges::count(group.second.resources, one) > 0;
+            return std::ranges::contains(group.second.resources, one);
         });
     });
 }

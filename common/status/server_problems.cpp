@@ -61,7 +61,7 @@ void add_differences(const ClusterStatus& status, const DataSummary& data, const
     std::set<std::string_view> others;
     for (const auto& [these, those] : {std::pair(&ours, &theirs), std::pair(&theirs, &ours)})
         for (const DataTrait& trait : *these) {
-            if (std::ranges::count(*those, trait) > 0) continue;
+            if (std::ranges::contains(*those, trait)) continue;
             const std::string_view name = trait.name;
             if (name.starts_with(kFilesTrait))
                 files.insert(name.substr(kFilesTrait.size()));

@@ -115,12 +115,12 @@ void NodeMemory::fill(ipc::Setup& setup, ipc::Program program) const {
     if (program == ipc::Program::kHealth) {
         setup.checks = checks_;
         for (const config::HealthCheck& check : settings.health)
-            if (check.on_owner && std::ranges::count(passed_checks_, question_of(check)) == 0)
+            if (check.on_owner && !std::ranges::contains(passed_checks_, question_of(check)))
                 setup.untried_checks.push_back(question_of(check));
         for (const config::HealthCheck& check : settings.health)
             if (config::asks_front_page(check) &&
                 setup.untried_checks.size() < limits::kHealthChecks &&
-                std::ranges::count(passed_checks_, page_question_of(check)) == 0)
+                !std::ranges::contains(passed_checks_, page_question_of(check)))
                 setup.untried_checks.push_back(page_question_of(check));
     }
     if (program == ipc::Program::kResource) setup.route_serial = generations_.route_serial();

@@ -75,7 +75,7 @@ bool can_have_traps(const config::Group& group) {
 void add_trap(std::vector<HostTrouble>& all, const HostTrouble& trap) {
     const auto of_kind = std::ranges::count(all, trap.kind, &HostTrouble::kind);
     if (std::cmp_less(of_kind, kMostTrapsOfAKind) &&
-        std::ranges::count(all, trap.about, &HostTrouble::about) == 0)
+        !std::ranges::contains(all, trap.about, &HostTrouble::about))
         all.push_back(trap);
 }
 

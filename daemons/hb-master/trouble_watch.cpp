@@ -179,7 +179,7 @@ HostReadiness TroubleWatch::readiness() const {
     const std::set<Program> ready = suite_.core.ready_programs();
     const auto failing = suite_.core.failing_clients(runtime::now());
     const auto silent = silence_.silent();
-    const auto answers = [&](Watched who) { return std::ranges::count(silent, who) == 0; };
+    const auto answers = [&](Watched who) { return !std::ranges::contains(silent, who); };
     std::vector<std::string> awaited;
     for (const Program program : kStartOrder)
         if (suite_.core.wants(program) && !(ready.contains(program) && answers(program)))

@@ -19,7 +19,7 @@ constexpr Duration kComplainAgain = 60s;
 
 Caller caller_of(const runtime::PeerCredentials& who) {
     Caller caller{who.pid, who.uid, {who.gid}};
-    caller.groups.insert(caller.groups.end(), who.groups.begin(), who.groups.end());
+    caller.groups.append_range(who.groups);
     return caller;
 }
 

@@ -97,8 +97,7 @@ class Joiner {
         static const std::set<std::string> kTaken = {"all", "local", "foreign", "on", "off"};
         if (name.empty() || std::isalpha(static_cast<unsigned char>(name[0])) == 0 ||
             kTaken.contains(name) ||
-            std::ranges::find(site_.nodes, config::to_lower(name), &Node::name) !=
-                site_.nodes.end())
+            std::ranges::contains(site_.nodes, config::to_lower(name), &Node::name))
             name = "vrrp-" + name;
         std::string label = name;
         for (unsigned number = 2; !labels_.insert(label).second; ++number)

@@ -176,7 +176,7 @@ std::string role_lines(const Groups& groups, const Site& site) {
                 // A node keeps the order of its scripts, so a common one has to be next on all.
                 const Script script = left[node].front();
                 const auto has_it = [&](const std::vector<Script>& scripts) {
-                    return std::ranges::find(scripts, script) != scripts.end();
+                    return std::ranges::contains(scripts, script);
                 };
                 const auto put_next = [&](std::size_t of, const std::string& suffix) {
                     const Script& next = left[of].front();

@@ -18,7 +18,7 @@ void Remarks::add(Severity severity, const config::Position& at, std::string tex
 }
 
 bool Remarks::has_errors() const {
-    return std::ranges::find(remarks_, Severity::kError, &Remark::severity) != remarks_.end();
+    return std::ranges::contains(remarks_, Severity::kError, &Remark::severity);
 }
 
 config::Diagnostics Remarks::all() const {

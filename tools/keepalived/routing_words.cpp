@@ -24,7 +24,7 @@ std::vector<std::string> as_ip_words(std::vector<std::string> words) {
         // Each gateway is reached over the interface of its network.
         if (const auto device = std::ranges::find(words, "dev"); words.end() - device >= 2)
             words.erase(device, device + 2);
-        words.insert(words.end(), hops.begin(), hops.end());
+        words.append_range(hops);
     }
     const auto family = std::ranges::find(words, "inet6");
     if (family != words.end() && family != words.begin() && family[-1] != "via")
@@ -71,7 +71,7 @@ std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& ent
         return {};
     }
     for (const char* order : {"add", "append"})
-        if (std::ranges::find(entry.words, order) != entry.words.end())
+        if (std::ranges::contains(entry.words, order))
             ledger_.remarks().warning(
                 entry.at,
                 fmt::format(

@@ -64,7 +64,7 @@ std::map<std::string, int> daemons_of(int master) {
         const int pid = whole_number<int>(entry.path().filename().string()).value_or(0);
         const auto process = runtime::read_process_stat(pid);
         if (process && process->parent == master && process->is_alive() &&
-            std::ranges::count(kDaemonNames, process->name) > 0)
+            std::ranges::contains(kDaemonNames, process->name))
             daemons.emplace(process->name, pid);
     }
     return daemons;

@@ -163,7 +163,7 @@ bool Player::watch(Duration patience, const std::function<bool()>& holds) {
 Player::Found Player::settle(Duration patience) {
     // Clients are waiting, and a wrong export filter does not repair itself.
     const auto is_unannounced = [this] {
-        return std::ranges::count(judge(status_).problems, "route-not-announced", &Problem::id) > 0;
+        return std::ranges::contains(judge(status_).problems, "route-not-announced", &Problem::id);
     };
     const auto is_well = [this] {
         return all_findings(status_).empty() && have_all_checks_answered(status_);

@@ -23,7 +23,7 @@ using IpWords = std::vector<std::string>;
 constexpr const char* kOwnProtocol = "94";
 
 bool is_any_of(std::string_view word, std::initializer_list<std::string_view> words) {
-    return std::ranges::find(words, word) != words.end();
+    return std::ranges::contains(words, word);
 }
 
 bool names_protocol(std::string_view word) {

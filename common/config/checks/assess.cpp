@@ -162,7 +162,7 @@ void assess_routes(const Subject& subject, Diagnostics& to) {
                 agent_of(resource).parameters, role == ResourceRole::kRoute ? "route" : "rule"));
             if (mistake.empty() || find_script(resource.type, directories)) continue;
             const auto has_it = [&](const Group& old) {
-                return std::ranges::count(old.resources, resource.word, &Resource::word) > 0;
+                return std::ranges::contains(old.resources, resource.word, &Resource::word);
             };
             if (std::ranges::any_of(subject.before.groups, has_it))
                 to.warning(resource.position, mistake);

@@ -128,7 +128,7 @@ void check_role_line(const NotifyLine& line, const Settings& settings, Diagnosti
         if (std::ranges::none_of(settings.groups, is_its_group))
             warn(fmt::format("will never run {}, because haresources has no group '{}'", program,
                              script.group));
-        if (!script.node.empty() && std::ranges::count(settings.nodes, script.node) == 0)
+        if (!script.node.empty() && !std::ranges::contains(settings.nodes, script.node))
             warn(fmt::format("will never run {}, because ha.cf has no node '{}'", program,
                              script.node));
         // The program of another node need not be installed here.

@@ -63,7 +63,7 @@ void check_console(const Medium& link, const std::string& consoles, Diagnostics&
 bool is_in_cluster(const std::string& name, const Settings& settings, const HostFacts& host) {
     const auto address = IpAddress::parse(name);
     const std::string peer = address ? address->to_string() : name;
-    return std::ranges::count(settings.media, peer, &Medium::peer) > 0 ||
+    return std::ranges::contains(settings.media, peer, &Medium::peer) ||
            (address && holder_of(*address, host) != nullptr);
 }
 
@@ -96,7 +96,7 @@ void check_outsiders(const Settings& settings, const Settings& before, const Pla
             "gate_ignore: {} belongs to {} of the node {}, so another node could take an address "
             "that this node still has. List only devices outside the cluster",
             mac.to_string(), own->name, host.name);
-        if (std::ranges::count(before.gate_ignore, mac) > 0)
+        if (std::ranges::contains(before.gate_ignore, mac))
             to.warning(at, text);
         else
             to.error(at, text);
@@ -148,7 +148,7 @@ void check_fence_traps(const Settings& settings, const Settings& before, Diagnos
             "{} cannot work with ha-suite, because {}. Use a device that switches the power off, "
             "or watchdogs with 'watchdog_evidence on'",
             printable(device.type), why);
-        if (std::ranges::count(before.fencing.devices, device.agent, &FenceDevice::agent) > 0)
+        if (std::ranges::contains(before.fencing.devices, device.agent, &FenceDevice::agent))
             to.warning(device.position, text);
         else
             to.error(device.position, text);
@@ -164,7 +164,7 @@ void check_start_order(const Settings& settings, const Settings& before, Diagnos
         for (const Resource& resource : group.resources) {
             if (!is_in_start_order(resource, settings) || restarted.contains(resource.word))
                 continue;
-            if (std::ranges::count(old->resources, resource.word, &Resource::word) == 0) {
+            if (!std::ranges::contains(old->resources, resource.word, &Resource::word)) {
                 added = &resource;
             } else if (added != nullptr) {
                 to.warning(

@@ -68,8 +68,8 @@ bool looks_like_orders(const std::filesystem::path& file, const std::filesystem:
         {".sh", ".py", ".pl", ".rb", ".php", ".so", ".conf", ".cfg", ".yml", ".yaml"});
     constexpr auto kInterpreters =
         std::to_array<std::string_view>({".", "source", "sh", "bash", "python3", "perl"});
-    return std::ranges::count(kEndings, file.extension().string()) > 0 ||
-           std::ranges::count(kInterpreters, before.filename().string()) > 0 ||
+    return std::ranges::contains(kEndings, file.extension().string()) ||
+           std::ranges::contains(kInterpreters, before.filename().string()) ||
            is_executable_file(file);
 }
 

@@ -18,7 +18,7 @@ constexpr std::array<std::string_view, 9> kPostgresqlOptions = {
     "copies", "failover", "link", "nodes", "patience", "bindir", "port", "user", "upgrade"};
 
 Result<void> check_postgresql_option(const std::string& key, const std::string& value) {
-    if (std::ranges::find(kPostgresqlOptions, key) == kPostgresqlOptions.end())
+    if (!std::ranges::contains(kPostgresqlOptions, key))
         return failure(
             fmt::format("the known options are {}", fmt::join(kPostgresqlOptions, ", ")));
     if (key == "bindir" && !value.starts_with('/')) return failure("write an absolute path");

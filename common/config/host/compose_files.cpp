@@ -31,7 +31,7 @@ UnitWords words_in_unit(std::string_view text) {
 }
 
 bool is_listed_in(std::string_view word, std::string_view list) {
-    return std::ranges::count(split(list, ' '), word) > 0;
+    return std::ranges::contains(split(list, ' '), word);
 }
 
 bool runs_compose(const UnitWords& words, std::string_view verb) {
@@ -162,7 +162,7 @@ StackPlace place_of_stack(const Parameters& given) {
         return place;
     }
     std::vector<std::string> possible(kUsualComposeFiles.begin(), kUsualComposeFiles.end());
-    possible.insert(possible.end(), place.env_files.begin(), place.env_files.end());
+    possible.append_range(place.env_files);
     for (const std::string& name : possible)
         if (place.first_file.empty() && fs::exists(directory / name, none))
             place.first_file = directory / name;
@@ -173,10 +173,10 @@ std::vector<std::string> files_of_stack(const FoundAgent& agent) {
     if (!is_container_agent(agent) || agent.role != ResourceRole::kStack) return {};
     const StackPlace place = place_of_stack({agent.parameters.begin(), agent.parameters.end()});
     std::vector<std::string> all = place.files;
-    all.insert(all.end(), place.env_files.begin(), place.env_files.end());
+    all.append_range(place.env_files);
     const auto add = [&](const std::filesystem::path& path) {
         std::error_code none;
-        if (std::filesystem::exists(path, none) && std::ranges::count(all, path.string()) == 0)
+        if (std::filesystem::exists(path, none) && !std::ranges::contains(all, path.string()))
             all.push_back(path);
     };
     const std::filesystem::path directory = place.directory;

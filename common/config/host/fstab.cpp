@@ -27,7 +27,7 @@ struct FstabLine {
     std::vector<std::string_view> options;
 
     [[nodiscard]] bool has(std::string_view option) const {
-        return std::ranges::count(options, option) > 0;
+        return std::ranges::contains(options, option);
     }
     // systemd mounts it whatever noauto says.
     [[nodiscard]] std::string_view forcing_option() const {
@@ -101,7 +101,7 @@ std::optional<BootMount> boot_mount_by(const FstabLine& line, const Mount& mount
         if (const std::string_view option = line.forcing_option(); !option.empty())
             return found(kByAdmin, fmt::format("its option {} mounts {}, whatever noauto says",
                                                printable(option), directory));
-        if (!is_at_its_place && std::ranges::count(kMountsOfSystem, line.mount.directory) > 0)
+        if (!is_at_its_place && std::ranges::contains(kMountsOfSystem, line.mount.directory))
             return found(kByAdmin, fmt::format("it mounts the group's device on {}", directory));
         return found(kNoauto, fmt::format("it mounts {} at boot", directory));
     }

@@ -77,7 +77,7 @@ CommandResult Compose::run(const std::vector<std::string>& words, const Meanwhil
         if (!call_["project"].empty()) command_.insert(command_.end(), {"-p", call_["project"]});
     }
     std::vector<std::string> all = command_;
-    all.insert(all.end(), words.begin(), words.end());
+    all.append_range(words);
     ::setenv("PWD", directory_in_shell(call_["path"], place_.directory).c_str(), 1);
     return run_command(std::move(all), place_.directory, meanwhile);
 }
@@ -148,7 +148,7 @@ std::string Compose::service_that_always_pulls() {
                                                          "build"};
     if (const auto& all = services())
         for (const auto& [name, service] : *all)
-            if (std::ranges::count(kModest, service.pull_policy) == 0) return name;
+            if (!std::ranges::contains(kModest, service.pull_policy)) return name;
     return {};
 }
 

@@ -108,7 +108,7 @@ CommandResult bring_up(Engine& engine, const ContainerNote& note,
     const auto up = [&](const char* how) {
         std::vector<std::string> words = {"up", how, "--no-build"};
         if (!pull.empty()) words.push_back(pull);
-        words.insert(words.end(), options.begin(), options.end());
+        words.append_range(options);
         return words;
     };
     if (engine.can_change_policies() && is_unguarded()) {
@@ -136,7 +136,7 @@ void start_planned(Engine& engine, const CarePlan& plan, const Containers& all,
     if (plan.bring_up.empty()) return;
     if (Compose* const stack = engine.stack(); stack != nullptr && stack->services()) {
         std::vector<std::string> options = {"--no-recreate", "--no-deps"};
-        options.insert(options.end(), plan.bring_up.begin(), plan.bring_up.end());
+        options.append_range(plan.bring_up);
         std::ranges::for_each(bring_up(engine, note, options).complaints, say);
         return;
     }
@@ -178,7 +178,7 @@ Answer start_containers(const Call& call) {
     // When a running group is repaired, a changed file must not replace its healthy containers.
     for (const EngineContainer& container : *before)
         if (container.is_alive() &&
-            std::ranges::count(former.containers, container.id, &NotedContainer::id) > 0)
+            std::ranges::contains(former.containers, container.id, &NotedContainer::id))
             note.containers.push_back({.id = container.id});
     if (!note.containers.empty()) options.emplace_back("--no-recreate");
     write_container_note(call, note);

@@ -190,8 +190,8 @@ class CarePlanner {
         // `compose stop` leaves no trace on a container that is between two runs. In maintenance,
         // the admin may go on to start the stack on another node.
         return rules_.may_repair || std::ranges::any_of(all_, &EngineContainer::is_alive) ||
-               std::ranges::count(note_.containers, RunEnding::kStopped, &NotedContainer::ending) ==
-                   0;
+               !std::ranges::contains(note_.containers, RunEnding::kStopped,
+                                      &NotedContainer::ending);
     }
 
     void judge(const NotedContainer& noted, const EngineContainer* container,
@@ -247,7 +247,7 @@ void note_containers(ContainerNote& note, const Containers& all) {
         noted->is_done = noted->is_overdue = false;
     }
     std::erase_if(note.containers, [&](const NotedContainer& noted) {
-        const bool is_gone = std::ranges::count(all, noted.id, &EngineContainer::id) == 0;
+        const bool is_gone = !std::ranges::contains(all, noted.id, &EngineContainer::id);
         const bool is_missed = noted.is_wanted && !noted.is_done && !noted.is_left_failed;
         // The admin may have taken its service out of the stack.
         if (is_missed && (is_gone || noted.ending == RunEnding::kStopped))

@@ -296,7 +296,7 @@ ClusterContainers cluster_containers() {
     if (!is_broken && !last.is_in_force) return found;
     const bool suite_runs = !noted_in(state_path(kRunDir, StateFile::kGroups)).empty();
     for (Call& call : container_resources(last.groups))
-        if (std::ranges::count(found.named, call.instance, &Call::instance) == 0)
+        if (!std::ranges::contains(found.named, call.instance, &Call::instance))
             (is_broken || suite_runs ? found.named : found.departing).push_back(std::move(call));
     return found;
 }
@@ -308,8 +308,8 @@ Answer take_stored_policies(bool may_ask_compose) {
     std::vector<GuardedResource> staying;
     std::vector<std::pair<GuardedResource, Departure>> leaving;
     for (const GuardedResource& resource : all_guarded()) {
-        const bool is_named = std::ranges::count(named, resource.instance, &Call::instance) > 0;
-        const bool departs = std::ranges::count(departing, resource.instance, &Call::instance) > 0;
+        const bool is_named = std::ranges::contains(named, resource.instance, &Call::instance);
+        const bool departs = std::ranges::contains(departing, resource.instance, &Call::instance);
         if (is_named || departs) take_stored_policies_of(resource, all, answer);
         // Early in the boot, Docker's directory may not have been mounted yet.
         const bool is_settled = may_ask_compose && answer.reason.empty();
@@ -439,7 +439,7 @@ Answer give_back_policies(std::vector<std::string> except) {
     std::vector<GuardedResource> staying;
     std::vector<GuardedResource> leaving;
     for (const GuardedResource& resource : all_guarded())
-        (std::ranges::count(except, resource.instance) > 0 ? staying : leaving).push_back(resource);
+        (std::ranges::contains(except, resource.instance) ? staying : leaving).push_back(resource);
     if (!can_give_back()) return {};
     const Departure how{.docker_runs = !docker_daemons().empty()};
     Answer answer;

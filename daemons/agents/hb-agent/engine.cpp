@@ -163,8 +163,8 @@ std::set<std::string> Engine::own_projects(const Containers& all, const Containe
     std::set<std::string> projects;
     std::set<std::string> made_here;
     for (const EngineContainer& container : all) {
-        if (std::ranges::count(note.containers, container.id, &NotedContainer::id) > 0 ||
-            std::ranges::count(note.containers, container.project, &NotedContainer::project) > 0)
+        if (std::ranges::contains(note.containers, container.id, &NotedContainer::id) ||
+            std::ranges::contains(note.containers, container.project, &NotedContainer::project))
             projects.insert(container.project);
         if (is_made_here(container)) made_here.insert(container.project);
     }

@@ -46,7 +46,7 @@ void add_mount(StackReferences& to, const nlohmann::json& stack, const nlohmann:
     const std::string text = json_text(mount, "");
     if (const std::vector<std::string_view> parts = split(text, ':'); parts.size() > 1) {
         source = parts[0];
-        is_read_only = parts.size() > 2 && std::ranges::count(split(parts[2], ','), "ro") > 0;
+        is_read_only = parts.size() > 2 && std::ranges::contains(split(parts[2], ','), "ro");
     }
     const bool is_volume = !source.starts_with('/') && !source.starts_with('.');
     if (!is_read_only) add_reference(is_volume ? to.written_volumes : to.written_paths, source);

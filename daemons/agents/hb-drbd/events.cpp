@@ -132,7 +132,7 @@ class StateReader {
 };
 
 bool is_about(const EventLine& line, const Words& resources) {
-    return std::ranges::find(resources, line["name"]) != resources.end();
+    return std::ranges::contains(resources, line["name"]);
 }
 
 const char* yes_or_no(bool value) {

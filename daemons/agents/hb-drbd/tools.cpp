@@ -125,7 +125,7 @@ Result<Words> resources_of(const std::string& instance) {
     if (all.empty()) return failure("drbd.conf has no resource for this host");
     if (instance == kAllOfDrbd) return all;
     // The script datadisk took the name of a resource, which was usually that of its device.
-    if (std::ranges::find(all, instance) != all.end()) return Words{instance};
+    if (std::ranges::contains(all, instance)) return Words{instance};
     for (const std::string& name : all)
         if (run_tool({"drbdadm", "sh-dev", name}).value_or("").contains("/dev/" + instance + "\n"))
             return Words{name};

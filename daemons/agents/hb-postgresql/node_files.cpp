@@ -56,7 +56,7 @@ void save_node_files(const Instance& instance, bool with_settings) {
     places.push_back(log_directory(instance));
     for (const auto& file : configuration_files(instance))
         if (file.filename() == kHostFile ||
-            (with_settings && std::ranges::count(kNodeSettings, within_data(instance, file)) == 0))
+            (with_settings && !std::ranges::contains(kNodeSettings, within_data(instance, file))))
             places.push_back(file);
     for (const auto& place : places)
         for (const auto& file :

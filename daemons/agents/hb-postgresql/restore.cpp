@@ -118,7 +118,7 @@ std::uint32_t ended_timeline_to_follow(const Instance& restored, const std::stri
         return 0;
     const auto time = given_time.empty() ? value_of(settings, "recovery_target_time") : given_time;
     if (time.empty())
-        return std::ranges::count(ended | std::views::values, own_timeline) > 0 ? own_timeline : 0;
+        return std::ranges::contains(ended | std::views::values, own_timeline) ? own_timeline : 0;
     const auto next = ended.upper_bound(microseconds_of(time, value_of(settings, "timezone")));
     return next == ended.end() ? 0 : next->second;
 }

@@ -313,7 +313,7 @@ void Server::restart(Purpose purpose, const Part& part) const {
 
 std::uint64_t Server::start(const Words& options) const {
     auto words = command();
-    words.insert(words.end(), options.begin(), options.end());
+    words.append_range(options);
     const auto log_start = size_of(instance_.log);
     const pid_t child = launch(words, environment(), instance_.data, instance_.log);
     Progress(instance_).await([&] {

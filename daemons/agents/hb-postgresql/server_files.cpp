@@ -112,7 +112,7 @@ bool has_control_checksum(std::string_view bytes) {
 
 std::optional<std::uint32_t> unknown_control_format(std::string_view bytes) {
     const std::uint32_t format = raw_at<RawControl>(bytes).control_version;
-    if (std::ranges::count(kControlFormats, format) > 0 || !has_control_checksum(bytes))
+    if (std::ranges::contains(kControlFormats, format) || !has_control_checksum(bytes))
         return std::nullopt;
     return format;
 }

@@ -71,7 +71,7 @@ bool has_user_files(const Instance& instance) {
     return !names_in(instance.data / "pg_tblspc").empty() ||
            std::ranges::any_of(names_in(base), [&](const std::string& database) {
                if (oid_of(database) == 0) return false;
-               return std::ranges::count(kFirstDatabases, oid_of(database)) == 0 ||
+               return !std::ranges::contains(kFirstDatabases, oid_of(database)) ||
                       std::ranges::any_of(names_in(base / database), is_new);
            });
 }
@@ -360,7 +360,7 @@ Status status_of(const Instance& instance, const std::string& problem, StatusSes
         if (!lines) problems.push_back(lines.error().text);
         upkeep = upkeep_of(instance, view.has_value(), view ? view->replay : std::nullopt);
         text += upkeep.lines;
-        problems.insert(problems.end(), upkeep.problems.begin(), upkeep.problems.end());
+        problems.append_range(upkeep.problems);
     }
     if (!refusal.empty() || upkeep.roles_need_repair) text += "unfinished=yes\n";
     if (!silence.empty()) problems.insert(problems.begin(), silence);

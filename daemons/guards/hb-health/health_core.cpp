@@ -95,7 +95,7 @@ void HealthCore::handle(const HealthInput& input, MonoTime now, std::vector<Heal
         state.kept.had_good_page = state.kept.had_good_page || FrontPage::is_good(answer->status);
         state.page.answered(
             answer->status,
-            state.kept.had_good_page || std::ranges::count(settings_.untried, question) == 0, now);
+            state.kept.had_good_page || !std::ranges::contains(settings_.untried, question), now);
         if (before != std::pair(state.page.error(), state.kept.had_good_page)) tell_all(now, out);
         return;
     }
@@ -121,7 +121,7 @@ bool HealthCore::follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime 
     const GroupName group = groups.empty() ? GroupName() : groups.front();
     State& state = states_[check];
     ipc::CheckMemory& kept = state.kept;
-    if (std::ranges::find(runs.unknown, group) != runs.unknown.end()) {
+    if (std::ranges::contains(runs.unknown, group)) {
         // This also follows a failed start. The failure of the run before no longer explains why
         // the group is down.
         const bool is_outdated = kept.idle && kept.fails;
@@ -307,7 +307,7 @@ void HealthCore::not_made(const CheckDone& m, std::vector<HealthAction>& out) {
 }
 
 bool HealthCore::is_untried(const ipc::CheckMemory& kept) const {
-    return std::ranges::count(settings_.untried, kept.question) > 0;
+    return std::ranges::contains(settings_.untried, kept.question);
 }
 
 bool HealthCore::is_full(std::size_t check) const {

@@ -60,7 +60,7 @@ class HttpChecks::Transfer final : public RunningCheck {
     void ended(CURLcode code) {
         const auto verdict = info<long>(CURLINFO_SSL_VERIFYRESULT);
         if (code == CURLE_PEER_FAILED_VERIFICATION && !untried_bundle_.empty() &&
-            std::ranges::find(kUnknownIssuer, verdict) != kUnknownIssuer.end())
+            std::ranges::contains(kUnknownIssuer, verdict))
             return try_bundle();
         if (!is_whole(code)) return made_({.problem = transfer_problem(code)});
         made_({.problem = answer_problem(), .http_status = static_cast<std::uint32_t>(status())});

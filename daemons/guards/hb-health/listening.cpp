@@ -70,7 +70,7 @@ bool is_on_this_host(const config::CheckedServer& server) {
     const auto interfaces = read_local_interfaces();
     return interfaces && std::ranges::any_of(*interfaces, [&](const LocalInterface& one) {
                return one.up &&
-                      std::ranges::count(one.addresses, server.address, &LocalAddress::address) > 0;
+                      std::ranges::contains(one.addresses, server.address, &LocalAddress::address);
            });
 }
 

@@ -18,8 +18,7 @@ class PageQueue {
     static constexpr std::size_t kMostWaiting = 16 * limits::kPagesAtOnce;
 
     void add(const std::vector<std::string>& pages) {
-        if (waiting_.size() + pages.size() <= kMostWaiting)
-            waiting_.insert(waiting_.end(), pages.begin(), pages.end());
+        if (waiting_.size() + pages.size() <= kMostWaiting) waiting_.append_range(pages);
     }
     void clear() { waiting_.clear(); }
     [[nodiscard]] bool is_empty() const { return waiting_.empty(); }

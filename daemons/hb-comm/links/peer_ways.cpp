@@ -23,7 +23,7 @@ bool keeps_the_way(const LinkPlan& old, const LinkPlan& fresh,
     if (!is_ucast(fresh.kind)) return true;
     // A peer may be reached at another address than it sends from, and names are not resolved here.
     const auto stays = [&](const std::string& host) {
-        return std::ranges::count(fresh.peers, host) > 0;
+        return std::ranges::contains(fresh.peers, host);
     };
     if (!old.peers.empty() && std::ranges::all_of(old.peers, stays)) return true;
     return std::ranges::any_of(fresh.peers, [&](const std::string& host) {

@@ -32,8 +32,8 @@ Duration longest_silence(const config::Settings& settings) {
 }
 
 bool is_of_a_group(const IpAddress& address, const config::Settings& settings) {
-    return std::ranges::count(config::group_addresses(settings), address,
-                              &config::AddressSpec::address) > 0;
+    return std::ranges::contains(config::group_addresses(settings), address,
+                                 &config::AddressSpec::address);
 }
 
 // The name server may be a group that waits for the witness. The file has the line "HOST ADDRESS".

@@ -42,7 +42,7 @@ bool ProbeSockets::read_all() {
 
 void ProbeSockets::listen_for(const ipc::Watch& watch) {
     std::vector<PlacedAddress> all = watch.claims;
-    all.insert(all.end(), watch.probes.begin(), watch.probes.end());
+    all.append_range(watch.probes);
     ndp_groups_.want(all);
     unsure_.clear();
     for (const PlacedAddress& where : watch.unsure)
@@ -66,7 +66,7 @@ void ProbeSockets::pass_on(ArpSeen seen, const Packet& packet) {
     // On InfiniBand, no question can be sent to a single host.
     if (!seen.answered_by_node && !state.infiniband)
         seen.counts_as = holder_answer(packet, is_from_gateway);
-    if (std::ranges::count(settings_.gate_ignore, seen.sender_mac) > 0) {
+    if (std::ranges::contains(settings_.gate_ignore, seen.sender_mac)) {
         if (state.infiniband) return on_input_(ArpSeen{.interface = seen.interface});
         seen.counts_as = HolderAnswer::kOfProxy;
     }

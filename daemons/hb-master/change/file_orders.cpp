@@ -29,8 +29,7 @@ constexpr const char* kChangeInProgress =
 // The key of the witness belongs to the line of ha.cf that names it.
 bool is_asked_for(std::string_view name, const std::vector<std::string>& names) {
     return names.empty() ||
-           std::ranges::find(names, name == config::kWitnessKeyFile ? "ha.cf" : name) !=
-               names.end();
+           std::ranges::contains(names, name == config::kWitnessKeyFile ? "ha.cf" : name);
 }
 
 // The keys on disk count as well as those in effect: they are part of what would travel.

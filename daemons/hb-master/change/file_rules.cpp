@@ -46,7 +46,7 @@ std::uint64_t digest_of(const SharedFile& file) {
 }
 
 bool is_in(const TextHistory& history, std::uint64_t digest) {
-    return std::ranges::find(history, digest) != history.end();
+    return std::ranges::contains(history, digest);
 }
 
 void make_newest(TextHistory& history, std::uint64_t digest) {
@@ -248,7 +248,7 @@ bool removes_a_medium(const FileSet& offered, const std::vector<config::Medium>&
         return std::tie(m.kind, m.interface, m.peer, m.group, m.port);
     };
     return std::ranges::any_of(before, [&](const config::Medium& m) {
-        return std::ranges::find(after, way(m), way) == after.end();
+        return !std::ranges::contains(after, way(m), way);
     });
 }
 

@@ -48,7 +48,7 @@ bool SilenceCore::may_replace(Watched who) const {
     const Program* const daemon = std::get_if<Program>(&who);
     if (daemon == nullptr) return true;
     // Peers may count on the reset that its silence brings (G5). A successor would put that off.
-    if (has_watchdog_ && std::ranges::count(kWatchedDaemons, *daemon) > 0) return false;
+    if (has_watchdog_ && std::ranges::contains(kWatchedDaemons, *daemon)) return false;
     if (*daemon != Program::kComm && *daemon != Program::kResource) return true;
     // L5: when both have stood still, they let go as they wake up. Successors would not.
     const auto other = all_.find(*daemon == Program::kComm ? Program::kResource : Program::kComm);

@@ -115,7 +115,7 @@ void GroupFiles::update() {
         if (keeper->lines().empty()) continue;
         report.groups.push_back(keeper->state());
         if (offering_ != nullptr || !keeper->take_wish()) continue;
-        if (std::ranges::count(wished_, key) == 0) wished_.push_back(key);
+        if (!std::ranges::contains(wished_, key)) wished_.push_back(key);
         ++wishes_;
     }
     if (standings != standing_.groups) {

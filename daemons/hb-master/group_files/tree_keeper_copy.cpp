@@ -46,7 +46,7 @@ Result<void> TreeKeeper::may_offer(Urge urge) const {
     // An admin who takes an edit back leaves a new modification time, and a restore does not.
     if (urge < Urge::kAsked && found_.digest != record_.agreed().digest &&
         found_.newest < record_.agreed_at &&
-        std::ranges::count(record_.versions, found_.digest, &TreeVersion::digest) > 0)
+        std::ranges::contains(record_.versions, found_.digest, &TreeVersion::digest))
         return failure(fmt::format(
             "they are earlier files, as after a restore from a backup. To send them anyway, run "
             "'{}'",

@@ -61,7 +61,7 @@ std::optional<std::string> after_role(const std::filesystem::path& path) {
 // A certificate and its key get the same text, and any other file gets the empty one.
 std::string certificate_of(const std::filesystem::path& path) {
     constexpr std::array<std::string_view, 4> kEndings = {".pem", ".crt", ".cer", ".key"};
-    if (std::ranges::count(kEndings, path.extension().native()) == 0) return {};
+    if (!std::ranges::contains(kEndings, path.extension().native())) return {};
     std::filesystem::path directory = path.parent_path();
     if (directory.filename() == "certs" || directory.filename() == "private")
         directory = directory.parent_path();
@@ -164,7 +164,7 @@ void keep_directories_whole(DifferingPaths& all) {
 bool is_known_to(const TreeRecord& record, const TreeRecord& other) {
     return std::ranges::any_of(record.versions, [&](const TreeVersion& version) {
         return version.serial == record.agreed().serial &&
-               std::ranges::count(other.versions, version) > 0;
+               std::ranges::contains(other.versions, version);
     });
 }
 

@@ -223,11 +223,11 @@ std::string why_not_replaced(const TreeRecord& own, std::uint64_t own_digest,
         return "the other node has no newer files that were applied";
     if (!theirs.is_new) return {};
     if (own.versions.empty())
-        return std::ranges::count(theirs.versions, own_digest, &TreeVersion::digest) > 0
+        return std::ranges::contains(theirs.versions, own_digest, &TreeVersion::digest)
                    ? ""
                    : "the two nodes have never had equal files";
     if (own_digest != own.agreed().digest) return "this node has changes of its own";
-    if (std::ranges::count(theirs.versions, own.agreed()) == 0)
+    if (!std::ranges::contains(theirs.versions, own.agreed()))
         return "this node has applied files that the other node has never had";
     return {};
 }

@@ -102,7 +102,7 @@ std::string run_reloads(const TreeJob& job) {
         if (std::string failure = restart_unit(unit); !failure.empty()) return failure;
     for (const config::FilesLine& line : job.lines) {
         if (line.reload.empty() || !(job.is_owner || line.reloads_everywhere) ||
-            std::ranges::count(job.restarts, line.reload) > 0)
+            std::ranges::contains(job.restarts, line.reload))
             continue;
         const bool is_unit = line.reload.ends_with(".service") &&
                              line.reload.find_first_of(" \t/") == std::string::npos;

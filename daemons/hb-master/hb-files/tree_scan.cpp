@@ -209,7 +209,7 @@ class TreeScan {
 
     [[nodiscard]] std::string group_of(gid_t gid) {
         if (const runtime::Identity* const who = user_.identity();
-            who != nullptr && (gid == who->gid || std::ranges::count(who->groups, gid) == 0))
+            who != nullptr && (gid == who->gid || !std::ranges::contains(who->groups, gid)))
             return {};
         return group_name(gid);
     }

@@ -124,7 +124,7 @@ class TreeWork {
         for (const auto& other : std::filesystem::directory_iterator(
                  parent_of(config::files_directory(bench_.state_dir, job_.key)), ignored)) {
             const auto key = whole_number<std::uint64_t>(other.path().filename().string(), 16);
-            if (!key || std::ranges::count(bench_.keys_in_use, *key) > 0) continue;
+            if (!key || std::ranges::contains(bench_.keys_in_use, *key)) continue;
             lock(*key);
             std::ignore = TreeStore(bench_.state_dir, *key).recover();
         }

@@ -35,13 +35,12 @@ std::optional<std::string> reader_of(const Peer& p) {
 }
 
 bool is_for(const ReaderKeys& readers, const std::string& reader) {
-    return std::ranges::find(readers, reader) != readers.end();
+    return std::ranges::contains(readers, reader);
 }
 
 bool includes(const ReaderKeys& readers, const ReaderKeys& wanted) {
-    return std::ranges::all_of(wanted, [&](const std::string& reader) {
-        return std::ranges::find(readers, reader) != readers.end();
-    });
+    return std::ranges::all_of(
+        wanted, [&](const std::string& reader) { return std::ranges::contains(readers, reader); });
 }
 
 std::vector<std::string> problems_in(const ReloadOutcome& outcome) {

@@ -44,7 +44,7 @@ void DataOperations::expire(MonoTime now, const std::function<std::string(Operat
 }
 
 bool DataOperations::has(Operation operation) const {
-    return std::ranges::find(waiting_, operation, &Waiting::operation) != waiting_.end();
+    return std::ranges::contains(waiting_, operation, &Waiting::operation);
 }
 
 MonoTime DataOperations::next_deadline(MonoTime from) const {

@@ -25,7 +25,7 @@ Admission PeerEnds::admission(const DataFacts& facts) const {
 std::vector<std::string> PeerEnds::hosts() const {
     std::vector<std::string> all;
     for (const auto& [node, ends] : said_)
-        all.insert(all.end(), ends.hosts.begin(), ends.hosts.end());
+        all.append_range(ends.hosts);
     return all;
 }
 

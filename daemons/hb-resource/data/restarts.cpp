@@ -31,14 +31,14 @@ void Restarts::judge(const DataFacts& facts, const DataServer& own) {
     };
     const bool is_over = facts.now >= asked_until_ || facts.in_maintenance ||
                          !own.no_restart.empty() || std::ranges::any_of(facts.peers, refuses);
-    std::erase_if(asked_, [&](auto id) { return is_over || std::ranges::count(running, id) == 0; });
+    std::erase_if(asked_, [&](auto id) { return is_over || !std::ranges::contains(running, id); });
 }
 
 bool Restarts::is_asked(const DataFacts& facts, const DataServer& server) const {
-    return std::ranges::count(asked_, server.id) > 0 ||
+    return std::ranges::contains(asked_, server.id) ||
            std::ranges::any_of(facts.peers, [&](const DataPeer& peer) {
                return peer.report != nullptr &&
-                      std::ranges::count(peer.report->restarts, server.id) > 0;
+                      std::ranges::contains(peer.report->restarts, server.id);
            });
 }
 

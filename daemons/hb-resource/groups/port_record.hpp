@@ -49,7 +49,7 @@ class PortRecord {
         for (const std::uint32_t port : plan.missed) {
             Clients clients;
             for (const TcpConnection& one : connections)
-                if (one.port == port && std::ranges::count(plan.addresses, one.address) > 0)
+                if (one.port == port && std::ranges::contains(plan.addresses, one.address))
                     clients.emplace(one.client, one.client_port);
             visits_[port].see(std::move(clients));
         }

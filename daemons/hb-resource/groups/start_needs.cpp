@@ -45,7 +45,7 @@ bool is_in_the_way(const TcpListener& other, const ServicePlan& service) {
         if (static_cast<std::uint16_t>(one) == other.port) wide |= one >> kPortBits;
     // Nothing tells this host's helper from another program.
     if ((wide & kHeldByHelper) != 0) return false;
-    if (other.address && std::ranges::count(service.addresses, *other.address) > 0) return true;
+    if (other.address && std::ranges::contains(service.addresses, *other.address)) return true;
     if (wide != 0) return ((wide | wide >> kShiftOfUnit) & other.families) != 0;
     if (service.checked_ports.contains(other.port)) return false;  // the owner has not told
     // The service binds the group's addresses, or its owner has not told.

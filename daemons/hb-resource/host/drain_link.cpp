@@ -58,7 +58,7 @@ void DrainLink::start_reloader(const GroupName& group, const ReloadPlan& plan) {
                             .death_signal = SIGKILL,
                             .is_ordinary = true};
     if (plan.has_unapplied_edit) spec.argv.emplace_back("--edited");
-    spec.argv.insert(spec.argv.end(), plan.units.begin(), plan.units.end());
+    spec.argv.append_range(plan.units);
     // A test may contain a password, so it is no argument.
     for (const config::FilesLine& line : plan.files)
         spec.input += "files " + config::line_of(line) + "\n";

@@ -20,7 +20,7 @@ DriverMonitor::DriverMonitor(runtime::EventLoop& loop)
 
 void DriverMonitor::ask(const runtime::ChildSpec& spec, Duration timeout, Answer answer) {
     std::vector<std::string> words = spec.argv;
-    words.insert(words.end(), spec.environment.begin(), spec.environment.end());
+    words.append_range(spec.environment);
     if (std::exchange(started_with_, words) != words) process_.stop();
     if (!process_.runs()) process_.start(spec);
     answer_ = std::move(answer);

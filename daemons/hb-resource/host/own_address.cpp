@@ -74,7 +74,7 @@ std::optional<IpAddress> source_towards(const std::string& host) {
 
 template <typename T>
 void add_once(std::vector<T>& list, const T& value, std::size_t most) {
-    if (list.size() < most && std::ranges::find(list, value) == list.end()) list.push_back(value);
+    if (list.size() < most && !std::ranges::contains(list, value)) list.push_back(value);
 }
 
 }  // namespace
@@ -102,7 +102,7 @@ DataEnds own_data_ends(const config::DataSpec& spec, const config::Settings& set
     }
     for (const FixedAddress& own : fixed)
         if ((uses_names && own.interface != "lo") ||
-            std::ranges::count(interfaces, own.interface) > 0)
+            std::ranges::contains(interfaces, own.interface))
             add_once(ends.sources, own.address, limits::kDataSources);
     std::ranges::sort(ends.sources);
     return ends;

@@ -44,7 +44,7 @@ void PolicyReturn::run_after(Duration pause) {
         .environment = {std::string("PATH=") + config::kScriptPath, "HOME=/root"},
         .timeout = kLongestReturn,
         .is_ordinary = true};
-    spec.argv.insert(spec.argv.end(), instances_.begin(), instances_.end());
+    spec.argv.append_range(instances_);
     child_.start_at(loop_.now() + pause, std::move(spec));
 }
 

@@ -33,7 +33,7 @@ void UnitPreparation::configure(const config::Settings& settings) {
     peer_ = settings.nodes.at((rank(self_) + 1) % settings.nodes.size());
     const std::vector<std::string> units = config::units_on_all_hosts(settings);
     const auto has_left = [&](const std::string& unit) {
-        return std::ranges::count(units, unit) == 0;
+        return !std::ranges::contains(units, unit);
     };
     if (std::erase_if(due_, has_left) > 0) prepare({});
 }

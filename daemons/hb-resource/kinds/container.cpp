@@ -212,8 +212,8 @@ class ContainerKind final : public Service, public std::enable_shared_from_this<
     [[nodiscard]] bool is_probed_in_earnest() const {
         return is_monitored() &&
                std::ranges::none_of(host_.settings().groups, [this](const config::Group& group) {
-                   return std::ranges::count(group.resources, written_.word,
-                                             &config::Resource::word) > 0 &&
+                   return std::ranges::contains(group.resources, written_.word,
+                                                &config::Resource::word) &&
                           config::needs_its_group(group, written_);
                });
     }

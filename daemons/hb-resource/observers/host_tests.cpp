@@ -18,7 +18,7 @@ constexpr int kKnockedAddresses = 2;      // of a group
 constexpr std::size_t kMostKnocks = 256;  // each takes a file descriptor
 
 bool listens_at(const TcpListener& one, const std::vector<IpAddress>& addresses) {
-    return !one.address || std::ranges::count(addresses, *one.address) > 0;
+    return !one.address || std::ranges::contains(addresses, *one.address);
 }
 
 // They are kept apart from the group's own, by which the suite finds a stuck or failed group.
@@ -52,7 +52,7 @@ std::string why_clients_would_suffer(const StartDrain& drain) {
         // Docker or a socket unit may hold the port that the service's check names.
         const auto is_open_to_clients = [&](const TcpListener& one) {
             return listens_at(one, addresses) &&
-                   (own.contains(one.cgroup) || std::ranges::count(service.ports, one.port) > 0);
+                   (own.contains(one.cgroup) || std::ranges::contains(service.ports, one.port));
         };
         if (!listeners || std::ranges::any_of(*listeners, is_open_to_clients))
             return fmt::format(

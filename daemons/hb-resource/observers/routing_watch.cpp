@@ -35,7 +35,7 @@ bool is_dynamic(unsigned protocol) {
     constexpr auto kDynamic =
         std::to_array<unsigned>({RTPROT_KERNEL, RTPROT_RA, RTPROT_ZEBRA, RTPROT_BIRD, RTPROT_BABEL,
                                  RTPROT_BGP, RTPROT_ISIS, RTPROT_OSPF, RTPROT_RIP});
-    return std::ranges::find(kDynamic, protocol) != kDynamic.end();
+    return std::ranges::contains(kDynamic, protocol);
 }
 
 bool may_be_a_loss(const ReportHead& head) {

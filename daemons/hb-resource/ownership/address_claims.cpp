@@ -69,7 +69,7 @@ void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
                     m.where.address.to_string(), m.where.interface);
     for (const auto& [name, g] : known_.groups) {
         GroupAddresses& a = addresses_[g];
-        if (!g.is_active() || std::ranges::find(a.places, m.where) == a.places.end()) continue;
+        if (!g.is_active() || !std::ranges::contains(a.places, m.where)) continue;
         // The address has said that it is not here. Only another resource is in doubt.
         if (g.status().is_unconfirmed) continue;
         // A peer that returns from a cut may be heard here a moment before its heartbeats are.
@@ -311,7 +311,7 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
     ipc::Watch w;
     w.decided_from = kForever;
     const auto add = [](std::vector<PlacedAddress>& to, const Group& g) {
-        to.insert(to.end(), g.addresses.places.begin(), g.addresses.places.end());
+        to.append_range(g.addresses.places);
     };
     Prospect likely = prospect(now);
     const bool all = asks_for_all();
@@ -319,8 +319,7 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
     for (const auto& [name, g] : known_.groups) {
         if (is_claimed(g)) {
             add(w.claims, g);
-            if (!known_.s.dropped.l13_asks)
-                w.unsure.insert(w.unsure.end(), g.gate.unsure.begin(), g.gate.unsure.end());
+            if (!known_.s.dropped.l13_asks) w.unsure.append_range(g.gate.unsure);
         } else if (is_worth_asking(g, likely, now)) {
             add(w.probes, g);
             name_ports(w, g);

@@ -32,7 +32,7 @@ Fencing::Fencing(const Situation& known, Outbox& outbox, const Contact& contact,
       race_(known, contact) {
     const auto names = split(known.s.stored.text(StateFile::kLost), '\n');
     for (const auto& [id, p] : known.peers) {
-        peers_[id].is_declared_lost = std::ranges::count(names, known.name_of(id)) > 0;
+        peers_[id].is_declared_lost = std::ranges::contains(names, known.name_of(id));
         if (peers_[id].is_declared_lost) remembered_lost_.insert(id);
     }
 }

@@ -330,7 +330,7 @@ GateVerdict ask_before_fencing(const std::vector<NodeId>& victims, const GateInp
             return closed("G8", fmt::format("no carrier on {}", probe.where.interface));
     const char* const rule = in.probes.empty() ? "G12" : "G8";
     for (const GatePeer& p : in.peers) {
-        if (!p.is_unmet || std::ranges::count(victims, p.status.peer) == 0) continue;
+        if (!p.is_unmet || !std::ranges::contains(victims, p.status.peer)) continue;
         if (const auto sign = in.signs.answered.find(p.status.peer);
             sign != in.signs.answered.end())
             return closed(rule, fmt::format("{} is not fenced, because this node has not met it "

@@ -14,7 +14,7 @@ LastOwners::LastOwners(const Situation& known, Outbox& outbox, const NodeConditi
       saved_(known.s.stored.text(StateFile::kLastOwner)) {}
 
 void LastOwners::recall(const Group& g) {
-    owners_[g].is_here = std::ranges::count(split(saved_, '\n'), g.settings.name) > 0;
+    owners_[g].is_here = std::ranges::contains(split(saved_, '\n'), g.settings.name);
 }
 
 // A group may have been found here, or may have run since before an upgrade.

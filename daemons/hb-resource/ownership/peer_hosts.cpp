@@ -28,7 +28,7 @@ std::vector<PlacedAddress> own_places_of(const Situation& known, NodeId peer) {
             return same_subnet(address, own.place.address, own.prefix);
         });
         if (neighbour != theirs.end() &&
-            std::ranges::count(places, own.place.interface, &PlacedAddress::interface) == 0)
+            !std::ranges::contains(places, own.place.interface, &PlacedAddress::interface))
             places.push_back({*neighbour, own.place.interface});
     }
     return places;

@@ -183,7 +183,7 @@ void Reservations::note_result(Disk& d, const DiskOrder& order, DiskResult resul
         d.foreign_key = order.key;
         d.key = 0;
     }
-    if (std::ranges::count(d.seen->keys, d.key) == 0) d.key = 0;
+    if (!std::ranges::contains(d.seen->keys, d.key)) d.key = 0;
     if (d.key == 0 || d.holder() != d.key) d.held.reset();
 
     if (!d.challenge) return;

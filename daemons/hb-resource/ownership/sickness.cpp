@@ -167,7 +167,7 @@ std::string Sickness::symptom(const Group& g) const {
     // A health check that passes shows that the stuck process is not one that clients need.
     const config::Settings& settings = known_.s.config;
     const auto vouches = [&](const config::HealthCheck& check) {
-        return check.on_owner && std::ranges::count(settings.groups_of(check), g.settings.name) > 0;
+        return check.on_owner && std::ranges::contains(settings.groups_of(check), g.settings.name);
     };
     if ((stuck_.contains(g.settings.name) && std::ranges::none_of(settings.health, vouches)) ||
         known_.s.dropped.h3_fails)

@@ -104,11 +104,11 @@ bool Situation::is_regrouped(const Group& g) const {
         for (const auto& [name, there] : p.report->groups) {
             const auto here = groups.find(name);
             const auto is_moved = [&](std::uint64_t resource) {
-                return std::ranges::count(g.settings.resources, resource) > 0 &&
+                return std::ranges::contains(g.settings.resources, resource) &&
                        (same == p.report->groups.end() ||
-                        std::ranges::count(same->second.resources, resource) == 0) &&
+                        !std::ranges::contains(same->second.resources, resource)) &&
                        (here == groups.end() ||
-                        std::ranges::count(here->second.settings.resources, resource) == 0);
+                        !std::ranges::contains(here->second.settings.resources, resource));
             };
             // Of two nodes that are both told to start it, the later one in ha.cf gives way.
             const bool is_due = id < s.self && here != groups.end() && here->second.row() &&

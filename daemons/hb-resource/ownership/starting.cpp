@@ -58,7 +58,7 @@ void Starting::end_doubts(const Group& g) {
     const auto is_over = [&](const PlacedAddress& place) {
         const bool is_free = g.is_ours() && claims_.questions().known_of(place).control_heard;
         if (g.is_active() && !is_agreed && !is_free &&
-            std::ranges::count(g.addresses.places, place) > 0)
+            std::ranges::contains(g.addresses.places, place))
             return false;
         outbox_.after_publish(KeepQuiet{place.address, false});
         return true;

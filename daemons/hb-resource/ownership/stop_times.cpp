@@ -14,7 +14,7 @@ StopTimes::StopTimes(const Situation& known, const Contact& contact)
     : known_(known), contact_(contact) {
     for (std::string_view line : split(known.s.stored.text(StateFile::kStopTimes), '\n'))
         if (const auto ms = whole_number<std::uint32_t>(take_until(line, ' '));
-            ms && std::ranges::count(known.s.groups, line, &GroupSettings::name) > 0)
+            ms && std::ranges::contains(known.s.groups, line, &GroupSettings::name))
             longest_[GroupName(line)] = std::chrono::milliseconds(*ms);
 }
 

@@ -13,7 +13,7 @@ BgpState state_of_sessions(const Dialect& dialect, const Ask& ask, const Session
         state.sessions.push_back(session.shown);
     if (dialect.export_mistake == nullptr) return state;
     for (const bool is_v4 : {true, false}) {
-        if (std::ranges::count(addresses, is_v4, &IpAddress::is_v4) == 0) continue;
+        if (!std::ranges::contains(addresses, is_v4, &IpAddress::is_v4)) continue;
         std::string mistake = dialect.export_mistake(ask, is_v4);
         if (mistake.empty()) continue;
         state.trouble = std::move(mistake);

@@ -129,7 +129,7 @@ void ConnectionsCore::place_orphans(MonoTime now) {
         const auto& [address, orphans] = each;
         if (draining_.contains(address)) return false;
         const auto add_to = [&](std::vector<TcpConnection>& to) {
-            to.insert(to.end(), each.second.clients.begin(), each.second.clients.end());
+            to.append_range(each.second.clients);
         };
         if (holds(self_, address)) add_to(ours);
         if (holds(orphans.of, address) && to_hand_back_.size() < limits::kConnections)

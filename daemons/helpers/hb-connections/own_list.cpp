@@ -84,7 +84,7 @@ Page OwnList::next_page() {
         if (size > kUsualPageBytes && !page.replaced.empty()) break;
         if (!continues) page.replaced.push_back({next_, next_});
         page.replaced.back().end++;
-        page.entries.insert(page.entries.end(), bucket.begin(), bucket.end());
+        page.entries.append_range(bucket);
         unsent_.reset(next_);
     }
     return page;

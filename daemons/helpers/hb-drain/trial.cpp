@@ -151,7 +151,7 @@ void Trial::send() const {
     std::vector<Packet> due;
     for (const IpAddress& address : unproved_)
         due.push_back(probe_packet(stranger(address.is_v4()), address, /*is_for_stack=*/true));
-    due.insert(due.end(), missing_.begin(), missing_.end());
+    due.append_range(missing_);
     for (const Packet& probe : due) {
         const bool v4 = probe.size() == kIpv4Head + kTcpHead;
         sockaddr_ll to{.sll_family = AF_PACKET,

@@ -45,7 +45,7 @@ std::string why_unfit(const DiskLayout& found, const std::vector<std::string>& d
                 return fmt::format("/dev/{} is a second path to /dev/{}", name, found.disk);
         } else if (!fs::is_empty(entry / "holders")) {
             return fmt::format("multipath, LVM or RAID uses /dev/{}", name);
-        } else if (name != found.disk && std::ranges::count(devices, name) == 0 &&
+        } else if (name != found.disk && !std::ranges::contains(devices, name) &&
                    whole_number<std::uint64_t>(attribute(entry / "size")) > kSectorsOfTable) {
             return fmt::format("/dev/{} is on the same disk, but not in the group", name);
         }

@@ -55,7 +55,7 @@ bool is_on_other_machine(const std::string& path) {
     constexpr std::array<std::uint32_t, 6> kShared = {NFS_SUPER_MAGIC,   CIFS_SUPER_MAGIC,
                                                       SMB2_SUPER_MAGIC,  CEPH_SUPER_MAGIC,
                                                       OCFS2_SUPER_MAGIC, V9FS_MAGIC};
-    return std::ranges::count(kShared, static_cast<std::uint32_t>(found.f_type)) > 0;
+    return std::ranges::contains(kShared, static_cast<std::uint32_t>(found.f_type));
 }
 
 bool is_open_for_writing(const std::filesystem::path& fdinfo) {
@@ -119,7 +119,7 @@ std::vector<DataPlace> places_of_containers(const config::FoundAgent& agent,
     constexpr const char* kListData = "list-data";
     constexpr auto kForListing = 60s;
     std::vector<std::string> command = {"timeout", std::to_string(kForListing.count()), agent.path};
-    command.insert(command.end(), agent.args.begin(), agent.args.end());
+    command.append_range(agent.args);
     command.emplace_back(kListData);
     std::vector<DataPlace> all;
     const auto take = [&](std::string_view line) {
@@ -240,7 +240,7 @@ std::vector<DataPlace> places_open_in(const std::string& process) {
     for (fs::directory_iterator at(process + "/fd", gone), end; at != end; at.increment(gone)) {
         const fs::path file = fs::read_symlink(at->path(), gone);
         struct stat found{};
-        if (!file.is_absolute() || std::ranges::count(kPassingEndings, file.extension()) > 0 ||
+        if (!file.is_absolute() || std::ranges::contains(kPassingEndings, file.extension()) ||
             !is_open_for_writing(process / ("fdinfo" / at->path().filename())) ||
             ::stat(at->path().c_str(), &found) != 0 || !S_ISREG(found.st_mode) ||
             found.st_nlink == 0)
@@ -265,7 +265,7 @@ std::vector<LocalData> find_local_data(const config::Settings& settings,
                               const config::Position& position) {
             if (places.empty()) return;
             for (const DataPlace& place : places_left_behind(std::move(places), settings, group))
-                if (std::ranges::count(all, word_for(place), &LocalData::word) == 0)
+                if (!std::ranges::contains(all, word_for(place), &LocalData::word))
                     all.push_back(
                         {position,
                          fmt::format("{} writes to {}, which does not move with the group {}",
@@ -276,7 +276,7 @@ std::vector<LocalData> find_local_data(const config::Settings& settings,
         for (const config::Resource& resource : group.resources) {
             const bool is_known =
                 old != nullptr && mounts_in(*old) == mounts_in(group) &&
-                std::ranges::count(old->resources, resource.word, &config::Resource::word) > 0;
+                std::ranges::contains(old->resources, resource.word, &config::Resource::word);
             if (is_known || !config::runs_processes(resource)) continue;
             note(
                 places_of_service(resource, group, settings, config_dir),

@@ -93,7 +93,7 @@ runtime::Identity identity_of(Role role, const Accounts& accounts,
     const ProgramRow& row = row_of(role);
     runtime::Identity who = login_for(row.user, accounts, of_line);
     const auto join = [&who](gid_t group) {
-        if (std::ranges::find(who.groups, group) == who.groups.end()) who.groups.push_back(group);
+        if (!std::ranges::contains(who.groups, group)) who.groups.push_back(group);
     };
     if (row.user == RunsAs::kRoot || row.rights == ControlRights::kNone) return who;
     // The control socket belongs to haclient. A check has the rights of its user, and no more.

@@ -340,7 +340,7 @@ void MessageCore::see_delivery(bool has_arrived, MonoTime now) {
 }
 
 bool MessageCore::has_story(const std::string& key) const {
-    return std::ranges::count(stories_, key, &std::pair<std::string, Story>::first) > 0;
+    return std::ranges::contains(stories_, key, &std::pair<std::string, Story>::first);
 }
 
 bool MessageCore::drop(const std::string& key) {
@@ -420,7 +420,7 @@ void MessageCore::add_due_alerts(MonoTime now) {
         const bool is_failure = alert.is_outage && !alert.is_planned;
         const bool is_due = story.from <= (is_failure ? now + kLasting : now);
         const bool is_listed =
-            !alert.is_outage && std::ranges::count(problems_, key, &Listed::key) > 0;
+            !alert.is_outage && std::ranges::contains(problems_, key, &Listed::key);
         if (is_due || is_listed) alert.told = alert.text;
         alert.owes_end = alert.owes_end || is_due || is_failure;
         // An outage that is the coordinator's to tell is still the subject of this message.
@@ -490,7 +490,7 @@ std::string MessageCore::state(const std::set<std::string>& said) const {
                            fmt::join(unknown_, ", "));
     if (!has_view_) text.clear();
     const auto is_unknown = [&](const std::string& group) {
-        return std::ranges::count(unknown_, group) > 0;
+        return std::ranges::contains(unknown_, group);
     };
     if (!missed.empty())
         text = std::ranges::all_of(missed, is_unknown)

@@ -47,8 +47,7 @@ std::vector<Event> GroupRoles::take(const ClusterStatus& status, bool anew) {
     std::vector<Event> all;
     std::erase_if(known_, [&](const auto& each) {
         const auto& [group, known] = each;
-        if (std::ranges::find(status.groups, group, &GroupSummary::name) != status.groups.end())
-            return false;
+        if (std::ranges::contains(status.groups, group, &GroupSummary::name)) return false;
         all.push_back(news(group, known.label, {"unfit", "it is not in haresources any more"}));
         return true;
     });

@@ -51,7 +51,7 @@ std::optional<HealthAnswer> replica_health(const ClusterStatus& status, std::str
         return is_called(path.substr(0, at), g.name, g.label);
     });
     if (group == status.groups.end()) return std::nullopt;
-    if (std::ranges::count(status.data, group->name, &DataSummary::group) == 0)
+    if (!std::ranges::contains(status.data, group->name, &DataSummary::group))
         return HealthAnswer{404, "that group has no replicated data\n"};
     for (const DataSummary& data : status.data) {
         if (data.group != group->name) continue;

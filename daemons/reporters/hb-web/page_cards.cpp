@@ -123,7 +123,7 @@ class Cards {
         return html::short_time(said_ms_ - ago / 1ms, now_ms_);
     }
     [[nodiscard]] bool has_problem(const std::string& about) const {
-        return std::ranges::count(verdict_.problems, about, &Problem::about) > 0;
+        return std::ranges::contains(verdict_.problems, about, &Problem::about);
     }
 
     [[nodiscard]] Reading node_reading(const NodeSummary& node) const {

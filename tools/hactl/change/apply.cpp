@@ -61,7 +61,7 @@ ExitCode report_applied(const Session& session, const ClusterStatus& before,
                                                           : ExitCode::kRefused;
     } else {
         expect_accepted(outcome, ExitCode::kBadConfig);
-        if (std::ranges::count(outcome.changes, "files", &ReloadChange::what) > 0)
+        if (std::ranges::contains(outcome.changes, "files", &ReloadChange::what))
             await_tests_of_files(session);
         name_missing_paths(control::present_status(session.run_dir).value_or(before));
         for (const ReloadFinding& finding : outcome.findings)

@@ -144,7 +144,7 @@ ExitCode run_diff(const Session& session) {
     for (const auto& [node, why] : of_groups.failures) {
         if (!is_wanted(node)) continue;
         fmt::print(stderr, "the files of a group could not be compared with {}: {}\n", node, why);
-        if (std::ranges::count(not_compared, node) == 0) not_compared.push_back(node);
+        if (!std::ranges::contains(not_compared, node)) not_compared.push_back(node);
         same = false;
     }
     for (std::size_t r = 0; r < status.nodes.size(); ++r)

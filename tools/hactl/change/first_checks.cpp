@@ -24,7 +24,7 @@ std::string health_lines(const Wanted& wanted, const std::string& group) {
                                             : line_for(unit, port->second, /*on_owner=*/false);
     }
     for (const auto& [unit, check] : wanted.ports)
-        if (std::ranges::count(wanted.on_both, unit) == 0)
+        if (!std::ranges::contains(wanted.on_both, unit))
             lines += fmt::format("\n# {}\n{}",
                                  check.probe == config::PortProbe::kListen
                                      ? "The status reports it if the service loses its port."

@@ -34,7 +34,7 @@ std::string label_of(const Wanted& wanted) {
     if (!wanted.label.empty()) return wanted.label;
     if (!wanted.replicated.empty()) return "db";
     std::vector<std::string> words = wanted.on_both;
-    words.insert(words.end(), wanted.resources.begin(), wanted.resources.end());
+    words.append_range(wanted.resources);
     for (std::string_view resource : words) {
         if (resource.starts_with("Compose::") || resource.starts_with("Container::")) {
             resource.remove_prefix(resource.find(':') + 2);
@@ -109,8 +109,7 @@ std::vector<LocalInterface> ways_towards(const HostFacts& host, const HostFacts&
     for (LocalInterface& way : ways)
         for (const LocalInterface& theirs : other.interfaces)
             std::erase_if(way.addresses, [&](const LocalAddress& own) {
-                return std::ranges::count(theirs.addresses, own.address, &LocalAddress::address) >
-                       0;
+                return std::ranges::contains(theirs.addresses, own.address, &LocalAddress::address);
             });
     return ways;
 }
@@ -125,7 +124,7 @@ Result<std::vector<SharedNetwork>> shared_networks(const Wanted& wanted, const H
         std::erase_if(ours, seems_inside_host);
     std::vector<SharedNetwork> all;
     for (const LocalInterface& way : ours) {
-        if (is_chosen && std::ranges::count(wanted.heartbeats, way.name) == 0) continue;
+        if (is_chosen && !std::ranges::contains(wanted.heartbeats, way.name)) continue;
         const std::optional<SharedNetwork> network = same_network(way, theirs);
         if (!network && is_chosen)
             return failure(

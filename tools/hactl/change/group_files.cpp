@@ -226,7 +226,7 @@ void name_restart(const Session& session, const ClusterStatus& status, const Gro
 
 void try_group_files(const Session& session, const ReloadOutcome& planned) {
     if (planned.changes.empty() || ::geteuid() != 0 ||
-        std::ranges::count(planned.changes, "files", &ReloadChange::what) > 0)
+        std::ranges::contains(planned.changes, "files", &ReloadChange::what))
         return;
     const auto status = status_when(session, kReportedWithin, all_have_reported);
     const auto differs = [](const NodeSummary& node) { return node.config_differs.any(); };
@@ -251,7 +251,7 @@ ReloadOutcome apply_group_files(const Session& session, ReloadOutcome outcome) {
     if (!session.group.empty()) {
         const auto named = control::find_group(status, session.group);
         if (!named) return ReloadOutcome{.text = named.error()};
-        if (std::ranges::count(groups, (*named)->name) == 0)
+        if (!std::ranges::contains(groups, (*named)->name))
             return ReloadOutcome{
                 .text =
                     fmt::format("no files line for {} is in effect; 'hactl check' may suggest one",

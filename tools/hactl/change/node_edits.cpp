@@ -69,7 +69,7 @@ std::optional<IpAddress> address_in(const LocalInterface& network, const HostFac
             };
             if (own.address.is_v4() == is_v4 && !config::is_link_local(own.address) &&
                 std::ranges::any_of(network.addresses, has_it) &&
-                std::ranges::count(moving, own.address, &config::AddressSpec::address) == 0)
+                !std::ranges::contains(moving, own.address, &config::AddressSpec::address))
                 return own.address;
         }
     return std::nullopt;
@@ -91,7 +91,7 @@ std::string ucast_lines(const config::Settings& settings, const HostFacts& here,
             if (network == nullptr || (host == &here && peers.size() >= settings.nodes.size()))
                 continue;
             const std::optional<IpAddress> address = address_in(*network, *host, settings, is_v4);
-            if (address && std::ranges::count(peers, address->to_string()) == 0)
+            if (address && !std::ranges::contains(peers, address->to_string()))
                 text += ucast_line(name, *address, host->name);
         }
     }
@@ -263,7 +263,7 @@ std::string ha_cf_readdressed(const std::string& text, const config::Settings& s
 std::string ha_cf_without_links(const std::string& text,
                                 const std::vector<std::string>& interfaces) {
     return edited(text, [&](std::string& line, const LineWords& words) {
-        if (is_ucast_line(words) && std::ranges::count(interfaces, words[1].text) > 0)
+        if (is_ucast_line(words) && std::ranges::contains(interfaces, words[1].text))
             line.insert(0, "#");
     });
 }

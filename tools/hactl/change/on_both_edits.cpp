@@ -21,7 +21,7 @@ namespace {
 using Units = std::vector<std::string>;
 
 bool is_one_of_units(const config::Resource& resource, const Units& units) {
-    return std::ranges::count(units, config::unit_of(resource)) > 0;
+    return std::ranges::contains(units, config::unit_of(resource));
 }
 
 bool runs_one_of_units(const config::Group& group, const Units& units) {
@@ -114,7 +114,7 @@ void add_drain(CompletedFiles& files, const config::Settings& settings,
     const std::string lines = lacking_lines(drain_lines(units), places);
     const auto other = std::ranges::find_if(settings.groups, [&](const config::Group& group) {
         return keeps_only_addresses(group, {}) && config::services_of(settings, group).empty() &&
-               std::ranges::count(groups, group.name, &config::Group::name) == 0;
+               !std::ranges::contains(groups, group.name, &config::Group::name);
     });
     if (other == settings.groups.end() || settings.drain != Duration{})
         files.ha_cf += lines;
@@ -161,7 +161,7 @@ Result<std::vector<config::Group>> groups_to_complete(const Wanted& wanted,
     for (const config::Group& group : settings.groups)
         if (runs_one_of_units(group, wanted.on_both) &&
             (!keeps_only_addresses(group, wanted.on_both) ||
-             std::ranges::count(groups, group.name, &config::Group::name) == 0))
+             !std::ranges::contains(groups, group.name, &config::Group::name)))
             return failure(fmt::format(
                 "{}: the group {} starts {}, which may need the group's other resources. If it can "
                 "run without them, first take it out of that line with 'hactl edit'",
@@ -187,12 +187,12 @@ CompletedFiles completed(CompletedFiles files, const config::Settings& settings,
         }
     }
     const auto is_chosen = [&](const GroupName& name) {
-        return std::ranges::count(groups, name, &config::Group::name) > 0;
+        return std::ranges::contains(groups, name, &config::Group::name);
     };
     for (const config::HealthCheck& check : settings.health) {
         const std::string unit = config::checked_unit(check);
         const std::vector<GroupName> of = settings.groups_of(check);
-        if (check.kind != config::CheckKind::kService || std::ranges::count(units, unit) == 0 ||
+        if (check.kind != config::CheckKind::kService || !std::ranges::contains(units, unit) ||
             !std::ranges::all_of(of, is_chosen))
             continue;
         // The admin may have tuned a check, so it stays unless the new one sees more.

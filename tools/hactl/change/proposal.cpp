@@ -75,8 +75,7 @@ std::string stops_of_running_units(const std::vector<ReloadChange>& changes,
     const std::string& self = own_node(status).name;
     std::string text, ignored;
     for (const config::Group& group : fresh.groups) {
-        if (std::ranges::count(changes, to_string(group.position), &ReloadChange::at) == 0)
-            continue;
+        if (!std::ranges::contains(changes, to_string(group.position), &ReloadChange::at)) continue;
         const auto known = std::ranges::find_if(status.groups, [&](const GroupSummary& one) {
             return one.name == group.name || one.shown() == group.shown();
         });
@@ -114,7 +113,7 @@ bool readdresses_absent_node(const Session& session, const ClusterStatus& status
 // No names stand for all files.
 bool differs_in(const NodeSummary& node, const std::vector<std::string>& names) {
     const auto is_named = [&](const char* name) {
-        return names.empty() || std::ranges::count(names, name) > 0;
+        return names.empty() || std::ranges::contains(names, name);
     };
     return (node.config_differs.ha_cf && is_named("ha.cf")) ||
            (node.config_differs.haresources && is_named("haresources"));
@@ -232,11 +231,11 @@ void Proposal::finish() {
 }
 
 bool Proposal::sends(const char* name) const {
-    return proposed_.names.empty() || std::ranges::count(proposed_.names, name) > 0;
+    return proposed_.names.empty() || std::ranges::contains(proposed_.names, name);
 }
 
 bool Proposal::has_files() const {
-    return std::ranges::count(proposed_.names, kNoFile) == 0;
+    return !std::ranges::contains(proposed_.names, kNoFile);
 }
 
 ReloadOutcome Proposal::send(bool is_trial) {
@@ -327,7 +326,7 @@ std::string Proposal::advise_on_data(const config::Settings& fresh) {
 bool Proposal::choose_restart() {
     const std::vector<ReloadChange>& changes = outcome_.changes;
     if (std::ranges::any_of(changes, needs_restart) &&
-        std::ranges::count(changes, "node", &ReloadChange::what) == 0) {
+        !std::ranges::contains(changes, "node", &ReloadChange::what)) {
         // A new address is meant to be one edit and one command, so it needs no option.
         const auto needs_option = [](const ReloadChange& each) {
             return needs_restart(each) && !each.is_new_address;
@@ -417,12 +416,12 @@ void expect_accepted(const ReloadOutcome& outcome, ExitCode if_wrong) {
 }
 
 bool has_finding(const ReloadOutcome& outcome, Severity severity) {
-    return std::ranges::count(outcome.findings, severity, &ReloadFinding::severity) > 0;
+    return std::ranges::contains(outcome.findings, severity, &ReloadFinding::severity);
 }
 
 bool is_refused_by_peers(const ReloadOutcome& outcome, const ClusterStatus& status) {
     return !outcome.ok && std::ranges::any_of(outcome.findings, [&](const auto& finding) {
-        return std::ranges::count(status.nodes, finding.at, &NodeSummary::name) > 0;
+        return std::ranges::contains(status.nodes, finding.at, &NodeSummary::name);
     });
 }
 

@@ -18,7 +18,7 @@ namespace {
 std::optional<ipc::AdminRequest> change_data(const Session& session, const ClusterStatus& before,
                                              ipc::RequestKind kind, Consent consent) {
     const GroupSummary* const group = must(control::find_group(before, session.group));
-    if (std::ranges::count(before.data, group->name, &DataSummary::group) == 0)
+    if (!std::ranges::contains(before.data, group->name, &DataSummary::group))
         refuse(fmt::format("{} has no replicated data", group->shown()));
     ipc::AdminRequest request = request_about(group->name, kind, /*acts=*/false);
     request.node = must(control::find_node_if_named(before, session.node));

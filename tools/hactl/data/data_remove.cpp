@@ -153,7 +153,7 @@ void give_back_unlisted(const Session& session, const config::DataSpec& spec,
     constexpr Duration kLineLeavesWithin = 10s;
     const auto is_unlisted = [&] {
         const auto status = session.status_if_running();
-        return !status || std::ranges::count(status->data, spec.name, &DataSummary::name) == 0;
+        return !status || !std::ranges::contains(status->data, spec.name, &DataSummary::name);
     };
     const auto plan = [&] {
         if (!poll_until(kLineLeavesWithin, is_unlisted))
@@ -208,8 +208,8 @@ ExitCode run_data_remove(const Session& session) {
         const config::Settings settings = config::load_directory(session.config_dir).settings;
         const std::string arguments = begun ? begun->detail : session.group;
         const config::DataSpec spec = spec_of_arguments(arguments, settings);
-        if (names_database || std::ranges::count(config::data_specs(settings), spec.name,
-                                                 &config::DataSpec::name) == 0) {
+        if (names_database || !std::ranges::contains(config::data_specs(settings), spec.name,
+                                                     &config::DataSpec::name)) {
             give_back_unlisted(session, spec, arguments);
             return ExitCode::kDone;
         }

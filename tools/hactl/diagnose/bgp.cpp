@@ -23,7 +23,7 @@ std::optional<IpAddress> first_own_address(const config::Settings& settings) {
     for (const LocalInterface& interface : *interfaces)
         for (const LocalAddress& local : interface.addresses)
             if (local.address.is_v4() && local.address.bytes[0] != 127 &&
-                std::ranges::count(moving, local.address, &config::AddressSpec::address) == 0)
+                !std::ranges::contains(moving, local.address, &config::AddressSpec::address))
                 return local.address;
     return std::nullopt;
 }
@@ -70,7 +70,7 @@ ExitCode run_bgp(const Options& options) {
     }
     for (const IpAddress& address : wishes.addresses)
         if (!wishes.neighbors.empty() &&
-            std::ranges::count(wishes.neighbors, address.family, &IpAddress::family) == 0)
+            !std::ranges::contains(wishes.neighbors, address.family, &IpAddress::family))
             fail(ExitCode::kUsage,
                  fmt::format("to announce {}, add a --neighbor option with the IPv{} address "
                              "of a router",

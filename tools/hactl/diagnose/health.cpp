@@ -45,7 +45,7 @@ bool is_for_another_node(const config::Loaded& loaded, const config::HealthCheck
     const std::vector<GroupName> names = loaded.settings.groups_of(check);
     const config::ShownNames shown(loaded.settings);
     return std::ranges::any_of(status->groups, [&](const GroupSummary& group) {
-        return std::ranges::find(names, shown.real(group.name)) != names.end() &&
+        return std::ranges::contains(names, shown.real(group.name)) &&
                (group.owner != loaded.self || group.state != GroupState::kRunning);
     });
 }

@@ -46,7 +46,7 @@ std::optional<Incident> entry_of_line(std::string_view line, std::int64_t now_ms
         static_cast<void>(take_until(line, ' '));
         if (!take_time(line, "%Y/%m/%d_%H:%M:%S", time)) return std::nullopt;
     }
-    if (std::ranges::count(kJournalWriters, daemon, &JournalWriter::identifier) == 0)
+    if (!std::ranges::contains(kJournalWriters, daemon, &JournalWriter::identifier))
         return std::nullopt;
     const std::string_view word = take_until(line, ':');
     for (const Level level : {Level::kNotice, Level::kWarn, Level::kError, Level::kCrit}) {

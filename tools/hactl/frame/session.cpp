@@ -196,7 +196,7 @@ std::string note_on_drained_login() {
     for (const LocalInterface& one :
          read_local_interfaces().value_or(std::vector<LocalInterface>()))
         if (one.name.starts_with(kDrainInterface) &&
-            std::ranges::count(one.addresses, *address, &LocalAddress::address) > 0)
+            std::ranges::contains(one.addresses, *address, &LocalAddress::address))
             return fmt::format(
                 "This SSH session is one of those connections, and will be cut at the deadline. "
                 "Log out, and log in to this host's own address instead of {}.\n",

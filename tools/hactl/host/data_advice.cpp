@@ -102,7 +102,7 @@ std::string name_hidden_data(const config::Settings& settings, const config::Set
     for (const config::Group& group : settings.groups)
         for (const config::Resource& resource : group.resources) {
             const auto mount = config::mount_of(resource);
-            if (!mount || std::ranges::count(known, mount->directory) > 0 ||
+            if (!mount || std::ranges::contains(known, mount->directory) ||
                 is_mount_point(mount->directory) || !has_any_file(mount->directory))
                 continue;
             const std::optional<bool> has_files = disk_has_files(*mount);

@@ -36,7 +36,7 @@ std::vector<IpAddress> shared_addresses(const IpAddress& bound,
     // An IPv6 socket may take IPv4 too.
     if (bound.bytes == IpAddress{}.bytes)
         return bound.is_v4() ? std::vector{v4} : std::vector{v4, v6};
-    if (bound == v4 || bound == v6 || std::ranges::count(floating, bound) > 0) return {bound};
+    if (bound == v4 || bound == v6 || std::ranges::contains(floating, bound)) return {bound};
     return {};
 }
 

@@ -14,7 +14,7 @@ namespace hb::hactl {
 
 unsigned front_page_status(const std::string& libexec_dir, const IpAddress& address,
                            std::uint16_t port) {
-    if (std::ranges::count(kWebPorts, port) == 0) return 0;
+    if (!std::ranges::contains(kWebPorts, port)) return 0;
     // No certificate is made out to an address.
     const std::string line = fmt::format("health all interval=5s timeout=5s {}://{}/",
                                          port == kHttpsPort ? "verify=no https https" : "http http",

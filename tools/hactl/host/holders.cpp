@@ -94,7 +94,7 @@ class Trials {
         const bool is_gateways = kind == HolderAnswer::kToHost && gateway &&
                                  gateway != place.second &&
                                  listener_.answers(place.first, *gateway).contains(by);
-        return is_gateways || std::ranges::count(proxies_, by) > 0 ? HolderAnswer::kOfProxy : kind;
+        return is_gateways || std::ranges::contains(proxies_, by) ? HolderAnswer::kOfProxy : kind;
     }
 
     MonoTime step() {

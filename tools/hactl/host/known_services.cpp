@@ -109,7 +109,7 @@ std::optional<config::FilesLine> use_of(const KnownProgram& service,
         if (!is_checked_everywhere(service, check, places)) continue;
         const std::vector<GroupName> names = settings.groups_of(check);
         for (const config::Group& group : settings.groups)
-            if (unit && std::ranges::count(names, group.name) > 0)
+            if (unit && std::ranges::contains(names, group.name))
                 return config::FilesLine{.group = group.shown(),
                                          .reload = unit->name,
                                          .reloads_everywhere = true,
@@ -131,7 +131,7 @@ void suggest_certificates(const config::Settings& settings, const ServicePlaces&
     for (std::size_t i = 0; i < settings.files.size(); i++) {
         const config::FilesLine& line = settings.files[i];
         const auto service = std::ranges::find_if(kKnownWebServers, [&](const KnownProgram& one) {
-            return std::ranges::count(line.paths, directory_of(one, places)) > 0;
+            return std::ranges::contains(line.paths, directory_of(one, places));
         });
         if (service == kKnownWebServers.end() || !line.user.empty()) continue;
         const auto better = with_certificates(settings, i, places);

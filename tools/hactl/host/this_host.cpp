@@ -46,7 +46,7 @@ void check_boot_starts(const config::Settings& settings, const std::string& conf
     config::check_triggers(settings, directories, answer, to);
     const std::vector<config::BootStart> known = config::boot_starts(settings, directories);
     for (const config::BootStart& start : config::boot_starts(settings, directories, answer))
-        if (std::ranges::count(known, start.warning, &config::BootStart::warning) == 0)
+        if (!std::ranges::contains(known, start.warning, &config::BootStart::warning))
             to.warning(start.at, start.warning);
 }
 

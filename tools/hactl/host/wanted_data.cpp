@@ -70,7 +70,7 @@ std::vector<std::string> databases_opened(const config::Settings& settings,
     std::vector<std::string> all;
     for (const config::DataSpec& spec : config::data_specs(settings)) {
         if (spec.is_mirror() || !spec.row().is_built_in() ||
-            std::ranges::count(known, spec.name, &config::DataSpec::name) > 0)
+            std::ranges::contains(known, spec.name, &config::DataSpec::name))
             continue;
         if (const auto status = status_of_copy(spec, config_dir); status && !status->opens.empty())
             all.push_back(

@@ -47,12 +47,12 @@ std::vector<std::string> instances_behind(const std::string& unit) {
 
 std::vector<std::string> wrappers_around(const std::vector<std::string>& units) {
     const auto is_listed = [&](const std::string& one) {
-        return std::ranges::count(units, one) > 0;
+        return std::ranges::contains(units, one);
     };
     std::vector<std::string> wrappers;
     for (const std::string& unit : units) {
         const std::string wrapper = unit.substr(0, unit.find('@')) + ".service";
-        if (!unit.contains('@') || std::ranges::count(wrappers, wrapper) > 0) continue;
+        if (!unit.contains('@') || std::ranges::contains(wrappers, wrapper)) continue;
         const std::vector<std::string> instances = instances_behind(wrapper);
         if (!instances.empty() && std::ranges::all_of(instances, is_listed))
             wrappers.push_back(wrapper);

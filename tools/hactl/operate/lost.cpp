@@ -44,7 +44,7 @@ class LostCommand {
     [[nodiscard]] config::ErrandNote note() const { return {"lost", "lost " + names()}; }
     [[nodiscard]] bool is_any_back() const {
         return std::ranges::any_of(status_.nodes, [this](const NodeSummary& node) {
-            return node.in_view && std::ranges::count(names_, node.name) > 0;
+            return node.in_view && std::ranges::contains(names_, node.name);
         });
     }
     [[nodiscard]] std::string names() const { return fmt::format("{}", fmt::join(names_, " ")); }
@@ -67,7 +67,7 @@ class LostCommand {
     [[nodiscard]] NodeSet lost() const {
         NodeSet all;
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
-            if (std::ranges::count(names_, status_.nodes[r].name) > 0) all.insert(node_id(r));
+            if (std::ranges::contains(names_, status_.nodes[r].name)) all.insert(node_id(r));
         return all;
     }
 
@@ -108,7 +108,7 @@ class LostCommand {
     // The plan may change while the admin thinks, but it must not come to risk more data.
     void expect_no_new_risk() const {
         const auto is_agreed = [&](const ipc::AdminRequest& request) {
-            return !may_lose_data(request) || std::ranges::count(shown_->requests, request) > 0;
+            return !may_lose_data(request) || std::ranges::contains(shown_->requests, request);
         };
         if (!std::ranges::all_of(plan_.requests, is_agreed) ||
             plan_.doubted.size() > shown_->doubted.size())
@@ -239,7 +239,7 @@ class LostCommand {
     void carry_out() {
         const auto are_off = [this] {
             return std::ranges::all_of(status_.nodes, [this](const NodeSummary& node) {
-                return node.is_lost || std::ranges::count(names_, node.name) == 0;
+                return node.is_lost || !std::ranges::contains(names_, node.name);
             });
         };
         bool has_declared = false;
@@ -292,7 +292,7 @@ class LostCommand {
             else if (each.is_stopped)
                 fmt::print("{0} stays stopped until you run 'hactl start {1}'.\n", each.shown(),
                            shell_word(each.shown()));
-            else if (std::ranges::count(plan_.without_data, each.name) == 0)
+            else if (!std::ranges::contains(plan_.without_data, each.name))
                 left.push_back(each.shown() + " is not in service yet: " + each.reason);
         if (!plan_.without_data.empty()) left.push_back(lack_of_data());
         say_what_holds_it_back();

@@ -150,7 +150,7 @@ void warn_of_what_stays(const ipc::AdminRequest& request, const ClusterStatus& s
                        "note: {} stays up on each node as a read-only replica. Before you work on "
                        "its files, also run 'hactl maintenance on', and shut it down\n",
                        data.name);
-    if (std::ranges::count(std::array{kStandby, kTakeover, kMove, kMoveBack}, request.kind) == 0)
+    if (!std::ranges::contains(std::array{kStandby, kTakeover, kMove, kMoveBack}, request.kind))
         return;
     warn_of_open_drains(request, status);
     for (const DataSummary& data : status.data) {
@@ -165,7 +165,7 @@ void warn_of_what_stays(const ipc::AdminRequest& request, const ClusterStatus& s
 // begins with a line break.
 std::string what_is_left_to_systemd(const ipc::AdminRequest& request, const ClusterStatus& status) {
     using enum ipc::RequestKind;
-    if (std::ranges::count(std::array{kRestart, kStart, kStop, kCleanup}, request.kind) == 0)
+    if (!std::ranges::contains(std::array{kRestart, kStart, kStop, kCleanup}, request.kind))
         return {};
     const char* const advice = request.kind == kStop    ? "stop it, run 'systemctl stop"
                                : request.kind == kStart ? "start it, run 'systemctl start"

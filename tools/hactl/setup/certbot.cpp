@@ -44,7 +44,7 @@ std::vector<std::string> renewal_units() {
 }
 
 bool has_certificates(const config::FilesLine& line) {
-    return std::ranges::count(line.paths, kCertbotFiles) > 0;
+    return std::ranges::contains(line.paths, kCertbotFiles);
 }
 
 std::vector<CertbotFile> certbot_files(const config::Settings& settings, bool is_first_host) {

@@ -79,7 +79,7 @@ class Completion {
         for (const ServiceRemark& remark :
              service_remarks(now, session_.config_dir, UnitPorts::kTried))
             if (adds_group() ? remark.group == now.groups.back().shown()
-                             : std::ranges::count(wanted_.on_both, remark.service.unit) > 0)
+                             : std::ranges::contains(wanted_.on_both, remark.service.unit))
                 fmt::print("{}", remark.text());
         name_groups_without_check(now);
         if (const std::string why = why_renewal_would_fail(now); !why.empty())
@@ -106,7 +106,7 @@ class Completion {
     [[nodiscard]] config::Settings only_new_group() const {
         config::Settings settings = settings_of(with_group());
         std::erase_if(settings.groups, [&](const config::Group& group) {
-            return std::ranges::count(settings_.groups, group.name, &config::Group::name) > 0;
+            return std::ranges::contains(settings_.groups, group.name, &config::Group::name);
         });
         return settings;
     }
@@ -131,7 +131,7 @@ class Completion {
     void look_at_new_group() {
         if (std::exchange(has_tried_, true)) return;
         expect_none(word_problems(wanted_));
-        if (std::ranges::count(settings_.groups, group_word(wanted_), &config::Group::label) > 0)
+        if (std::ranges::contains(settings_.groups, group_word(wanted_), &config::Group::label))
             fail(ExitCode::kUsage,
                  fmt::format("there is a group {} already: give the new one a name with --name",
                              group_word(wanted_)));
@@ -181,7 +181,7 @@ class Completion {
         std::vector<std::string> problems = missing_units(wanted_.on_both, session_.config_dir);
         if (problems.empty()) problems = binding_problems(wanted_, address);
         for (const config::Service& service : config::moving_services(settings_))
-            if (std::ranges::count(wanted_.on_both, service.unit) > 0 && !unit_runs(service.unit))
+            if (std::ranges::contains(wanted_.on_both, service.unit) && !unit_runs(service.unit))
                 problems.push_back(fmt::format(
                     "{} does not run here. Give this command on the node that runs its group",
                     service.unit));
@@ -205,7 +205,7 @@ class Completion {
             const config::Settings known = settings_of(fresh);
             const auto group = std::ranges::find_if(known.groups, [&](const config::Group& one) {
                 const bool is_old =
-                    std::ranges::count(settings_.groups, one.name, &config::Group::name) > 0;
+                    std::ranges::contains(settings_.groups, one.name, &config::Group::name);
                 return adds_group() ? !is_old : !is_old || one.name == groups_.front().name;
             });
             other_files_ =
@@ -275,7 +275,7 @@ class Completion {
         const config::Settings now = config::load_directory(session_.config_dir).settings;
         for (const config::Group& group : now.groups) {
             const auto is_wanted = [&](const config::Service& service) {
-                return std::ranges::count(wanted_.on_both, service.unit) > 0;
+                return std::ranges::contains(wanted_.on_both, service.unit);
             };
             if (std::ranges::none_of(config::services_of(now, group), is_wanted)) continue;
             for (std::size_t node = 0; node < now.nodes.size(); node++)
@@ -290,7 +290,7 @@ class Completion {
     [[nodiscard]] ExitCode report(const config::Settings& now) const {
         const auto is_prepared_here = [&] {
             return std::ranges::all_of(config::units_on_all_hosts(now), [&](const auto& unit) {
-                return std::ranges::count(wanted_.on_both, unit) == 0 || is_held_at_shutdown(unit);
+                return !std::ranges::contains(wanted_.on_both, unit) || is_held_at_shutdown(unit);
             });
         };
         const auto well = session_.await(kUnitsPreparedWithin, [&](const ClusterStatus& status) {
@@ -336,7 +336,7 @@ bool is_completion(const Session& session, const Wanted& wanted) {
     const std::vector<std::string> known = config::units_on_all_hosts(settings);
     return std::ranges::all_of(status->nodes, &NodeSummary::in_view) ||
            std::ranges::any_of(wanted.on_both, [&](const std::string& unit) {
-               return std::ranges::count(known, unit) == 0;
+               return !std::ranges::contains(known, unit);
            });
 }
 

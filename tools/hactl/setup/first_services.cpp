@@ -180,9 +180,9 @@ Result<void> try_services(Wanted& wanted, const IpAddress& address, bool may_sta
 void replace_wrappers(Wanted& wanted, const config::Settings& existing,
                       const std::string& config_dir) {
     const auto is_configured = [&](const std::string& unit) {
-        return std::ranges::count(config::moving_services(existing), unit, &config::Service::unit) >
-                   0 ||
-               std::ranges::count(existing.health, unit, config::checked_unit) > 0;
+        return std::ranges::contains(config::moving_services(existing), unit,
+                                     &config::Service::unit) ||
+               std::ranges::contains(existing.health, unit, config::checked_unit);
     };
     for (std::vector<std::string>* const words : {&wanted.on_both, &wanted.resources}) {
         std::vector<std::string> real;
@@ -196,7 +196,7 @@ void replace_wrappers(Wanted& wanted, const config::Settings& existing,
                 fmt::print("{} has no process of its own, so the cluster uses {} in its place.\n",
                            unit, fmt::join(instances, " and "));
             for (const std::string& instance : instances)
-                if (std::ranges::count(*words, instance) == 0) real.push_back(instance);
+                if (!std::ranges::contains(*words, instance)) real.push_back(instance);
         }
         *words = std::move(real);
     }

@@ -100,8 +100,7 @@ class ConfReader {
 
   private:
     static bool names(const ConfTree& conf, const std::string& host) {
-        return std::ranges::find(conf.host_lines, host, &keepalived::HostLine::host) !=
-               conf.host_lines.end();
+        return std::ranges::contains(conf.host_lines, host, &keepalived::HostLine::host);
     }
     ConfFile noted(ConfFile file) {
         if (runtime::mode_for_copy(file.path) != runtime::kOpenFile) all_were_open_ = false;
@@ -192,7 +191,7 @@ ExitCode run_import(const Session& session) {
     site.nodes.push_back({here, &ours});
     for (std::size_t i = 0; i < session.peers.size(); ++i) {
         const std::string name = config::to_lower(session.peers[i]);
-        if (std::ranges::find(site.nodes, name, &keepalived::Node::name) != site.nodes.end())
+        if (std::ranges::contains(site.nodes, name, &keepalived::Node::name))
             fail(ExitCode::kUsage,
                  fmt::format("'--peer {}' refers to this host, or was given twice. Give "
                              "each of the other hosts once",

@@ -46,7 +46,7 @@ namespace hb::hactl {
 namespace {
 
 void add_problems(std::vector<std::string>& all, const std::vector<std::string>& more) {
-    all.insert(all.end(), more.begin(), more.end());
+    all.append_range(more);
 }
 
 class FirstHost {
@@ -403,7 +403,7 @@ std::vector<std::string> whole_unit_names(const std::vector<std::string>& words)
                  fmt::format(
                      "--on-both '{}' must be the name of a systemd service, such as nginx.service",
                      config::printable(word)));
-        if (std::ranges::count(units, checks.front().target) == 0)
+        if (!std::ranges::contains(units, checks.front().target))
             units.push_back(checks.front().target);
     }
     return units;

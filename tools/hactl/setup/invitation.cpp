@@ -65,7 +65,7 @@ Result<void> Invitation::open(const config::Settings& settings) {
     for (const LocalInterface& way : ways)
         for (const LocalAddress& a : way.addresses)
             if (a.address.is_v4() && host == here_.name &&
-                std::ranges::count(moving, a.address, &config::AddressSpec::address) == 0)
+                !std::ranges::contains(moving, a.address, &config::AddressSpec::address))
                 host = a.address.to_string();
     place_ = port_ == kSetUpPort ? host : fmt::format("{}:{}", host, port_);
     print_line();

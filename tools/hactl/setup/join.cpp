@@ -126,7 +126,7 @@ Checked check_offer(const Offer& offer, const Session& session) {
          {write_problems(offer.files, session.config_dir, session.run_dir),
           missing_units(config::units_on_all_hosts(checked.settings), session.config_dir),
           LinkTrial(checked.settings).problems()})
-        checked.problems.insert(checked.problems.end(), more.begin(), more.end());
+        checked.problems.append_range(more);
     if (const auto status = control::present_status(session.run_dir);
         status && is_open(status->nodes.at(rank(status->self)).record.change_phase))
         checked.problems.emplace_back(
@@ -164,7 +164,7 @@ Result<void> note_change(const std::string& state_dir, std::uint64_t id, const s
     config::ClusterChange change{.notice = {.id = id, .author = {}, .joining = self},
                                  .phase = ChangePhase::kSwitched};
     for (const auto& [name, file] : files)
-        if (std::ranges::find(config::kSharedFiles, name) != config::kSharedFiles.end())
+        if (std::ranges::contains(config::kSharedFiles, name))
             change.after.put({.name = name, .text = file.text});
     change.before = change.after;  // hactl writes the files itself
     return runtime::replace_durably(config::change_path(state_dir), to_text(change));
@@ -200,7 +200,7 @@ Result<void> mark_group_files_as_new(const config::Settings& settings,
                                             proto::encode(record));
         if (!done) return done;
         for (const config::FilesLine& line : lines) {
-            paths.insert(paths.end(), line.paths.begin(), line.paths.end());
+            paths.append_range(line.paths);
             if (const std::string why = why_files_are_refused(line); !why.empty())
                 fmt::print(stderr,
                            "hactl join: warning: {} cannot run on this host yet, because {}\n",

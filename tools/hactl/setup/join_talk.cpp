@@ -138,9 +138,8 @@ Result<Files> parse_files(std::string_view message) try {
     if (talk.contains("open")) talk.at("open").get_to(open);
     Files files;
     for (const auto& [name, text] : talk.at("files").items()) {
-        if (std::ranges::find(kGivenFiles, name) == kGivenFiles.end())
-            return failure(kAnotherVersion);
-        const bool is_open = !holds_keys(name) && std::ranges::find(open, name) != open.end();
+        if (!std::ranges::contains(kGivenFiles, name)) return failure(kAnotherVersion);
+        const bool is_open = !holds_keys(name) && std::ranges::contains(open, name);
         files[name] = {text.get<std::string>(), is_open};
     }
     return files;

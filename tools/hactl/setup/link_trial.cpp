@@ -134,7 +134,7 @@ Result<HeardLinks> LinkTrial::run(control::PrivateLine& line, control::LineEnd e
         }
         if (has_said) continue;
         listen(theirs, heard.here);
-        has_said = std::ranges::count(heard.here, false) == 0 || runtime::now() >= silent_at;
+        has_said = !std::ranges::contains(heard.here, false) || runtime::now() >= silent_at;
         if (!has_said) continue;
         if (auto sent = line.send(heard_message(heard.here), by); !sent)
             return std::unexpected(sent.error());

@@ -70,7 +70,7 @@ std::string heartbeat_ports(const config::Settings& settings) {
     std::vector<std::string> all;
     for (const config::Medium& medium : settings.media)
         if (medium.kind != config::MediumKind::kSerial &&
-            std::ranges::count(all, port_of_link(medium)) == 0)
+            !std::ranges::contains(all, port_of_link(medium)))
             all.push_back(port_of_link(medium));
     return fmt::format("{}", fmt::join(all, ", "));
 }

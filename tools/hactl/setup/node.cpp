@@ -123,7 +123,7 @@ class NodeCommand {
         move_and_remove(*node, proposal_of(files, notice));
         if (!notice.is_leaver_away) fmt::print("ha-suite on {} will stop automatically.\n", name_);
         for (const DataSummary& data : status_.data)
-            if (std::ranges::count(data.copies, *node, &CopySummary::node) > 0)
+            if (std::ranges::contains(data.copies, *node, &CopySummary::node))
                 fmt::print(
                     "The files of {} remain on {}. Delete them if that host should not have "
                     "them.\n",
@@ -236,8 +236,8 @@ class NodeCommand {
         if (!old || status_.nodes.at(rank(*old)).is_lost) return;
         NodeSet off;
         off.insert(*old);
-        if (std::ranges::count(plan_without(status_, off).requests, ipc::RequestKind::kDataForce,
-                               &ipc::AdminRequest::kind) == 0)
+        if (!std::ranges::contains(plan_without(status_, off).requests,
+                                   ipc::RequestKind::kDataForce, &ipc::AdminRequest::kind))
             return;
         refuse(
             fmt::format("{0} may have newer data than the other nodes. Start {0}, or first run "
@@ -311,7 +311,7 @@ class NodeCommand {
                 .settings;
         std::string addresses;
         for (const config::Medium& medium : settings_.media)
-            if (std::ranges::count(fresh.media, medium.peer, &config::Medium::peer) == 0)
+            if (!std::ranges::contains(fresh.media, medium.peer, &config::Medium::peer))
                 addresses += " " + medium.peer + " ";
         return addresses;
     }

@@ -44,7 +44,7 @@ std::string directory_of_package(const std::string& unit_file) {
         const std::string name(take_until(path, '/'));
         std::error_code unreadable;
         if (!name.ends_with(".d") && !name.starts_with("cron.") &&
-            std::ranges::count(kShared, name) == 0 &&
+            !std::ranges::contains(kShared, name) &&
             std::filesystem::is_directory(std::string(kEtc) + name, unreadable))
             ++entries[name];
     }

@@ -49,7 +49,7 @@ std::string site_directives(std::string_view text) {
             std::istringstream words(
                 config::to_lower(std::string(statement.substr(statement.rfind('{') + 1))));
             std::string word;
-            if (!(words >> word) || std::ranges::count(kDirectives, word) == 0) continue;
+            if (!(words >> word) || !std::ranges::contains(kDirectives, word)) continue;
             while (words >> word)
                 found += " " + word;
         }
@@ -229,7 +229,7 @@ Result<std::vector<std::string>> files_to_keep(const config::Settings& settings,
     fmt::print(
         "They are kept, so the files of the nodes will differ. 'hactl diff' will show how, and "
         "'hactl status' what you can do.\n");
-    kept.insert(kept.end(), leftovers.begin(), leftovers.end());
+    kept.append_range(leftovers);
     return kept;
 }
 

@@ -271,7 +271,7 @@ std::vector<std::string> moving_units(const config::Settings& settings) {
     std::vector<std::string> units;
     for (const config::Service& service : config::moving_services(settings))
         if (service.name == service.unit && service.unit.ends_with(".service") &&
-            std::ranges::count(units, service.unit) == 0)
+            !std::ranges::contains(units, service.unit))
             units.push_back(service.unit);
     return units;
 }

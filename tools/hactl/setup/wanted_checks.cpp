@@ -17,7 +17,7 @@ std::vector<std::string> heartbeat_problems(const Wanted& wanted, const HostFact
     const std::vector<LocalInterface> ways = heartbeat_ways(host.interfaces);
     std::vector<std::string> problems;
     for (const std::string& name : wanted.heartbeats)
-        if (std::ranges::find(ways, name, &LocalInterface::name) == ways.end())
+        if (!std::ranges::contains(ways, name, &LocalInterface::name))
             problems.push_back(
                 fmt::format("cannot use {} for heartbeats. With --heartbeat, specify an interface "
                             "on {} that is up and can reach other hosts over IPv4. Currently, {}",
@@ -37,7 +37,7 @@ std::vector<std::string> not_configured(const Wanted& wanted, const config::Sett
         missing.push_back("--address " + wanted.address);
     for (const std::string& word : wanted.resources)
         if (std::ranges::none_of(settings.groups, [&](const config::Group& group) {
-                return std::ranges::count(group.resources, word, &config::Resource::word) > 0;
+                return std::ranges::contains(group.resources, word, &config::Resource::word);
             }))
             missing.push_back(word);
     // A stored ha.cf may have a check of the kind `unit` in its place.
@@ -45,7 +45,7 @@ std::vector<std::string> not_configured(const Wanted& wanted, const config::Sett
     for (config::HealthCheck& check : upgraded.health)
         if (check.kind == config::CheckKind::kUnit) check.kind = config::CheckKind::kService;
     for (const std::string& unit : wanted.on_both)
-        if (std::ranges::count(config::units_on_all_hosts(upgraded), unit) == 0)
+        if (!std::ranges::contains(config::units_on_all_hosts(upgraded), unit))
             missing.push_back("--on-both " + unit);
     const auto is_replicated = [&](const config::DataSpec& spec) {
         return (wanted.replicated + "::").starts_with(spec.name + "::");
@@ -58,10 +58,10 @@ std::vector<std::string> not_configured(const Wanted& wanted, const config::Sett
          settings.witness->host != wanted.witness.substr(0, wanted.witness.find(','))))
         missing.push_back("--witness " + wanted.witness);
     if (!wanted.label.empty() &&
-        std::ranges::count(settings.groups, wanted.label, &config::Group::label) == 0)
+        !std::ranges::contains(settings.groups, wanted.label, &config::Group::label))
         missing.push_back("--name " + wanted.label);
     for (const std::string& name : wanted.heartbeats)
-        if (std::ranges::count(settings.media, name, &config::Medium::interface) == 0)
+        if (!std::ranges::contains(settings.media, name, &config::Medium::interface))
             missing.push_back("--heartbeat " + name);
     return missing;
 }
@@ -93,7 +93,7 @@ std::vector<std::string> moving_and_on_both(const Wanted& wanted,
                                             const config::Settings& settings) {
     std::vector<std::string> all;
     for (const std::string& unit : wanted.on_both)
-        if (std::ranges::count(config::moving_services(settings), unit, &config::Service::unit) > 0)
+        if (std::ranges::contains(config::moving_services(settings), unit, &config::Service::unit))
             all.push_back(
                 fmt::format("{} cannot both run on both hosts and move with the address", unit));
     return all;

@@ -103,7 +103,7 @@ void read_server_line(std::string_view key, std::string_view value, DriverStatus
 }
 
 bool has_line(std::string_view text, std::string_view line) {
-    return std::ranges::count(split(text, '\n'), line) != 0;
+    return std::ranges::contains(split(text, '\n'), line);
 }
 
 void read_mirror_line(std::string_view key, std::string_view value, DriverStatus& status) {

@@ -101,12 +101,13 @@ struct AddressConflict {
     HB_MESSAGE(AddressConflict, address_conflict, HB_F(where), HB_F(by))
 };
 
-// G14: this host has sent a packet with the cluster's mark, so the suite runs there. A switch that
-// answers ARP for a host does not send those. At most eight times per deadtime and MAC.
+// G14: this host has sent a packet with the cluster's mark, or has replied to a ping or SYN. A
+// switch that answers ARP for a host does neither. At most eight times per deadtime, MAC and kind.
 struct SuiteSeen {
     MacAddress by;
     MonoTime when{};
-    HB_MESSAGE(SuiteSeen, suite_seen, HB_F(by), HB_F(when))
+    bool is_only_kernel = false;  // such a reply does not show that the suite runs there
+    HB_MESSAGE(SuiteSeen, suite_seen, HB_F(by), HB_F(when), HB_F(is_only_kernel))
 };
 
 // Any of the configured ping nodes answered us (L3).

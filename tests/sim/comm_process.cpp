@@ -99,7 +99,8 @@ void NodeNetwork::arp(const ArpPacket& packet) {
                       .from_this_host = packet.sender_mac == mac_of(node_.id()),
                       .asked_by_node = packet.asked_by_node || (packet.request && anybody_counts),
                       .answered_by_node = packet.answered_by_node,
-                      .counts_as = is_proof ? HolderAnswer::kProof : form});
+                      .counts_as = is_proof ? HolderAnswer::kProof : form,
+                      .is_ip_reply = packet.is_ip});
 }
 
 void NodeNetwork::pong(const Pong& pong) {

@@ -162,8 +162,6 @@ Profile device_of_stopped_machine() {
 
 Profile device_of_running_machine() {
     return shared_disk(Arbiter::kFencing, [](Cluster& cluster) {
-        // G14 finds this lie by marked packets, which such a network does not pass.
-        if (cluster.config().service.table == ArpTable::kForAnyMac) return;
         cluster.fence().set_lie(kOwner, FenceDevice::Lie::kPlaysAlong);
         cluster.network().cut_both(kOwner, kStandby);
         expect_no_move(cluster, kOwner, 20 * cluster.config().deadtime);

@@ -354,10 +354,11 @@ void AddressWatch::go_on_with_trials(MonoTime now, std::vector<AddressAction>& o
 }
 
 void AddressWatch::note_life(const ArpSeen& arp, MonoTime now, std::vector<AddressAction>& out) {
-    if (!shows_life_ || !(arp.asked_by_node || arp.answered_by_node)) return;
+    if (!shows_life_ || !(arp.asked_by_node || arp.answered_by_node || arp.is_ip_reply)) return;
     std::erase_if(suites_, [&](const auto& told) { return now - told.second >= deadtime_ / 8; });
-    if (suites_.size() < kConflicts && suites_.try_emplace(arp.sender_mac, now).second)
-        out.emplace_back(ipc::SuiteSeen{arp.sender_mac, now});
+    if (suites_.size() < kConflicts &&
+        suites_.try_emplace({arp.sender_mac, arp.is_ip_reply}, now).second)
+        out.emplace_back(ipc::SuiteSeen{arp.sender_mac, now, arp.is_ip_reply});
 }
 
 void AddressWatch::arp(const ArpSeen& arp, MonoTime now, std::vector<AddressAction>& out) {

@@ -176,7 +176,7 @@ class AddressWatch {
     std::map<std::string, Interface> interfaces_;
     std::map<std::pair<PlacedAddress, MacAddress>, MonoTime> conflicts_;  // when told
     bool shows_life_ = false;
-    std::map<MacAddress, MonoTime> suites_;  // when told
+    std::map<std::pair<MacAddress, bool>, MonoTime> suites_;  // when told, by `is_only_kernel`
 };
 
 }  // namespace hb::comm

@@ -95,6 +95,7 @@ struct ArpSeen {
     bool asked_by_node = false;     // a node of this cluster asks who has `target`
     bool answered_by_node = false;  // ... or answers, and not just its kernel or a switch
     HolderAnswer counts_as = HolderAnswer::kProof;  // for the address `sender`
+    bool is_ip_reply = false;                       // to a ping or SYN of a trial
 };
 // A ping node answered: a control for G8, as any packet from another host is.
 struct ControlHeard {

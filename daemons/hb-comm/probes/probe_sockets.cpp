@@ -78,7 +78,8 @@ void ProbeSockets::knock_reply(int interface, const MacAddress& from,
     const auto name = interfaces_.name_of(interface);
     const auto sender = wire::decode_knock_reply(bytes, token_);
     if (name && sender)
-        on_input_(ArpSeen{.interface = *name, .sender_mac = from, .sender = *sender});
+        on_input_(ArpSeen{
+            .interface = *name, .sender_mac = from, .sender = *sender, .is_ip_reply = true});
 }
 
 void ProbeSockets::arp(int interface, std::span<const std::uint8_t> bytes) {

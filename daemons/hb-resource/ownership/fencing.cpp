@@ -237,19 +237,21 @@ void Fencing::describe(Report& report) const {
 
 // ---- G14
 
-// The MAC addresses of a node that was never heard are not known: any may be one of them.
+// The MAC addresses of a node that was never heard are not known, so any marked packet may be its.
+// A kernel alone fences nobody, and gets no turn under G16.
 void Fencing::heard(const ipc::SuiteSeen& m) {
     const std::optional<NodeId> sender = known_.node_with(m.by);
     for (const auto& [id, facts] : known_.peers) {
-        if (sender ? id != *sender : facts.report.has_value()) continue;
-        peers_.at(id).seen_at = m.when;
+        if (sender ? id != *sender : m.is_only_kernel || facts.report.has_value()) continue;
+        if (!m.is_only_kernel) peers_.at(id).seen_at = m.when;
+        peers_.at(id).alive_at = m.when;
         if (!known_.s.dropped.g14_life) trust_.saw_life(id, m.when);
     }
 }
 
-// A suite that was answering a moment ago gets the time to do so again.
+// A host that was answering a moment ago gets the time to do so again.
 MonoTime Fencing::alive_until(const Peer& p) const {
-    return known_.s.dropped.g14_life ? kNever : p.seen_at + known_.s.config.deadtime / 2;
+    return known_.s.dropped.g14_life ? kNever : p.alive_at + known_.s.config.deadtime / 2;
 }
 
 void Fencing::judge(MonoTime now) {

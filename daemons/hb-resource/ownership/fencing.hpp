@@ -85,7 +85,8 @@ class Fencing {
         std::string why;
         FenceRace::Turn turn;
         FenceRace::Answers answers;
-        MonoTime seen_at = kNever;  // its suite, on the service network
+        MonoTime seen_at = kNever;   // its suite, on the service network
+        MonoTime alive_at = kNever;  // its suite or its kernel
         MonoTime state_at{};
         std::optional<MonoTime> order_ends;  // until then, an unconfirmed order may take effect
         std::vector<std::uint64_t> confirmed_by;  // the devices

@@ -114,6 +114,18 @@ TEST(OwnershipFencing, TheSecondWaitsOutTheAttemptOfTheFirstOnlyWhileThatAnswers
     }
 }
 
+// A hung host still replies to pings, and gives no order.
+TEST(OwnershipFencing, AFirstWhoseKernelAloneAnswersGetsOnlyTheDelay) {
+    Scene b = rival(kB);
+    b.both_up();
+    b.peer_reports(GroupState::kStopped, 1, [](Report& r) { r.macs = {kMacOfPeer}; });
+    lose(b);
+    b.tell(ipc::SuiteSeen{.by = kMacOfPeer, .when = b.now(), .is_only_kernel = true});
+    b.run(500ms);
+    ASSERT_EQ(wishes(b).size(), 1U);
+    EXPECT_EQ(wishes(b)[0].patience, 0s);
+}
+
 // It may have heard this node until the same cut, and give its order only now.
 TEST(OwnershipFencing, AFirstThatFallsSilentLaterGetsTheDelayFromThen) {
     using Case = std::pair<Duration, Duration>;

@@ -110,6 +110,7 @@ class UnitCheck final : public RunningCheck {
           is_monitored_(check.on_owner && !where_.empty()),
           may_visit_(config::visits_idle_server(check)),
           time_to_start_(config::needs_probes(check) ? check.delay : Duration{}),
+          interval_(check.interval),
           made_(std::move(made)),
           event_(loop, [this](runtime::Readiness) noexcept { ready(); }),
           half_time_(loop, [this]() noexcept { is_slow(); }),
@@ -312,6 +313,8 @@ class UnitCheck final : public RunningCheck {
                 made_({problem, !has_process(path)});
             });
         });
+        // A hung systemd would otherwise stretch each of the `fall` checks to its timeout.
+        if (!has_process(control_group_)) half_time_.arm(runtime::now() + interval_);
     }
 
     void ask_systemd(Made answer) {
@@ -321,6 +324,7 @@ class UnitCheck final : public RunningCheck {
     }
 
     void is_slow() {
+        if (stage_ == Stage::kAsksSystemd) return made_(overdue());
         is_half_over_ = true;
         if (stage_ == Stage::kSounds) {
             stage_ = Stage::kConnects;
@@ -363,6 +367,7 @@ class UnitCheck final : public RunningCheck {
     bool is_monitored_;  // the group's own monitoring deals with a unit that does not run
     bool may_visit_;
     Duration time_to_start_;
+    Duration interval_;
     Made made_;
     Stage stage_ = Stage::kConnects;
     bool is_half_over_ = false;

@@ -170,8 +170,8 @@ Conditions conditions_in(const GroupReport& group) {
 Conditions conditions_in(const Report& node, const GroupName& group) {
     using enum ConditionKind;
     const auto said = node.groups.find(group);
-    Conditions all =
-        said == node.groups.end() ? Conditions{{kNotReported}} : conditions_in(said->second);
+    Conditions all = said == node.groups.end() ? Conditions() : conditions_in(said->second);
+    all.add_if(said == node.groups.end(), kNotReported);
     all.add_if(node.leaving, kLeaving);
     all.add_if(node.standby, kStandby);
     all.add_if(node.isolated, kIsolated);

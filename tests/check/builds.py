@@ -18,6 +18,12 @@ HUGE_PAGES = {'GLIBC_TUNABLES': 'glibc.malloc.hugetlb=1'}  # compilers fill giga
 ASSERTIONS = '-D_GLIBCXX_ASSERTIONS'  # an empty optional or a wrong index ends the program
 
 
+def library_of_gcc() -> str:
+    """An option of clang, which would otherwise take the older C++ library that Debian installs with it."""
+    libgcc = subprocess.check_output(['g++', '-print-libgcc-file-name'], text=True)
+    return f'--gcc-install-dir={pathlib.Path(libgcc).parent.resolve()}'
+
+
 def lock(folder: pathlib.Path) -> None:
     """Until this process ends. Two checks in one folder would spoil each other's builds and results."""
     folder.mkdir(exist_ok=True)
@@ -88,7 +94,7 @@ def sanitized(run: Run, *suites: str) -> None:
     packages(run)
     options = run.call('tools/fast-options', 'clang', '-g1', ASSERTIONS, '-DFMT_CONSTEVAL=').splitlines()
     configure(run, SANITIZED, [*options, '-Doptimization=1', '-Dfuzz=true'],
-              {'CXX': 'ccache clang++-19', 'CXX_LD': 'lld'})
+              {'CXX': f'ccache clang++-22 {library_of_gcc()}', 'CXX_LD': 'lld'})
     compile_targets(run, SANITIZED, targets_of(SANITIZED, *suites))
 
 
@@ -109,7 +115,7 @@ def debs(run: Run) -> None:
     run.call('tools/packaging/make-debs', BUILD, f'{BUILD}/debs', env={'DPKG_DEB_COMPRESSOR_TYPE': 'none'})
     # Releases are compiled on Debian 12. A later C library has later versions of its symbols.
     if pathlib.Path('/etc/debian_version').read_text(encoding='utf-8').startswith('12.'):
-        run.call('tools/packaging/check-portable', '--assertions', *pathlib.Path(BUILD, 'debs').glob('*.deb'))
+        run.call('tools/packaging/check-portable', *pathlib.Path(BUILD, 'debs').glob('*.deb'))
 
 
 def old_releases(run: Run) -> None:

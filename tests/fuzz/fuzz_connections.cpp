@@ -17,9 +17,9 @@ int fuzz_connections(const std::uint8_t* data, std::size_t size) {
     for (fuzz::Input input(data, size); !input.empty(); now += 100ms, out.clear()) {
         const unsigned holder = input.byte() % 4U;
         is_here = holder == 0;
-        core.holders_are(
-            holder == 3 ? ipc::GroupHolders{} : ipc::GroupHolders{{{"web", node_id(holder)}}}, now,
-            out);
+        ipc::GroupHolders known;
+        if (holder != 3) known.holders.push_back({"web", node_id(holder)});
+        core.holders_are(known, now, out);
         const std::string bytes = input.text(input.byte());
         HB_ASSERT(!wire::open_page(bytes, {std::string(limits::kPageKeyBytes, 'k')}));
         if (const auto page = decode_page(bytes)) {

@@ -3,7 +3,7 @@
 # Every build has corpus_NAME, which gives the target every file of its corpus, whole, cut short and
 # with bytes changed (seconds; suite `fuzz`). With -Dfuzz=true (clang) there is fuzz_NAME as well, by
 # libFuzzer with the address and undefined behaviour sanitizers; its test runs for two seconds. Longer:
-#   CXX=clang++-19 meson setup build-fuzz -Dfuzz=true && ninja -C build-fuzz tests/fuzz/fuzz_ha_cf
+#   tools/check asan && ninja -C build-fuzz tests/fuzz/fuzz_ha_cf
 #   build-fuzz/tests/fuzz/fuzz_ha_cf -max_total_time=600 NEW-INPUTS-GO-HERE tests/golden/config
 # An input that broke something is kept in corpus/NAME.
 

@@ -33,6 +33,7 @@ def build(commit, package):
     env = environment()
     env['DEB_BUILD_OPTIONS'] += ' nostrip'
     env['DEB_CXXFLAGS_SET'] = '-Og'
+    env['PATH'] = '/usr/sbin:/usr/bin'  # they need Debian's g++, whose C++ library the hosts have
     with tempfile.TemporaryDirectory(dir=package.parent, prefix=f'building-{commit}-') as work:
         source = pathlib.Path(work) / 'source'
         source.mkdir()

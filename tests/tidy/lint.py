@@ -30,6 +30,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 CODE = ('.cpp', '.hpp', '.h')
 
 sys.path.insert(0, str(ROOT / 'tests' / 'unit'))
+sys.path.insert(0, str(ROOT / 'tests' / 'check'))
+from builds import library_of_gcc  # noqa: E402
 from join import joined  # noqa: E402
 
 
@@ -77,7 +79,7 @@ def compile_flags(build):
                 flags[f'{word} {words[at + 1]}'] = [word, words[at + 1]]
             elif word.startswith(('-I', '-D', '-isystem')) and '.p' not in word:
                 flags[word] = [word]
-    return ['-std=c++23', '-DFMT_CONSTEVAL=', *(word for flag in flags.values() for word in flag)]
+    return ['-std=c++23', library_of_gcc(), '-DFMT_CONSTEVAL=', *(word for flag in flags.values() for word in flag)]
 
 
 def shebang(name):
@@ -139,9 +141,9 @@ class Together:
     def call(self, flags):
         """The tool, as a command."""
         if self.only_moves:
-            return ['clang-tidy-19', '--quiet', str(self.path), f'--checks=-*,{ONLY_IN_CLANG_TIDY}',
+            return ['clang-tidy-22', '--quiet', str(self.path), f'--checks=-*,{ONLY_IN_CLANG_TIDY}',
                     '--', f'-I{ROOT}', *flags]
-        return ['clangd-19', '--log=error', '--check-locations=0', f'--check={self.path}']
+        return ['clangd-22', '--log=error', '--check-locations=0', f'--check={self.path}']
 
     def where(self, found):
         """What a tool says of this file, said of the source."""
@@ -165,7 +167,7 @@ def together(names, build, flags):
     if headers := [name for name in names if name.endswith('.hpp')]:
         files.append(Together(folder / 'headers.hpp', headers))
     (folder / '.clangd').write_text(CLANGD_SETTINGS, encoding='utf-8')
-    compiler = ['clang++-19', '-w', f'-I{ROOT}', *flags]  # the compiler's own warnings are the build's matter
+    compiler = ['clang++-22', '-w', f'-I{ROOT}', *flags]  # the compiler's own warnings are the build's matter
     (folder / 'compile_commands.json').write_text(json.dumps([
         {'directory': build, 'file': str(one.path), 'arguments': [*compiler, str(one.path)]} for one in files
     ]), encoding='utf-8')
@@ -176,7 +178,7 @@ def together(names, build, flags):
 def tools_for(name):
     """Each as a command."""
     if name.endswith(CODE):
-        return [('clang-format-19', '--dry-run', '--Werror')]
+        return [('clang-format-22', '--dry-run', '--Werror')]
     if name.endswith('.py') or 'python' in shebang(name):
         return [('flake8',)] + ([] if name.startswith('tests/') else [('mypy', '--strict')])
     if name.endswith('.sh') or shebang(name).startswith(('#!/bin/sh', '#!/bin/bash')):

@@ -14,7 +14,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'check'))
 from builds import CACHE  # noqa: E402
 
 SETTINGS = ('*.clang-format', '*.clang-tidy', '.flake8', 'tests/tidy/lint.py', 'tests/unit/join.py')
-TOOLS = ('clang-format-19', 'clang-tidy-19', 'clangd-19', 'flake8', 'mypy', 'shellcheck')
+TOOLS = ('clang-format-22', 'clang-tidy-22', 'clangd-22', 'flake8', 'mypy', 'shellcheck')
 KEPT = 60 * 86400  # seconds after its last use
 
 

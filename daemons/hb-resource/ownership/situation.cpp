@@ -56,8 +56,8 @@ bool Situation::any_unknown(const Group& g) const {
 
 Conditions Situation::conditions_of(NodeId peer, const GroupName& name) const {
     const Report* const report = report_of(peer);
-    return report != nullptr ? conditions_in(*report, name)
-                             : Conditions{{ConditionKind::kNotReported}};
+    if (report == nullptr) return Conditions{{ConditionKind::kNotReported}};
+    return conditions_in(*report, name);
 }
 
 bool Situation::another_is_eligible(const GroupName& name) const {

@@ -84,7 +84,7 @@ TEST_F(Past, ALostRouteMovesTheGroupOnlyOnceItWorksOnAPeer) {
 }
 
 TEST_F(Past, EachFamilyHasItsOwnTenSecondsAndNothingFailsBackToTheFault) {
-    run_with_routes(kIpv4Bit | kIpv6Bit, has_routes < kIpv4Bit | kIpv6Bit >);
+    run_with_routes(kIpv4Bit | kIpv6Bit, has_routes<kIpv4Bit | kIpv6Bit>);
     a_.tell(DefaultRoutes{kIpv4Bit});
     pass(20s);
     a_.tell(DefaultRoutes{0});

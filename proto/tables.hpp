@@ -83,7 +83,7 @@ void load(std::optional<T>& to, auto from, Reader& in, auto... rules) {
 // ---- lists. An entry of a map is a message with the `key`, and the `value` or its members.
 
 template <typename List>
-concept Entries = requires(const typename List::value_type& entry) { entry.second; };
+concept Entries = requires(const List::value_type& entry) { entry.second; };
 
 void store(const auto& from, auto to, Writer& out, Most, auto... rules) {
     for (const auto& item : from)

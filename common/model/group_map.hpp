@@ -18,7 +18,7 @@ class GroupMap {
   public:
     using Entry = std::pair<GroupName, T>;
     using Entries = std::vector<Entry>;
-    using const_iterator = typename Entries::const_iterator;
+    using const_iterator = Entries::const_iterator;
     using value_type = Entry;
 
     GroupMap() = default;

@@ -17,6 +17,7 @@ constexpr const char* kRules = "config/prometheus.rules.yml";
 class Alerts : public ClusterTest {
   protected:
     void SetUp() override {
+        // NOLINTNEXTLINE(bugprone-command-processor)
         if (std::system("command -v promtool >/dev/null") != 0) GTEST_SKIP() << "no promtool here";
     }
     void run(ClusterConfig config = {}) {
@@ -55,7 +56,7 @@ class Alerts : public ClusterTest {
             node(2).run({"promtool", "test", "rules", "/tmp/test.yml"}, 60s);
         return result.exit_code == 0 ? "" : result.out + result.err;
     }
-    void wait_problem(unsigned n, const std::string& id) {
+    void wait_metric_of(unsigned n, const std::string& id) {
         cluster().wait("the metrics have " + id, [&] {
             return series(n).contains(fmt::format("ha_suite_problems{{id=\"{}\"}}", id));
         });
@@ -75,7 +76,7 @@ TEST_F(Alerts, none_of_a_healthy_cluster) {
 TEST_F(Alerts, of_a_node_that_is_lost) {
     run();
     node(1).power_off();
-    wait_problem(2, "node-dead");
+    wait_metric_of(2, "node-dead");
     cluster().wait_owner(2);
     cluster().wait("the group runs", [&] { return !series(2).contains("group-down"); });
     const std::string said = series(2);
@@ -92,8 +93,8 @@ TEST_F(Alerts, of_an_outage_and_of_what_was_forgotten) {
     hactl(1, {"standby", "--stay"});
     node(1).power_off();
     node(2).pull(Cable::kService, Carrier::kLost);
-    wait_problem(2, "group-unreachable");
-    wait_problem(2, "node-dead");
+    wait_metric_of(2, "group-unreachable");
+    wait_metric_of(2, "node-dead");
     EXPECT_EQ(judge(series(2), 30, {"HaSuiteNoReserve", "HaSuiteOutage"}), "");
     const auto problem = [](const char* severity) {
         return fmt::format(

@@ -78,14 +78,15 @@ TEST_F(Secrets, planted_everywhere_appear_in_no_output) {
         "logfile /var/log/ha-log",
         "debug 1",
         "health all nagios /etc/ha.d/talkative one -u Marker-user -pMarker-1 --key=Marker-2",
-        ("health all user=daemon env=PASSWORD=${file:/etc/ha.d/secret} script /etc/ha.d/talkative "
-         "two"),
+        std::string("health all user=daemon env=PASSWORD=${file:/etc/ha.d/secret} script "
+                    "/etc/ha.d/talkative "
+                    "two"),
         "health all name=db env=PASSWORD=Marker-3 script /etc/ha.d/talkative three && /bin/true",
         "health all http http://127.0.0.1:8000/Marker-4/healthz?token=Marker-5",
         "notify /etc/ha.d/talkative four Marker-6 ${file:/etc/ha.d/secret}",
         "notify /media/libexec/hb-role @10.77.0.100/24/eth0:any /etc/ha.d/talkative five Marker-7",
-        ("notify /media/libexec/hb-message webhook "
-         "http://ann:Marker-8@127.0.0.1:8000/Marker-9?a=1&b=2"),
+        std::string("notify /media/libexec/hb-message webhook "
+                    "http://ann:Marker-8@127.0.0.1:8000/Marker-9?a=1&b=2"),
         "notify /media/libexec/hb-message ntfy ${file:/etc/ha.d/url}",
         "notify /media/libexec/hb-message webhook http://127.0.0.1:8000/Marker-10/$HA_CURHOST",
         "notify /etc/ha.d/collect",

@@ -30,6 +30,7 @@ static sockaddr_ll at_peer0(std::uint16_t protocol) {
 
 ShellResult shell(const std::string& command) {
     ShellResult result;
+    // NOLINTNEXTLINE(bugprone-command-processor)
     FILE* pipe = popen(("(" + command + "\n) 2>&1").c_str(), "r");
     std::array<char, 4096> buffer{};
     while (const std::size_t n = fread(buffer.data(), 1, buffer.size(), pipe))

@@ -12,12 +12,13 @@
 #include <array>
 #include <cerrno>
 #include <climits>
-#include <cstdlib>
+#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <functional>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/agents/hb-agent/filesystem_core.hpp"
 #include "daemons/agents/hb-agent/mount_tree.hpp"
@@ -34,10 +35,11 @@ constexpr std::pair<const char*, const char*> kLinks[] = {{"/cwd", "its working 
 
 // 0: the process or its file is gone.
 int mount_in(const std::string& fdinfo) {
-    constexpr std::string_view kName = "mnt_id:";
+    constexpr std::string_view kName = "mnt_id:\t";
     std::ifstream file(fdinfo);
     for (std::string line; std::getline(file, line);)
-        if (line.starts_with(kName)) return std::atoi(line.c_str() + kName.size());
+        if (line.starts_with(kName))
+            return whole_number<int>(line.substr(kName.size())).value_or(0);
     return 0;
 }
 
@@ -56,6 +58,7 @@ void each_mapped(pid_t pid,
         unsigned long long to = 0;
         int device = 0;
         int path = 0;
+        // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): the kernel wrote it
         if (std::sscanf(line.c_str(), "%llx-%llx %*s %*s %n%*s %*s %n", &from, &to, &device,
                         &path) != 2 ||
             path == 0 || line[static_cast<std::size_t>(path)] != '/')
@@ -85,6 +88,7 @@ std::map<std::string, std::string> bound_sockets(pid_t pid) {
         int inode = 0;
         int end = 0;
         int path = 0;
+        // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): the kernel wrote it
         std::sscanf(line.c_str(), "%*s %*s %*s %*s %*s %*s %n%*s%n %n", &inode, &end, &path);
         if (path > end && static_cast<std::size_t>(path) < line.size() &&
             line[static_cast<std::size_t>(path)] != '@')
@@ -143,8 +147,8 @@ int OpenFiles::mount_behind(const std::string& link, const std::string& path) {
 int OpenFiles::mount_of_socket(pid_t pid, const std::string& name, const std::string& path) {
     const UniqueFd process(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
     if (!process) return 0;
-    const UniqueFd socket(
-        static_cast<int>(::syscall(SYS_pidfd_getfd, process.get(), std::atoi(name.c_str()), 0)));
+    const UniqueFd socket(static_cast<int>(
+        ::syscall(SYS_pidfd_getfd, process.get(), whole_number<int>(name).value_or(-1), 0)));
     if (!socket) return 0;
     const UniqueFd file(::ioctl(socket.get(), kFileOfSocket));
     if (file) return mount_of_file(file);

@@ -131,7 +131,7 @@ Path data_directory_of(const Instance& instance, const std::string& usual) {
     const auto read = read_all_settings(instance, Sources::kOfAdmin);
     if (std::ranges::none_of(read.files, is_forbidden))
         return instance.config / value_of(read.settings, "data_directory", usual);
-    const auto noted = read_text(data_note_file(instance)).value_or("");
+    auto noted = read_text(data_note_file(instance)).value_or("");
     if (noted.empty()) fail("{}", unreadable_file(instance));
     return noted;
 }

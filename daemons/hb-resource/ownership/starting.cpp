@@ -362,9 +362,9 @@ void Starting::name_strangers() {
         auto stranger = strangers.begin();
         for (const auto& [name, g] : known_.groups) {
             auto order = std::strong_ordering::greater;
-            while (theirs != report->groups.end() && (order = theirs->first <=> name) < 0)
+            while (theirs != report->groups.end() && std::is_lt(order = theirs->first <=> name))
                 ++theirs;
-            const bool knows = theirs != report->groups.end() && order == 0;
+            const bool knows = theirs != report->groups.end() && std::is_eq(order);
             if (!knows && !*stranger) *stranger = m.node;
             ++stranger;
         }

@@ -172,7 +172,7 @@ class Random {
         }
     }
     template <typename List>
-        requires requires(const typename List::value_type& entry) { entry.second; }
+        requires requires(const List::value_type& entry) { entry.second; }
     void fill(List& to, Most all, auto key_rule, auto... rules) {
         for (std::size_t n = below(std::min<std::size_t>(all.size, 5) + 1); n > 0; --n) {
             std::remove_const_t<typename List::value_type::first_type> key{};

@@ -25,8 +25,10 @@ const CLI::App* subcommand(const CLI::App& app, const std::string& name) {
 
 // The command as far as it was understood.
 const CLI::App& parsed(const CLI::App& app) {
-    const std::vector<CLI::App*> chosen = app.get_subcommands();
-    return chosen.empty() ? app : parsed(*chosen.front());
+    const CLI::App* last = &app;
+    while (!last->get_subcommands().empty())
+        last = last->get_subcommands().front();
+    return *last;
 }
 
 std::string whole_name(const CLI::App& app) {

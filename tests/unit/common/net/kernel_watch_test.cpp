@@ -37,11 +37,13 @@ std::size_t routes_of(const KernelTable& table) {
 }
 
 void watch_a_burst() {
+    // NOLINTNEXTLINE(bugprone-command-processor)
     ASSERT_EQ(std::system("ip link set lo up && ip addr add 10.0.0.1/32 dev lo"), 0);
     runtime::EventLoop loop;
     Watched gateways(loop, NetlinkWish::kOwnAddressesAndGateways);
     Watched routes(loop, NetlinkWish::kAddressesAndRoutes);
     const std::size_t before = routes_of(routes.table);
+    // NOLINTNEXTLINE(bugprone-command-processor)
     ASSERT_EQ(std::system("for i in $(seq 5000); do echo route add 10.1.$((i / 250)).$((i % 250))"
                           " dev lo; done | ip -batch -"),
               0);

@@ -356,6 +356,7 @@ TEST(AllOutputs, AGroupThatLostItsHostInMaintenanceIsDown) {
 class AlertRules : public testing::Test {
   protected:
     void SetUp() override {
+        // NOLINTNEXTLINE(bugprone-command-processor)
         if (std::system("command -v promtool >/dev/null") != 0) GTEST_SKIP() << "no promtool here";
     }
     struct Target {
@@ -386,6 +387,7 @@ class AlertRules : public testing::Test {
             labels, time_, count);
     }
     void run(const char* interval = "10s") {
+        // NOLINTNEXTLINE(bugprone-command-processor)
         FILE* const tool = ::popen("promtool test rules /dev/stdin", "w");
         ASSERT_NE(tool, nullptr);
         fmt::print(tool,

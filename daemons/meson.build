@@ -422,7 +422,7 @@ daemon_deps = [
   cpp.find_library('sgutils2', static: is_portable),
 ]
 daemon_lib = static_library('hb_daemon', daemon_sources, cpp_pch: pch, include_directories: root_inc,
-  dependencies: daemon_deps)
+  dependencies: daemon_deps, override_options: small_options)
 daemon_dep = declare_dependency(link_with: daemon_lib, dependencies: daemon_deps)
 
 # One program file with the names of all daemons (programs.hpp). In the build directory each name is in

@@ -39,7 +39,8 @@ pb_inc = include_directories('.', is_system: true)
 # It has no use for the precompiled header, and is compiled while that is made.
 pb_lib = static_library('hb_pb', pb_sources,
   include_directories: pb_inc, implicit_include_directories: false,
-  dependencies: [protobuf_dep.as_system(), get_option('fuzz') ? fuzzed_dep : []], cpp_args: '-w')
+  dependencies: [protobuf_dep.as_system(), get_option('fuzz') ? fuzzed_dep : []], cpp_args: '-w',
+  override_options: small_options)
 
 pb_headers = []
 foreach target : pb_sources
@@ -51,4 +52,5 @@ proto_lib = static_library('hb_proto',
   'reader.cpp',
   pb_headers,
   include_directories: [root_inc, pb_inc], implicit_include_directories: false,
-  dependencies: [fmt_dep, fuzzed_dep, protobuf_dep.as_system()])
+  dependencies: [fmt_dep, fuzzed_dep, protobuf_dep.as_system()],
+  override_options: small_options)

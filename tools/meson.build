@@ -124,7 +124,7 @@ tool_sources = files(
   'rehearsal/report.cpp',
 )
 tool_lib = static_library('hb_tool', tool_sources, cpp_pch: pch, include_directories: root_inc,
-  dependencies: [daemon_dep, cli11_dep])
+  dependencies: [daemon_dep, cli11_dep], override_options: small_options)
 tool_dep = declare_dependency(link_with: tool_lib, dependencies: [daemon_dep, cli11_dep])
 
 subdir('completion')

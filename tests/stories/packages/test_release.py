@@ -60,10 +60,10 @@ def test_a_newer_c_library_or_another_library_is_refused(tmp_path):
     write(tmp_path / 'deb/DEBIAN/control',
           'Package: greedy\nVersion: 1\nArchitecture: all\nMaintainer: -\nDescription: -\n')
     write(tmp_path / 'greedy.cpp', '#include <stdlib.h>\nint main() { return arc4random(); }\n')
-    run('g++', tmp_path / 'greedy.cpp', '-Wl,--no-as-needed', '-lfmt', '-o', tmp_path / 'deb/greedy')
+    run('g++', tmp_path / 'greedy.cpp', '-Wl,--no-as-needed,-rpath,/opt', '-lfmt', '-o', tmp_path / 'deb/greedy')
     run('dpkg-deb', '--build', tmp_path / 'deb')
     said = refusal(TREE / 'tools/packaging/check-portable', tmp_path / 'deb.deb')
-    assert 'GLIBC_2.36' in said and 'libfmt.so' in said, said
+    assert 'GLIBC_2.36' in said and 'libfmt.so' in said and 'search path' in said, said
 
 
 def test_an_unknown_key_or_an_existing_directory_is_refused(release, tmp_path):

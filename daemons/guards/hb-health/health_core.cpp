@@ -200,6 +200,7 @@ bool HealthCore::note_stall(CheckDone& m, std::vector<HealthAction>& out) {
     if (stall == Stall::kServes || (stall == Stall::kQuiet && !kept.fails)) {
         m.result.problem.clear();
         if (!kept.fails) kept.problem = kept.said;
+        if (kept.full == 0) states_[m.check].full_since = states_[m.check].began;
         kept.full = std::min(kept.full + 1, line.fall);
         kept.with_room = 0;
     } else if (!m.result.problem.empty()) {
@@ -368,6 +369,7 @@ void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
         }
         if (kept.idle ? kept.fails : kept.answered)
             say.checks.back().decided_in = states_[i].decided_in;
+        if (is_full(i)) say.checks.back().decided_in = now - std::min(now, states_[i].full_since);
     }
     out.emplace_back(std::move(say));
 }

@@ -111,6 +111,7 @@ class HealthCore {
         MonoTime first_pass = kForever;  // since the newest failure
         MonoTime last_pass = kNever;     // without any, the beginning of the first failure
         Duration decided_in{};           // as in CheckState
+        MonoTime full_since = kForever;  // when the first check began that found no room
         bool running = false;
         bool is_outdated = false;  // the running check was begun in an earlier run of its group
         std::string hindrance;     // why the newest check could not be made

@@ -165,6 +165,8 @@ void History::see_checks(NodeId node, const ChecksTopic& said, MonoTime now) {
         for (const GroupName& group : line->second.groups) {
             if (fails && (!failed.contains(group) || one.last_pass < failed[group].last_pass))
                 failed[group] = one;
+            // For a full server, `decided_in` tells how long it has been full.
+            if (check.is_full) groups_[group].service.see_stall(node, one.last_pass, now);
             const CheckState*& last = last_to_pass[group];
             if (last == nullptr || check.since > last->since) last = &check;
         }

@@ -383,6 +383,7 @@ TEST_F(CheckLives, AFullServerIsReportedAndDoesNotFail) {
             EXPECT_FALSE(shown_.is_full);
             results(1, full);
             EXPECT_TRUE(shown_.is_full && !shown_.fails);
+            EXPECT_EQ(shown_.decided_in, 2 * line_.interval);
             results(5, passes_);
             start_daemon();
             EXPECT_TRUE(shown_.is_full);

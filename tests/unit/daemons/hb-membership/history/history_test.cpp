@@ -246,6 +246,19 @@ TEST(OneHistory, AfterAFailedCheckAMoveCountsFromTheLastPass) {
     EXPECT_EQ(pair.views.messages[0].subject, pair.views.status.groups[0].recovery.text);
 }
 
+TEST(OneHistory, OnlyTheOwnersFullServerCountsAndFromTheFirstCheckThatFoundIt) {
+    WatchedPair pair(kPeer);
+    CheckState full{.check = "probe", .answered = true, .is_full = true, .decided_in = 50s};
+    pair.views.history.see_checks(kHere, {{full}}, pair.views.now);
+    full.decided_in = 32s;
+    pair.views.history.see_checks(kPeer, {{full}}, pair.views.now);
+    pair.group(kPeer).conditions = {{ConditionKind::kFull, "no room"}};
+    pair.is(kRunning, 10s);
+    pair.group(kPeer).conditions = {};
+    pair.is(kRunning, 5s);
+    EXPECT_EQ(pair.recorded_outage_ms(), 42000);
+}
+
 TEST(OneHistory, AFirstRunBetweenTwoLooksIsFollowedByARecovery) {
     WatchedPair pair(kPeer);
     pair.group(kPeer).state = kStopped;

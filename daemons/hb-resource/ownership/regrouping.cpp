@@ -201,7 +201,7 @@ bool Regrouping::hold_back(const Group& g, const GroupDone& m, MonoTime now) {
     if (part == nullptr) return false;
     // In maintenance what is found in part is left as it is, the part with it.
     if (m.answer != GroupAnswer::kStopped &&
-        (m.answer != GroupAnswer::kPartial || g.maintenance.on))
+        (m.answer != GroupAnswer::kPartial || MaintenanceRules::covers(g)))
         return false;
     GroupLine& line = lines_[g];
     line.has_failed =

@@ -293,6 +293,23 @@ TEST(Maintenance, APartIsAlsoRepairedIfItIsFoundJustAfterTheEnd) {
     EXPECT_FALSE(a.newest<LeaveAlone>().on);
 }
 
+TEST(Maintenance, APartThatIsFoundJustAfterTheEndStaysWhileRemovedResourcesStop) {
+    OwnershipSettings s = settings(kA);
+    s.stored.files = {{StateFile::kLastOwner, "g\n"}};
+    s.memory = remembered();
+    s.retired = {{.name = removed_part("g")}};
+    Scene a(kA, s);
+    a.tell(GroupDone{.group = removed_part("g"), .answer = GroupAnswer::kRunning});
+    a.ready();
+    a.tell(off());
+    a.kernel_says(GroupAnswer::kPartial);
+    EXPECT_EQ(a.mine().state, GroupState::kRunning);
+    EXPECT_FALSE(a.did<StartGroup>());
+    a.tell(GroupDone{.group = removed_part("g"), .answer = GroupAnswer::kStopped});
+    EXPECT_EQ(a.mine().state, GroupState::kRunning);
+    EXPECT_TRUE(a.did<StartGroup>());
+}
+
 TEST(Maintenance, AStandbyWhoseStatusHangsStartsNothingAtTheEnd) {
     for (const bool answers_first : {false, true}) {
         OwnershipSettings s = settings(kB);

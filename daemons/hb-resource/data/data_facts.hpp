@@ -63,6 +63,7 @@ struct DataFacts {
     bool host_is_doubted = false;          // H1
     bool has_stepped_aside = false;        // H3, and no process of the group can run any more
     bool awaits_preparation = false;       // D29: a planned stop of the group does
+    bool awaits_files = false;             // the group's files here are not the agreed ones
     std::optional<NodeId> successor = {};  // D31: an admin wants the group there
     Choice choice{};
 

@@ -648,6 +648,7 @@ MonoTime DatabaseSet::next_deadline(const config::DataSpec& spec, MonoTime from)
     next.at(chores_.next_deadline());
     next.at(preparation_.next_deadline());
     next.at(crash_.next_deadline());
+    next.at(replica_.awaits_files_until());
     return next.get();
 }
 

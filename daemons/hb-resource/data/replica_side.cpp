@@ -7,6 +7,11 @@
 
 namespace hb::resource {
 
+namespace {
+// Files that do not come are reported, and must not leave the data without a second copy.
+constexpr Duration kFilesTake = std::chrono::seconds(15);
+}  // namespace
+
 void ReplicaSide::see(const DriverStatus& status, Duration patience, MonoTime now) {
     if (status.role != DataRole::kReplica) last_token_.clear();
     // The admin has not given up the data on a volume that is mounted later.
@@ -76,6 +81,12 @@ void ReplicaSide::judge(const DataFacts& facts, const LocalCopy& copy) {
     const bool is_used =
         copy.runs(Verb::kFollow) || facts.is_member() || copy.status().stamp == facts.entry.copy;
     if (facts.record().exists() && (!used_copy_ || is_used)) used_copy_ = facts.entry.copy;
+    // A server that starts with the settings of its package would need a restart for the group's.
+    const bool is_first = is_unused_ || state(facts, copy) == CopyState::kMissing;
+    if (!facts.awaits_files)
+        awaits_files_until_ = kNever;
+    else if (awaits_files_until_ == kNever && is_first && may_rejoin(facts, copy))
+        awaits_files_until_ = facts.now + kFilesTake;
     if (fork_.era != facts.record().id.era) fork_ = {facts.record().id.era};
     // A partner that reports the split starts no more, so a rebooted node has to take its word.
     const DataPeer* const partner = facts.partner();
@@ -157,7 +168,8 @@ std::optional<DriverAction> ReplicaSide::next_action(const DataFacts& facts,
                                                      const LocalCopy& copy) const {
     const DataPeer* const primary = facts.primary();
     if (may_rejoin(facts, copy)) {
-        if ((!has_fresh_number(facts) && !facts.dropped.d9_member) || check_.is_stamping())
+        if ((!has_fresh_number(facts) && !facts.dropped.d9_member) || check_.is_stamping() ||
+            facts.now < awaits_files_until_)
             return std::nullopt;
         return DriverAction{
             .verb = Verb::kRejoin,

@@ -41,6 +41,8 @@ class ReplicaSide {
                                                           const LocalCopy& copy) const;
     // D9: the copy number has to change before a rejoin, and before other data is stamped (D20).
     [[nodiscard]] bool wants_new_copy(const DataFacts& facts, const LocalCopy& copy) const;
+    // D9: until then the first copy on this host waits for the group's files.
+    [[nodiscard]] MonoTime awaits_files_until() const { return awaits_files_until_; }
     [[nodiscard]] bool has_fresh_number(const DataFacts& facts) const;
     // The copy cannot follow, and holds something that only an admin may give up.
     [[nodiscard]] bool needs_admin(const DataFacts& facts, const LocalCopy& copy) const;
@@ -76,6 +78,7 @@ class ReplicaSide {
     std::optional<Refusal> refusal_;
     Fork fork_;
     MonoTime received_at_{};
+    MonoTime awaits_files_until_ = kNever;
     std::optional<std::uint64_t> used_copy_;
     std::vector<std::string> failed_hosts_;  // the one that has failed last is at the end
     std::string failed_token_;               // of the promotion that they belong to

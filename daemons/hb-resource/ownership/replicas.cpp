@@ -237,6 +237,8 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
     facts.host_is_doubted = g->sickness.is_doubted();
     facts.has_stepped_aside = g->sickness.has_stepped_aside && !g->is_active();
     facts.awaits_preparation = g->status().awaits_preparation;
+    const ipc::GroupStanding& files = known_.files_of(*g);
+    facts.awaits_files = !files.group.empty() && files.agreed == 0;
     if (set.spec.nodes.size() > 2 && !g->maintenance.on) facts.successor = wished_owner(*g);
     for (const PlacedAddress& place : g->addresses.places)
         facts.address_answered =

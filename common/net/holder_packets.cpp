@@ -2,16 +2,30 @@
 
 #include <linux/if_ether.h>
 
+#include "common/wire/byte_order.hpp"
+
 namespace hb {
+
+static std::uint16_t ether_type(const IpAddress& address) {
+    return address.is_v4() ? ETH_P_IP : ETH_P_IPV6;
+}
+
+LinkPacket ping_reply_packet(int interface, const MacAddress& to, const wire::Knock& ping) {
+    return {{interface, ether_type(ping.to), to.bytes}, wire::encode_ping_reply(ping)};
+}
+
+std::uint32_t ping_mark(const MacAddress& mark) {
+    return wire::load_be32(&mark.bytes[2]);
+}
 
 std::optional<LinkPacket> holder_packet(const Asker& asker, const IpAddress& address,
                                         const HolderQuestion& question) {
     using enum HolderQuestion::Form;
-    const std::uint16_t ip = address.is_v4() ? ETH_P_IP : ETH_P_IPV6;
     if (question.form == kPing || question.form == kSyn) {
         if (!asker.source) return std::nullopt;
-        const wire::Knock knock{*asker.source, address, asker.token};
-        return LinkPacket{{asker.interface, ip, question.to.bytes},
+        const wire::Knock knock{*asker.source, address, asker.token,
+                                asker.mark ? ping_mark(*asker.mark) : 0};
+        return LinkPacket{{asker.interface, ether_type(address), question.to.bytes},
                           question.form == kPing ? wire::encode_ping(knock)
                                                  : wire::encode_syn(knock, asker.port)};
     }

@@ -11,6 +11,12 @@
 namespace hb {
 
 // This host, as it asks for one address.
+// The part of wire::askers_mark() that tells one cluster from another.
+[[nodiscard]] std::uint32_t ping_mark(const MacAddress& mark);
+
+[[nodiscard]] LinkPacket ping_reply_packet(int interface, const MacAddress& to,
+                                           const wire::Knock& ping);
+
 struct Asker {
     int interface = 0;
     MacAddress mac;

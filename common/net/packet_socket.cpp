@@ -32,9 +32,30 @@ Result<void> attach_filter(int socket, std::span<sock_filter> program) {
     return {};
 }
 
+constexpr auto kProtocol = static_cast<std::uint32_t>(SKF_AD_OFF + SKF_AD_PROTOCOL);
+
+// ICMP with the mark, so that no stranger's packet wakes the reader.
+Result<void> keep_marked_pings_only(int socket, std::uint32_t mark) {
+    auto program = std::to_array<sock_filter>({
+        BPF_STMT(BPF_LD | BPF_H | BPF_ABS, kProtocol),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IP, 0, 3),
+        BPF_STMT(BPF_LDX | BPF_B | BPF_MSH, 0),  // the length of the header
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 9),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_ICMP, 4, 7),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IPV6, 0, 6),
+        BPF_STMT(BPF_LDX | BPF_W | BPF_IMM, wire::kIpv6HeaderBytes),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 6),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_ICMPV6, 0, 3),
+        BPF_STMT(BPF_LD | BPF_W | BPF_IND, wire::kPingMarkAt),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, mark, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, kLongestPacket),
+        BPF_STMT(BPF_RET | BPF_K, 0),
+    });
+    return attach_filter(socket, program);
+}
+
 // TCP to the port kKnockId, or anything else that has this number where a ping has its identifier.
 Result<void> keep_knock_replies_only(int socket) {
-    constexpr auto kProtocol = static_cast<std::uint32_t>(SKF_AD_OFF + SKF_AD_PROTOCOL);
     auto program = std::to_array<sock_filter>({
         BPF_STMT(BPF_LD | BPF_H | BPF_ABS, kProtocol),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IP, 0, 3),
@@ -72,13 +93,18 @@ Result<void> keep_ndp_only(int socket) {
     return attach_filter(socket, program);
 }
 
-Result<void> prepare(int socket, PacketSocket::Kind kind) {
+Result<void> keep_only(int socket, PacketSocket::Kind kind, std::uint32_t mark) {
+    using enum PacketSocket::Kind;
+    if (kind == kNdp) return keep_ndp_only(socket);
+    if (kind == kKnockReplies) return keep_knock_replies_only(socket);
+    return kind == kMarkedPings ? keep_marked_pings_only(socket, mark) : Result<void>();
+}
+
+Result<void> prepare(int socket, PacketSocket::Kind kind, std::uint32_t mark) {
     ::setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &kPacketSocketBytes, sizeof kPacketSocketBytes);
     const bool is_arp = kind == PacketSocket::Kind::kArp;
     const bool is_ndp = kind == PacketSocket::Kind::kNdp;
-    if (!is_arp)
-        if (auto done = is_ndp ? keep_ndp_only(socket) : keep_knock_replies_only(socket); !done)
-            return done;
+    if (auto done = keep_only(socket, kind, mark); !done) return done;
     const int on = 1;  // what this host sends is no news
     ::setsockopt(socket, SOL_PACKET, PACKET_IGNORE_OUTGOING, &on, sizeof on);
     sockaddr_ll all{};
@@ -97,7 +123,8 @@ bool is_for_this_host(const sockaddr_ll& from) {
 
 }  // namespace
 
-PacketSocket::PacketSocket(runtime::EventLoop& loop, Kind kind, OnPacket on_packet)
+PacketSocket::PacketSocket(runtime::EventLoop& loop, Kind kind, OnPacket on_packet,
+                           std::uint32_t mark)
     : on_packet_(std::move(on_packet)),
       // SOCK_DGRAM: the kernel writes the header of the link, VLAN tags included. Protocol 0:
       // nothing is received before the filter is there.
@@ -107,7 +134,7 @@ PacketSocket::PacketSocket(runtime::EventLoop& loop, Kind kind, OnPacket on_pack
     if (!socket_)
         throw std::runtime_error(
             fmt::format("packet socket for {}: {}", name, std::strerror(errno)));
-    if (const Result<void> ready = prepare(socket_.get(), kind); !ready)
+    if (const Result<void> ready = prepare(socket_.get(), kind, mark); !ready)
         throw std::runtime_error(fmt::format("packet socket for {}: {}", name, ready.error().text));
     event_.watch(socket_.get(), runtime::Interest::kRead);
 }

@@ -1,5 +1,5 @@
-// PacketSocket: ARP, neighbour solicitations and advertisements, or the replies to a wire::Knock,
-// of all interfaces, in and out.
+// PacketSocket: ARP, neighbour solicitations and advertisements, the replies to a wire::Knock, or
+// the pings of one cluster, of all interfaces, in and out.
 //
 // A filter in the kernel keeps other packets away. It reads what the kernel reads too and answers
 // nothing by itself. Needs CAP_NET_RAW to open.
@@ -19,12 +19,13 @@ namespace hb {
 
 class PacketSocket {
   public:
-    enum class Kind : std::uint8_t { kArp, kNdp, kKnockReplies };
+    enum class Kind : std::uint8_t { kArp, kNdp, kKnockReplies, kMarkedPings };
     // `from`: the Ethernet address that it came from.
     using OnPacket = std::move_only_function<void(int interface, const MacAddress& from,
                                                   std::span<const std::uint8_t> packet) noexcept>;
 
-    PacketSocket(runtime::EventLoop& loop, Kind kind, OnPacket on_packet);  // std::runtime_error
+    // `mark`: of kMarkedPings. Throws std::runtime_error.
+    PacketSocket(runtime::EventLoop& loop, Kind kind, OnPacket on_packet, std::uint32_t mark = 0);
 
     [[nodiscard]] Result<void> send(LinkPacket packet);
 

@@ -15,7 +15,7 @@ using Octets = std::vector<std::uint8_t>;
 constexpr std::uint8_t kIcmpNumber = 1, kTcpNumber = 6, kIcmpv6Number = 58;
 constexpr std::uint8_t kEchoV4 = 8, kEchoReplyV4 = 0, kEchoV6 = 128, kEchoReplyV6 = 129;
 constexpr std::uint8_t kHops = 64, kSynFlag = 2;
-constexpr std::size_t kIpv4HeaderBytes = 20, kTcpHeaderBytes = 20, kEchoBytes = 12;
+constexpr std::size_t kIpv4HeaderBytes = 20, kTcpHeaderBytes = 20, kEchoBytes = 16;
 
 // The order of the words does not change a sum, so one pseudo header serves both families.
 std::uint16_t sum_with_addresses(const Knock& knock, std::uint8_t protocol, const Octets& body) {
@@ -48,17 +48,60 @@ Octets with_ip_header(const Knock& knock, std::uint8_t protocol, const Octets& b
     return packet;
 }
 
-}  // namespace
-
-Octets encode_ping(const Knock& knock) {
+Octets encode_echo(const Knock& knock, std::uint8_t type) {
     const bool is_v4 = knock.to.is_v4();
     Octets echo(kEchoBytes);
-    echo[0] = is_v4 ? kEchoV4 : kEchoV6;
+    echo[0] = type;
     store_be16(&echo[4], kKnockId);
     store_be32(&echo[8], knock.token);
+    store_be32(&echo[kPingMarkAt], knock.mark);
     store_be16(&echo[2],
                is_v4 ? internet_checksum(echo) : sum_with_addresses(knock, kIcmpv6Number, echo));
     return with_ip_header(knock, is_v4 ? kIcmpNumber : kIcmpv6Number, echo);
+}
+
+struct IpPacket {
+    IpAddress from;
+    IpAddress to;
+    std::uint8_t protocol = 0;
+    std::span<const std::uint8_t> body;  // kEchoBytes or more
+
+    [[nodiscard]] bool is_icmp(std::uint8_t type_v4, std::uint8_t type_v6) const {
+        return from.is_v4() ? protocol == kIcmpNumber && body[0] == type_v4
+                            : protocol == kIcmpv6Number && body[0] == type_v6;
+    }
+};
+
+std::optional<IpPacket> decode_ip(std::span<const std::uint8_t> packet) {
+    if (packet.empty()) return std::nullopt;
+    const bool is_v4 = packet[0] >> 4U == 4;
+    const std::size_t header = is_v4 ? (packet[0] & 0xfU) * std::size_t{4} : kIpv6HeaderBytes;
+    if (header < kIpv4HeaderBytes || packet.size() < header + kEchoBytes) return std::nullopt;
+    const auto address = [&](std::size_t at_v4, std::size_t at_v6) {
+        if (is_v4) return IpAddress::v4(load_be32(&packet[at_v4]));
+        IpAddress found = unspecified_v6();
+        std::copy_n(&packet[at_v6], found.bytes.size(), found.bytes.begin());
+        return found;
+    };
+    return IpPacket{address(12, 8), address(16, 24), packet[is_v4 ? 9 : 6], packet.subspan(header)};
+}
+
+}  // namespace
+
+Octets encode_ping(const Knock& knock) {
+    return encode_echo(knock, knock.to.is_v4() ? kEchoV4 : kEchoV6);
+}
+
+Octets encode_ping_reply(const Knock& ping) {
+    return encode_echo({ping.to, ping.from, ping.token},
+                       ping.to.is_v4() ? kEchoReplyV4 : kEchoReplyV6);
+}
+
+std::optional<Knock> decode_ping(std::span<const std::uint8_t> packet) {
+    const auto ip = decode_ip(packet);
+    if (!ip || !ip->is_icmp(kEchoV4, kEchoV6) || load_be16(&ip->body[4]) != kKnockId)
+        return std::nullopt;
+    return Knock{ip->from, ip->to, load_be32(&ip->body[8]), load_be32(&ip->body[kPingMarkAt])};
 }
 
 // The acknowledgement in the reply is the token.
@@ -77,21 +120,13 @@ Octets encode_syn(const Knock& knock, std::uint16_t port) {
 
 std::optional<IpAddress> decode_knock_reply(std::span<const std::uint8_t> packet,
                                             std::uint32_t token) {
-    if (packet.empty()) return std::nullopt;
-    const bool is_v4 = packet[0] >> 4U == 4;
-    const std::size_t header = is_v4 ? (packet[0] & 0xfU) * std::size_t{4} : kIpv6HeaderBytes;
-    if (header < kIpv4HeaderBytes || packet.size() < header + kEchoBytes) return std::nullopt;
-    const std::span body = packet.subspan(header);
-    const std::uint8_t protocol = packet[is_v4 ? 9 : 6];
-    const bool is_echo = protocol == (is_v4 ? kIcmpNumber : kIcmpv6Number) &&
-                         body[0] == (is_v4 ? kEchoReplyV4 : kEchoReplyV6);
-    if ((!is_echo && protocol != kTcpNumber) || load_be16(&body[is_echo ? 4 : 2]) != kKnockId ||
-        load_be32(&body[8]) != token)
+    const auto ip = decode_ip(packet);
+    if (!ip) return std::nullopt;
+    const bool is_echo = ip->is_icmp(kEchoReplyV4, kEchoReplyV6);
+    if ((!is_echo && ip->protocol != kTcpNumber) ||
+        load_be16(&ip->body[is_echo ? 4 : 2]) != kKnockId || load_be32(&ip->body[8]) != token)
         return std::nullopt;
-    if (is_v4) return IpAddress::v4(load_be32(&packet[12]));
-    IpAddress source = unspecified_v6();
-    std::copy_n(&packet[8], source.bytes.size(), source.bytes.begin());
-    return source;
+    return ip->from;
 }
 
 }  // namespace hb::wire

@@ -16,13 +16,18 @@ inline constexpr std::uint16_t kKnockId = 61693;
 // Asked if no port of the service is known. A refusal is a reply too.
 inline constexpr std::uint16_t kSshPort = 22;
 
+inline constexpr std::uint32_t kPingMarkAt = 12;  // behind the IP header
+
 struct Knock {
     IpAddress from;
     IpAddress to;
     std::uint32_t token = 0;  // random, so that only a host that saw the question can reply
+    std::uint32_t mark = 0;   // of a ping: the cluster whose claims answer it too
 };
 
 [[nodiscard]] std::vector<std::uint8_t> encode_ping(const Knock& knock);
+[[nodiscard]] std::vector<std::uint8_t> encode_ping_reply(const Knock& ping);
+[[nodiscard]] std::optional<Knock> decode_ping(std::span<const std::uint8_t> packet);
 [[nodiscard]] std::vector<std::uint8_t> encode_syn(const Knock& knock, std::uint16_t port);
 // Returns the address that has replied to either, or nothing if the packet is something else.
 [[nodiscard]] std::optional<IpAddress> decode_knock_reply(std::span<const std::uint8_t> packet,

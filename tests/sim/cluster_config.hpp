@@ -80,6 +80,7 @@ struct WorldRulesDropped {
     bool g8_decoy = false;           // no made-up MAC address is asked
     bool g8_unicast = false;         // the MAC address that an answer has named is not asked
     bool g8_ip = false;              // no ping or SYN is sent through it
+    bool g8_claim_pings = false;     // only the kernel replies to that ping
     bool q4_disk = false;            // the witness forgets its ballot
     bool g9_nodes_only = false;      // any host that asks counts as a node that wants the address
     bool t10_shows = false;          // a script that says "stopped" after its start is not believed

@@ -85,6 +85,7 @@ void NodeNetwork::frame(LinkId link, const FramePtr& frame) {
 
 void NodeNetwork::arp(const ArpPacket& packet) {
     const WorldRulesDropped& dropped = node_.cluster().config().drop_world;
+    if (packet.is_ping && dropped.g8_claim_pings) return;
     const bool anybody_counts = dropped.g9_nodes_only;
     const bool is_proof =
         packet.request || packet.answered_by_node || packet.is_ip || dropped.g8_trial;
@@ -100,7 +101,8 @@ void NodeNetwork::arp(const ArpPacket& packet) {
                       .asked_by_node = packet.asked_by_node || (packet.request && anybody_counts),
                       .answered_by_node = packet.answered_by_node,
                       .counts_as = is_proof ? HolderAnswer::kProof : form,
-                      .is_ip_reply = packet.is_ip});
+                      .is_ip_reply = packet.is_ip && !packet.request,
+                      .ping = packet.is_ping ? std::optional(1U) : std::nullopt});
 }
 
 void NodeNetwork::pong(const Pong& pong) {
@@ -160,17 +162,20 @@ void NodeNetwork::carry_out(const comm::SendHolderQuestion& action) {
                      .target = action.where.address,
                      .to = is_to_all ? std::nullopt : std::optional(to),
                      .asked_by_node = true,
-                     .is_ip = is_ip});
+                     .is_ip = is_ip,
+                     .is_ping = form == kPing});
 }
 
 void NodeNetwork::carry_out(const comm::SendArpAnswer& action) {
     if (!acts()) return;
-    node_.cluster().service().send(node_.id(), {.request = false,
-                                                .sender_mac = mac_of(node_.id()),
-                                                .sender = action.where.address,
-                                                .target = action.to_ip,
-                                                .to = action.to,
-                                                .answered_by_node = action.is_marked});
+    node_.cluster().service().send(node_.id(),
+                                   {.request = false,
+                                    .sender_mac = mac_of(node_.id()),
+                                    .sender = action.where.address,
+                                    .target = action.to_ip,
+                                    .to = action.to,
+                                    .answered_by_node = action.is_marked && !action.ping,
+                                    .is_ip = action.ping.has_value()});
 }
 
 void NodeNetwork::carry_out(const comm::AskControl& action) {

@@ -207,7 +207,7 @@ void Node::arp_arrived(const ArpPacket& packet) {
                                       .to = packet.sender_mac,
                                       .is_ip = packet.is_ip});
     }
-    if (packet.is_ip && packet.request) return;
+    if (packet.is_ip && packet.request && !packet.is_ping) return;
     outside(Kind::kComm,
             [packet](Process& p) { static_cast<CommProcess&>(p).network().arp(packet); });
 }

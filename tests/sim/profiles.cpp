@@ -349,6 +349,15 @@ Profile table_for_any_mac() {
     return p;
 }
 
+Profile table_and_slow_starts() {
+    Profile p = base(2, 2, {{F::kCutOneWay, 4}, {F::kCutPair, 6}, {F::kStandby, 8}});
+    p.adjust = [](ClusterConfig& c) {
+        slow_starts(c);
+        c.service.table = ArpTable::kForAnyMac;
+    };
+    return p;
+}
+
 Profile table_and_firewall() {
     Profile p = cuts();
     p.adjust = [](ClusterConfig& c) {

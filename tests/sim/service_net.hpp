@@ -37,6 +37,7 @@ struct ArpPacket {
     bool asked_by_node = false;    // it carries the mark of the nodes' questions
     bool answered_by_node = false;
     bool is_ip = false;  // a ping or SYN to one MAC address, or its reply
+    bool is_ping = false;
 };
 
 // What a ping and its answer carry: a host to ping, and which request it is.

@@ -269,8 +269,8 @@ void AddressWatch::asked_for(const PlacedAddress& where, const ArpSeen& arp, Mon
                              std::vector<AddressAction>& out) {
     // The mark tells a node that no table has answered, and saves it the trial.
     if (claims_.contains(where))
-        return out.push_back(
-            SendArpAnswer{where, arp.sender_mac, arp.sender, shows_life_ || arp.asked_by_node});
+        return out.push_back(SendArpAnswer{where, arp.sender_mac, arp.sender,
+                                           shows_life_ || arp.asked_by_node, arp.ping});
     const auto probe = probes_.find(where);
     if (probe == probes_.end()) return;
     Probe& p = probe->second;

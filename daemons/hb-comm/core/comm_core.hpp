@@ -96,6 +96,7 @@ struct ArpSeen {
     bool answered_by_node = false;  // ... or answers, and not just its kernel or a switch
     HolderAnswer counts_as = HolderAnswer::kProof;  // for the address `sender`
     bool is_ip_reply = false;                       // to a ping or SYN of a trial
+    std::optional<std::uint32_t> ping = {};         // the token, if a node asks by a ping
 };
 // A ping node answered: a control for G8, as any packet from another host is.
 struct ControlHeard {
@@ -191,6 +192,7 @@ struct SendArpAnswer {  // a claim: reply "address is at our MAC" to this target
     MacAddress to;
     IpAddress to_ip;
     bool is_marked = false;  // G8, G14
+    std::optional<std::uint32_t> ping = {};  // the token, if it is the reply to a ping
 };
 struct AskControl {  // ARP or NDP to the gateway (or a ping): anything that makes another host
                      // speak

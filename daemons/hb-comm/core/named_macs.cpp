@@ -23,7 +23,9 @@ std::vector<SendHolderQuestion> NamedMacs::beside(const SendArpProbe& probe, Mon
          at != tables_.end() && at->first.first == probe.where; ++at) {
         if (now >= at->second) continue;
         all.push_back({probe.where, {probe.ordinary ? kFromHost : kFromNobody, at->first.second}});
-        all.push_back({probe.where, {probe.ordinary ? kSyn : kPing, at->first.second}});
+        // A claim replies only to the ping.
+        all.push_back({probe.where, {kPing, at->first.second}});
+        if (probe.ordinary) all.push_back({probe.where, {kSyn, at->first.second}});
     }
     return all;
 }

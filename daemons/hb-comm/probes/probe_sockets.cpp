@@ -27,6 +27,11 @@ ProbeSockets::ProbeSockets(skeleton::Process& process, const InterfaceTable& int
       ndp_(process.loop(), PacketSocket::Kind::kNdp,
            [this](int interface, const MacAddress& from,
                   std::span<const std::uint8_t> bytes) noexcept { ndp(interface, from, bytes); }),
+      pings_(
+          process.loop(), PacketSocket::Kind::kMarkedPings,
+          [this](int interface, const MacAddress& from,
+                 std::span<const std::uint8_t> bytes) noexcept { ping(interface, from, bytes); },
+          ping_mark(mark)),
       ndp_groups_(
           process.loop(),
           [this](const std::string& interface) { return interfaces_.state(interface).index; },
@@ -37,7 +42,8 @@ ProbeSockets::ProbeSockets(skeleton::Process& process, const InterfaceTable& int
 bool ProbeSockets::read_all() {
     const bool all_arp = arp_.drain();
     const bool all_replies = !knock_replies_ || knock_replies_->drain();
-    return ndp_.drain() && all_arp && all_replies;
+    const bool all_pings = pings_.drain();
+    return ndp_.drain() && all_arp && all_replies && all_pings;
 }
 
 void ProbeSockets::listen_for(const ipc::Watch& watch) {
@@ -71,6 +77,21 @@ void ProbeSockets::pass_on(ArpSeen seen, const Packet& packet) {
         seen.counts_as = HolderAnswer::kOfProxy;
     }
     on_input_(std::move(seen));
+}
+
+void ProbeSockets::ping(int interface, const MacAddress& from,
+                        std::span<const std::uint8_t> bytes) {
+    const auto name = interfaces_.name_of(interface);
+    const auto knock = wire::decode_ping(bytes);
+    // A proxy that takes this host for the holder sends its own pings back.
+    if (!name || !knock || knock->token == token_) return;
+    on_input_(ArpSeen{.interface = *name,
+                      .request = true,
+                      .sender_mac = from,
+                      .sender = knock->from,
+                      .target = knock->to,
+                      .asked_by_node = true,
+                      .ping = knock->token});
 }
 
 void ProbeSockets::knock_reply(int interface, const MacAddress& from,
@@ -195,8 +216,14 @@ bool ProbeSockets::send_question(const SendHolderQuestion& action) {
 
 void ProbeSockets::carry_out(const SendArpAnswer& action) {
     const MacAddress mac = interfaces_.state(action.where.interface).mac;
+    const int index = interfaces_.state(action.where.interface).index;
+    if (action.ping) {
+        const auto sent = arp_.send(ping_reply_packet(
+            index, action.to, {action.to_ip, action.where.address, *action.ping}));
+        if (!sent) not_sent("reply to a ping", action.where.interface, sent.error());
+        return;
+    }
     if (!action.where.address.is_v4()) {
-        const int index = interfaces_.state(action.where.interface).index;
         wire::NdpPacket answer =
             wire::ndp_announcement(mac, action.where.address, runtime::forwards_ipv6(index));
         if (action.is_marked) answer.mark = mark_;

@@ -40,6 +40,7 @@ class ProbeSockets {
   private:
     void arp(int interface, std::span<const std::uint8_t> bytes);
     void ndp(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes);
+    void ping(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes);
     void knock_reply(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes);
     template <typename Packet>
     void pass_on(ArpSeen seen, const Packet& packet);
@@ -60,7 +61,8 @@ class ProbeSockets {
     log::RateLimiter faults_;  // by interface
     PacketSocket arp_;
     PacketSocket ndp_;
-    // Its filter sees every packet of the host, so it is opened only when it is first needed.
+    PacketSocket pings_;
+    // Strangers' packets can pass its filter, so it is opened only when it is first needed.
     std::optional<PacketSocket> knock_replies_;
     NdpGroups ndp_groups_;
     std::map<PlacedAddress, MacAddress> gateways_;

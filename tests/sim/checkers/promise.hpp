@@ -56,6 +56,7 @@ struct PromiseFacts {
     bool remembered = false;       // in the starter's view somebody knows that it keeps it
     bool heartbeat_heard = false;  // it runs Heartbeat itself, and the starter has heard that (G11)
     bool arp_reaches = true;       // no table answers for any MAC address
+    bool ping_finds_claim = true;  // that table cannot name a third node
     bool ip_reaches = true;        // no firewall is between the two
     bool service_whole = false;    // between the two, for more than d
 };

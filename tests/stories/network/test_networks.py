@@ -55,6 +55,11 @@ add chain netdev dead o { type filter hook egress device eth0 priority 0; policy
 NO_HEARTBEATS = '''add table inet wall
 add chain inet wall i { type filter hook input priority 0; }; add rule inet wall i udp dport 694 drop
 add chain inet wall o { type filter hook output priority 0; }; add rule inet wall o udp dport 694 drop'''
+NO_KNOCKS = '''add rule inet wall i icmp type echo-request drop; add rule inet wall i icmpv6 type echo-request drop
+add rule inet wall i tcp sport 61693 drop'''
+COUNT_REPLIES = '''add table inet count; add counter inet count v6
+add chain inet count i { type filter hook input priority 0; }
+add rule inet count i icmpv6 type echo-reply counter name v6'''
 
 
 def is_served(address):
@@ -170,6 +175,23 @@ def blocked_heartbeats(pair):
     pair.check_no_move(since)
 
 
+def silent_kernel(pair):
+    """As while a group starts without its address, only the suite can answer for it."""
+    owner = pair.common_owner()
+    standby = pair.other(owner)
+    since = time.monotonic()
+    standby.run('nft', COUNT_REPLIES)
+    owner.run('nft', f'{NO_HEARTBEATS}\n{NO_KNOCKS}')
+    pair.wait(lambda: standby.status()['groups'][0]['owner'] != owner.name, 'the standby misses the owner')
+    time.sleep(10)
+    replies = standby.run('nft list counter inet count v6; nft delete table inet count')
+    owner.run('nft delete table inet wall')
+    pair.wait_well()
+    pair.check_no_move(since)
+    if pair.kind is FABRICS['evpn']:
+        assert 'packets 0 ' not in replies
+
+
 def diagnosis(pair):
     standby = pair.other(pair.common_owner())
     report = json.loads(standby.run('hactl', 'net', '--json'))
@@ -178,7 +200,7 @@ def diagnosis(pair):
     assert all(len(address['answered_by']) == 1 for address in report['addresses'])
 
 
-STORIES = {'diagnosis': diagnosis, 'blocked-heartbeats': blocked_heartbeats,
+STORIES = {'diagnosis': diagnosis, 'blocked-heartbeats': blocked_heartbeats, 'silent-kernel': silent_kernel,
            'hang': lambda pair: compare(pair, pair.hang),
            'power-failure': lambda pair: compare(pair, pair.power_failure)}
 

@@ -30,5 +30,18 @@ TEST(KnockPacket, OnlyAReplyWithTheTokenCounts) {
     }
 }
 
+TEST(KnockPacket, AClaimRepliesToPingsAlone) {
+    for (const char* text : {"10.0.0.5", "2001:db8::5"}) {
+        const IpAddress address = IpAddress::parse(text).value_or(IpAddress());
+        const Knock sent{{.family = address.family}, address, kToken, 7};
+        const Knock heard = decode_ping(encode_ping(sent)).value_or(Knock{});
+        EXPECT_EQ(heard.from, sent.from);
+        EXPECT_EQ(heard.mark, 7U);
+        EXPECT_EQ(decode_knock_reply(encode_ping_reply(heard), kToken), address);
+        EXPECT_FALSE(decode_ping(encode_ping_reply(heard)));
+        EXPECT_FALSE(decode_ping(encode_syn(sent, kKnockId)));
+    }
+}
+
 }  // namespace
 }  // namespace hb::wire

@@ -247,12 +247,15 @@ class Completion {
     }
 
     // No package owns them, but they go with their database, as on a host that joins. The suite
-    // replaces a copy unasked only if it is empty.
+    // replaces a copy unasked only if it is empty, and waits for these files to do so (D9).
     [[nodiscard]] bool only_settings_of_empty_copies_differ(const config::Settings& now) const {
         const config::Group& group = now.groups.back();
         const auto is_replaced = [](const CopySummary& copy) {
-            return copy.report && (copy.report->state == CopyState::kGood ||
-                                   copy.report->state == CopyState::kRebuilding);
+            if (!copy.report) return false;
+            using enum CopyState;
+            const CopyState state = copy.report->state;
+            return state == kGood || state == kRebuilding || state == kMissing ||
+                   copy.report->is_empty == true;
         };
         const auto is_source = [&](const ClusterStatus& status) {
             const auto data = std::ranges::find(status.data, group.name, &DataSummary::group);

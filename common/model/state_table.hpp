@@ -1,5 +1,5 @@
 // The table of state: every file in which a node remembers something, which program writes it, what
-// it survives, and what the suite does if it is damaged. docs/reference/service.md shows it.
+// it survives, and what the suite does if it is damaged. docs/internals/state-files.md shows it.
 //
 // Drivers, agents and the status page are programs of their own, and keep their own files.
 #pragma once

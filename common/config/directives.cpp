@@ -664,8 +664,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = kFencesAnew,
      .has_secrets = true,
-     .help = "Defines a fence device that NODE uses to power other nodes off. Write `*` instead of "
-             "NODE to let every node use the device. TYPE can be a Heartbeat STONITH type "
+     .help = "Defines a fence device that NODE uses to power other nodes off (see "
+             "docs/reference/fence-devices.md). Write `*` instead of NODE to let every node use "
+             "the device. TYPE can be a Heartbeat STONITH type "
              "(external/ipmi, ipmilan, apcmaster, meatware, ...), followed by the same parameters "
              "as in Heartbeat. TYPE can also be a fence agent such as fence_ipmilan, followed by "
              "NAME=VALUE parameters. Three options are new in ha-suite. `nodes=` lists the nodes "

@@ -164,7 +164,7 @@ std::vector<std::string> facts_of(const config::Directive& d) {
     if (d.shortest >= 1s) facts.push_back(fmt::format("At least {} s.", d.shortest / 1s));
     if (const std::string value = d.default_text(); !value.empty())
         facts.push_back(fmt::format("Default: {}.", value));
-    if (d.repeat == config::Repeat::kOften) facts.emplace_back("May be given more than once.");
+    if (d.repeat == config::Repeat::kOften) facts.emplace_back(kMayBeRepeated);
     if (!d.on_reload.takes_effect)
         facts.push_back(fmt::format("A change {}.", config::on_reload(d)));
     return facts;

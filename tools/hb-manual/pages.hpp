@@ -8,6 +8,8 @@
 
 namespace hb::manual {
 
+inline constexpr const char* kMayBeRepeated = "May be given more than once.";
+
 // What the row of a directive says beside its help: range, default and the effect of a change.
 [[nodiscard]] std::vector<std::string> facts_of(const config::Directive& d);
 

@@ -117,10 +117,9 @@ class PostgresqlSetUp : public Postgresql {
             db().shell(n, "cd /etc/ha.d; rm ha.cf haresources authkeys");
         db().make_database(
             1, fmt::format("{}; INSERT INTO commits VALUES (-1)", CommitWriters::kTable));
-        db().shell(
-            1, fmt::format("/media/bin/hactl init --no-start --name db --replicated postgresql::{} "
-                           "--witness {} --address {}/24 </dev/null >/run/init.out 2>&1 &",
-                           kData, WitnessHost::address(), kVip));
+        db().shell(1, fmt::format("hactl init --no-start --name db --replicated postgresql::{} "
+                                  "--witness {} --address {}/24 </dev/null >/run/init.out 2>&1 &",
+                                  kData, WitnessHost::address(), kVip));
         const std::string said = wait_init_says("hactl join ");
         Argv words(3);
         std::istringstream(said.substr(said.find("join "))) >> words[0] >> words[1] >> words[2];

@@ -295,7 +295,7 @@ std::string driver_path(const std::string& driver, const AgentDirectories& direc
 std::string nearby_driver(const std::string& driver) {
     const std::string program = "hb-" + driver;
     std::string path = installed_driver(driver);
-    prefer_nearby_program(program, program, path);
+    prefer_nearby_program("agents/" + program, program, path);
     return path;
 }
 

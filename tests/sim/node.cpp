@@ -124,6 +124,7 @@ void Node::restore_state(StateDirectory state) {
     state.full = disk_.full;
     state.takes = disk_.takes;
     state.was_lost = disk_.was_lost;
+    state.has_come_back_blank = disk_.has_come_back_blank;
     state.was_restored = true;
     state.has_vote = disk_.has_vote && state.witness == disk_.witness;
     state.files_since = world_.now();

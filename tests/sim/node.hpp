@@ -62,6 +62,7 @@ struct StateDirectory {
     bool has_vote = false;
     DataEntries data;
     bool was_lost = false;  // at some time in this run
+    bool has_come_back_blank = false;  // H8: a later start found no record of any peer
     bool was_restored = false;
     config::FileSet files;
     WorldTime files_since{};

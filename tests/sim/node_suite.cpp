@@ -52,6 +52,7 @@ void Node::begin_suite() {
         files_.written = with_texts(files_.written, config::texts_of_phase(disk_.change));
     files_.in_force = files_.written;
     cluster_.network().set_port(id_, files_.in_force.other_port);
+    if (generation_ != 0 && disk_.peers.empty()) disk_.has_come_back_blank = true;
     generation_ = std::max(disk_.generation + 1, unix_time());
     disk_.generation = generation_;
     world_.say(name_, "hb-master starts, generation {}", generation_);

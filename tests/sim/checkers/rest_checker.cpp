@@ -117,8 +117,8 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
     const std::string preferred = config.node_name(spec.preferred);
     const StateDirectory& disk = cluster.node(spec.preferred).disk();
     const auto untried = disk.texts.find(StateFile::kUntried);  // H8
-    const bool is_untried =
-        disk.was_lost && untried != disk.texts.end() && untried->second.contains(spec.name + "\n");
+    const bool is_untried = disk.has_come_back_blank && untried != disk.texts.end() &&
+                            untried->second.contains(spec.name + "\n");
     if (config.auto_failback && !pinned && !is_untried && holders != preferred &&
         eligible.find(preferred) != std::string::npos)
         return fmt::format("T4: {} has not come back to {}", spec.name, preferred);

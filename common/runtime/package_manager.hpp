@@ -13,8 +13,8 @@ namespace hb::runtime {
     return ::access("/usr/bin/dnf", X_OK) == 0 && ::access("/etc/debian_version", F_OK) != 0;
 }
 
-// Those of the paths that the package manager has installed, and finds unchanged. It waits for
-// programs.
+// Those of the paths that the package manager has installed and finds unchanged, or that are copies
+// of a package's template. It waits for programs.
 [[nodiscard]] std::set<std::string> untouched_among(const std::set<std::string>& paths);
 
 }  // namespace hb::runtime

@@ -46,6 +46,7 @@ constexpr auto kConditionTable = [] {
         {kSick,          {kMayHang}, "fails its self-test"},
         {kFullDisk,      {kRisky}, "has a full disk"},
         {kPortTaken,     {kUnproven}, "has another program on a port of the group"},
+        {kPortNarrow,    {kUnproven}, "would not listen at the group's address"},
         {kNoProvider,    {kUnproven}, "gets no answer from the provider"},
         {kNoPath,        {kUnproven}, "lacks a path that a container mounts"},
         {kUnknown,       {kUnproven}, "has a problem that this version of ha-suite does not know"},

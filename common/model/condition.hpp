@@ -76,8 +76,9 @@ enum class ConditionKind : std::uint8_t {
     kUnanswered,     // a spare node gets no ARP or NDP answer for an address of the group (H7)
     kFull,           // a server takes no new client; the status takes this from the node's checks
     kErrorPages,     // a web server answers with 5xx; likewise
+    kPortNarrow,     // a spare node's service would not listen at the group's addresses (H7)
 };
-HB_VALUES(ConditionKind, kUnknown, kErrorPages)
+HB_VALUES(ConditionKind, kUnknown, kPortNarrow)
 
 [[nodiscard]] inline bool is_of_provider(ConditionKind kind) {
     return kind == ConditionKind::kProviderFails || kind == ConditionKind::kNotRouted;

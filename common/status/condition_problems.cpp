@@ -77,6 +77,10 @@ constexpr ConditionWording kConditionWordings[] = {
     {ConditionKind::kPortTaken, "port-taken",
      "on {node}, find that program with 'ss -ltnp', and stop it or give it another address",
      "{group} may fail to start on {node}, because {detail}"},
+    {ConditionKind::kPortNarrow, "listens-elsewhere",
+     "give the service on {node} the configuration that it has on {owner}, and restart it there. "
+     "A 'files' line in ha.cf keeps the two alike",
+     "{group} would serve no client on {node}, because {detail}"},
     {ConditionKind::kNoProvider, "no-provider",
      "check the provider's API and its credentials on {node}. ha-suite keeps trying",
      "the address of {group} may not follow it to {node}, because {detail}"},

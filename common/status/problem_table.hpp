@@ -80,6 +80,8 @@ inline constexpr auto kProblemTable = [] {
          "no-takeover health-fails no-carrier no-provider"},
         {"disk-unreadable", kNoReserve, "A node cannot read a shared disk of the group.",
          "no-takeover"},
+        {"listens-elsewhere", kNoReserve,
+         "A service on a spare node would not listen at the group's address."},
         {"port-taken", kNoReserve, "Another program has a port of the group on a spare node."},
         {"no-provider", kNoReserve, "A spare node gets no answer from the provider's API."},
         {"image-differs", kWeakened, "A spare node has another image than the owner runs."},

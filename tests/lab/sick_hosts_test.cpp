@@ -32,8 +32,9 @@ esac
 
 // It logs each client on the system's disk. After SIGUSR1 it lives on without its port.
 constexpr const char* kGreeter = R"(
-import signal, socket
-server = socket.create_server(('', 80), family=socket.AF_INET6, dualstack_ipv6=True)
+import os, signal, socket
+address = '::ffff:127.0.0.1' if os.path.exists('/run/only-loopback') else ''
+server = socket.create_server((address, 80), family=socket.AF_INET6, dualstack_ipv6=True)
 signal.signal(signal.SIGUSR1, lambda *_: (server.close(), signal.pause()))
 while True:
     try:
@@ -343,6 +344,18 @@ TEST_F(SickHosts, a_port_that_is_taken_on_the_standby_is_reported_until_it_is_fr
 
 TEST_F(SickHosts, a_port_that_is_taken_from_a_service_on_all_hosts_is_reported_until_it_is_free) {
     take_the_port_on_the_standby(ServiceForm::kOnAllHosts);
+}
+
+TEST_F(SickHosts, a_standby_that_listens_only_on_loopback_is_reported) {
+    run_greeter(ServiceForm::kOnAllHosts);
+    wait_port_learned();
+    const std::string restart =
+        std::string(kEnterWebUnit) + "/etc/greeter stop; /etc/greeter start";
+    shell(2, "touch /run/only-loopback; " + restart);
+    wait_problem(1, "listens-elsewhere");
+    shell(2, "rm /run/only-loopback; " + restart);
+    wait_all_well();
+    nothing_moved();
 }
 
 TEST_F(SickHosts, a_pause_costs_one_move_and_a_restart_ends_the_delay) {

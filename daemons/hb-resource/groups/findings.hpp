@@ -101,6 +101,7 @@ struct PortsSeen {
     Ports taken = {};               // on a spare node, by other programs
     Ports missed = {};              // on a spare node: the last try has failed
     Ports visited = {};             // on the owner, as in GroupReport
+    Ports narrow = {};              // on a spare node: open only at other addresses
     bool operator==(const PortsSeen&) const = default;
 };
 

@@ -12,6 +12,27 @@
 
 namespace hb::resource {
 
+// Ports that something is wrong with. That counts only if it lasts, because certbot, for example,
+// borrows a port for some seconds.
+class LastingPorts {
+  public:
+    void see(const Ports& ports) {
+        std::erase_if(looks_, [&](const auto& one) { return !ports.contains(one.first); });
+        for (const std::uint32_t port : ports)
+            ++looks_[port];
+    }
+    [[nodiscard]] Ports ports() const {
+        Ports ports;
+        for (const auto& [port, looks] : looks_)
+            if (looks >= kLooks) ports.insert(port);
+        return ports;
+    }
+
+  private:
+    static constexpr unsigned kLooks = 3;
+    std::map<std::uint32_t, unsigned> looks_;  // in a row
+};
+
 class PortRecord {
   public:
     static constexpr std::uint32_t kFirstRandomPort = 32768;
@@ -81,20 +102,6 @@ class PortRecord {
         return due;
     }
 
-    // Other programs are in the way on these ports now. That counts only if it lasts, because
-    // certbot, for example, borrows a port for some seconds.
-    void see_taken(const Ports& ports) {
-        std::erase_if(taken_looks_, [&](const auto& one) { return !ports.contains(one.first); });
-        for (const std::uint32_t port : ports)
-            ++taken_looks_[port];
-    }
-    [[nodiscard]] Ports taken() const {
-        Ports ports;
-        for (const auto& [port, looks] : taken_looks_)
-            if (looks > kMisses) ports.insert(port);
-        return ports;
-    }
-
     void works(std::uint32_t port) {
         good_.insert(port);
         bad_.erase(port);
@@ -132,8 +139,7 @@ class PortRecord {
     Ports bad_;
     Ports missed_;
     std::map<std::uint32_t, Visits> visits_;
-    std::map<std::uint32_t, unsigned> misses_;       // in a row
-    std::map<std::uint32_t, unsigned> taken_looks_;  // in a row
+    std::map<std::uint32_t, unsigned> misses_;  // in a row
 };
 
 }  // namespace hb::resource

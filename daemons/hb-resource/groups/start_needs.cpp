@@ -56,6 +56,19 @@ bool is_in_the_way(const TcpListener& other, const ServicePlan& service) {
            (service.addresses.empty() || std::ranges::any_of(service.addresses, is_covered));
 }
 
+Ports narrow_ports(const std::vector<TcpListener>& own, const ServicePlan& service) {
+    Ports narrow;
+    for (const TcpListener& one : own)
+        for (const std::uint32_t wide : service.wide_ports)
+            if (static_cast<std::uint16_t>(wide) == one.port &&
+                (wide >> kPortBits & kHeldByHelper) == 0)
+                narrow.insert(one.port);
+    for (const TcpListener& one : own)
+        if (!one.address || std::ranges::contains(service.addresses, *one.address))
+            narrow.erase(one.port);
+    return narrow;
+}
+
 std::vector<std::uint64_t> image_marks(const StartNeeds& needs) {
     std::vector<std::uint64_t> marks;
     for (const auto& [service, image] : needs.images)

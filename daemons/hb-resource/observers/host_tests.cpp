@@ -32,6 +32,12 @@ GroupCgroups cgroups_of_units(const ServicePlan& plan) {
     return found;
 }
 
+std::vector<TcpListener> listeners_of_units(const ServicePlan& plan, std::vector<TcpListener> all) {
+    const std::set<std::uint64_t> own = cgroups_of_units(plan).of_sockets;
+    std::erase_if(all, [&](const TcpListener& one) { return !own.contains(one.cgroup); });
+    return all;
+}
+
 bool is_certbot_running() {
     const runtime::UniqueFd file(
         ::open("/etc/letsencrypt/.certbot.lock", O_RDONLY | O_NONBLOCK | O_CLOEXEC));
@@ -127,9 +133,10 @@ void HostTests::tell() noexcept {
                              service.listens,
                              reloaded_at_.contains(group) ? reloaded_at_.at(group) : kNever,
                              service.wide_ports,
-                             service.record.taken(),
+                             service.taken.ports(),
                              service.record.missed(),
-                             service.record.visited()};
+                             service.record.visited(),
+                             service.narrow.ports()};
         if (std::exchange(service.told, seen) != seen) news.emplace_back(seen);
     }
     for (const OwnershipInput& finding : news)
@@ -156,8 +163,10 @@ void HostTests::look_at_ports() noexcept {
         if (!plan.runs_here || record.is_worth_a_look(plan)) {
             if (!listeners) listeners = tcp_listeners();
             if (listeners && plan.runs_here) look_at_listeners(plan, *listeners, service);
-            if (listeners && !plan.runs_here)
-                record.see_taken(ports_in_the_way(group, plan, *listeners));
+            if (listeners && !plan.runs_here) {
+                service.taken.see(ports_in_the_way(group, plan, *listeners));
+                service.narrow.see(narrow_ports(listeners_of_units(plan, *listeners), plan));
+            }
         }
         // During a drain this host has the address too, and would only knock at its own door.
         const auto addresses = plan.addresses | std::views::take(kKnockedAddresses);

@@ -49,6 +49,8 @@ class HostTests {
         std::set<std::string> waiting = {};  // its threads, at the last look
         bool listens = false;
         Ports wide_ports = {};
+        LastingPorts taken = {};
+        LastingPorts narrow = {};
     };
 
     void tell() noexcept;

@@ -150,6 +150,7 @@ struct GroupPorts {
     Ports failing;  // closed if the group runs here, and otherwise not reached from here
     Ports wide;     // on the owner: GroupReport::wide_ports
     Ports taken;    // on a spare node, by other programs
+    Ports narrow;   // on a spare node: open only at other addresses than the group's
     Ports missed;   // these two as in GroupReport
     Ports visited;
 };

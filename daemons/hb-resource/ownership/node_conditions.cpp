@@ -74,6 +74,10 @@ void NodeConditions::add_unmet_needs(const Group& g, Conditions& all) const {
     if (!g.ports.taken.empty())
         all.add({kPortTaken, fmt::format("another program listens on TCP port {} there",
                                          fmt::join(g.ports.taken, ", "))});
+    if (!g.ports.narrow.empty())
+        all.add({kPortNarrow, fmt::format("its service listens on TCP port {} only at other "
+                                          "addresses there",
+                                          fmt::join(g.ports.narrow, ", "))});
     all.add_if_said(kPortTaken, cut_for_report(needs.taken_port));
     all.add_if_said(kNoPath, cut_for_report(needs.missing_path));
     all.add_if_said(kNewPath, cut_for_report(needs.new_path));

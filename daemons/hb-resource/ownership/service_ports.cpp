@@ -43,6 +43,7 @@ void ServicePorts::begin_run(Watch& watch) {
     watch.visited.clear();
     watch.wide.clear();
     watch.taken.clear();
+    watch.narrow.clear();
 }
 
 void ServicePorts::heard(const PortsSeen& seen) {
@@ -56,6 +57,7 @@ void ServicePorts::heard(const PortsSeen& seen) {
     watch.reloaded_at = seen.reloaded_at;
     watch.wide = seen.wide_ports;
     watch.taken = seen.taken;
+    watch.narrow = seen.narrow;
     if (!seen.taken.empty() && has_database(known_.s.config, seen.group)) watch.taken.clear();
     if (watch.server == known_.s.self) {
         add_ports(watch.learned.listened, seen.good);

@@ -114,6 +114,7 @@ std::map<std::string, Scene> scenes_of_groups() {
     s["disk-unprotected"].web().shared_disk = "/dev/sdb";
     s["no-proof"].web().no_proof = "the witness cannot vote";
     s["disk-unreadable"].has(kB, Kind::kNoDisk);
+    s["listens-elsewhere"].has(kB, Kind::kPortNarrow);
     s["port-taken"].has(kB, Kind::kPortTaken);
     s["no-provider"].has(kB, Kind::kNoProvider);
     s["image-differs"].has(kB, Kind::kOtherImage);

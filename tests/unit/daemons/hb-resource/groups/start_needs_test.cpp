@@ -54,14 +54,26 @@ TEST(StartNeeds, AUnitOnAllHostsMindsAnotherProgramUnlessAHelperHasItsPort) {
 }
 
 TEST(StartNeeds, APortCountsAsTakenFromTheThirdLookUntilItIsFree) {
-    PortRecord record;
-    record.see_taken({80});
-    record.see_taken({80, 443});
-    EXPECT_EQ(record.taken(), Ports{});
-    record.see_taken({80, 443});
-    EXPECT_EQ(record.taken(), Ports{80});
-    record.see_taken({});
-    EXPECT_EQ(record.taken(), Ports{});
+    LastingPorts taken;
+    taken.see({80});
+    taken.see({80, 443});
+    EXPECT_EQ(taken.ports(), Ports{});
+    taken.see({80, 443});
+    EXPECT_EQ(taken.ports(), Ports{80});
+    taken.see({});
+    EXPECT_EQ(taken.ports(), Ports{});
+}
+
+TEST(StartNeeds, ASpareNodeHasToListenForClientsWhereTheOwnerListensAtAllAddresses) {
+    ServicePlan service{.addresses = {*IpAddress::parse("10.0.0.5")}, .ports = {80}};
+    const TcpListener local = listener_at("127.0.0.1");
+    // BIND, for example, opens the address only when the host has it.
+    EXPECT_EQ(narrow_ports({local}, service), Ports{});
+    service.wide_ports = {wide_port(listener_for(kIpv4Bit), PortHolder::kUnitOnAllHosts)};
+    EXPECT_EQ(narrow_ports({local}, service), Ports{80});
+    EXPECT_EQ(narrow_ports({local, listener_for(kIpv4Bit, 81)}, service), Ports{80});
+    EXPECT_EQ(narrow_ports({local, listener_for(kIpv4Bit)}, service), Ports{});
+    EXPECT_EQ(narrow_ports({local, listener_at("10.0.0.5")}, service), Ports{});
 }
 
 TEST(StartNeeds, AnImageDiffersOnlyIfOneOfTheTwoWasNotMadeOnItsHost) {

@@ -27,8 +27,9 @@ void UntriedGroups::judge() {
         if (known_.s.auto_failback(g.settings))
             outbox_.say_group(
                 Level::kWarn, "group-untried", g,
-                fmt::format("{} does not move back by itself, because this host has been installed "
-                            "anew. When the service is ready here, run: hactl move {} --back",
+                fmt::format("{} does not move back by itself, because this host has no record of "
+                            "its peers, as after a new installation. When the service is ready "
+                            "here, run: hactl move {} --back",
                             g.settings.shown(), shell_word(g.settings.shown())));
     }
     save();

@@ -41,11 +41,13 @@ struct Watch {
     // L13: claims that were started while nothing was heard on their interface. When something is,
     // they are asked for again, and a ProbeStatus tells of each window without an answer.
     std::vector<PlacedAddress> unsure = {};
-    std::vector<KnownPort> ports = {};  // of `probes`
+    std::vector<KnownPort> ports = {};      // of `probes`
+    std::vector<PlacedAddress> hosts = {};  // the other nodes' own addresses, to ask them directly
     HB_MESSAGE(Watch, watch, HB_F(claims, Most{limits::kAddresses}),
                HB_F(probes, Most{limits::kAddresses}), HB_F(switched_off, Most{limits::kMacs}),
                HB_F(decided_from, Undecided{}), HB_F(silent_until), HB_F(shows_life),
-               HB_F(unsure, Most{limits::kAddresses}), HB_F(ports, Most{limits::kAddresses}))
+               HB_F(unsure, Most{limits::kAddresses}), HB_F(ports, Most{limits::kAddresses}),
+               HB_F(hosts, Most{limits::kAddresses}))
 };
 using ResourceToComm = std::variant<Watch, ConnectionPages>;
 

@@ -10,8 +10,8 @@ static std::uint16_t ether_type(const IpAddress& address) {
     return address.is_v4() ? ETH_P_IP : ETH_P_IPV6;
 }
 
-LinkPacket ping_reply_packet(int interface, const MacAddress& to, const wire::Knock& ping) {
-    return {{interface, ether_type(ping.to), to.bytes}, wire::encode_ping_reply(ping)};
+LinkPacket ping_packet(int interface, const MacAddress& to, const wire::Knock& ping) {
+    return {{interface, ether_type(ping.to), to.bytes}, wire::encode_ping(ping)};
 }
 
 std::uint32_t ping_mark(const MacAddress& mark) {
@@ -23,8 +23,11 @@ std::optional<LinkPacket> holder_packet(const Asker& asker, const IpAddress& add
     using enum HolderQuestion::Form;
     if (question.form == kPing || question.form == kSyn) {
         if (!asker.source) return std::nullopt;
-        const wire::Knock knock{*asker.source, address, asker.token,
-                                asker.mark ? ping_mark(*asker.mark) : 0};
+        const wire::Knock knock{.from = *asker.source,
+                                .to = address,
+                                .token = asker.token,
+                                .mark = asker.mark ? ping_mark(*asker.mark) : 0,
+                                .mac = asker.mac};
         return LinkPacket{{asker.interface, ether_type(address), question.to.bytes},
                           question.form == kPing ? wire::encode_ping(knock)
                                                  : wire::encode_syn(knock, asker.port)};

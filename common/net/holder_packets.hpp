@@ -10,13 +10,12 @@
 
 namespace hb {
 
-// This host, as it asks for one address.
 // The part of wire::askers_mark() that tells one cluster from another.
 [[nodiscard]] std::uint32_t ping_mark(const MacAddress& mark);
 
-[[nodiscard]] LinkPacket ping_reply_packet(int interface, const MacAddress& to,
-                                           const wire::Knock& ping);
+[[nodiscard]] LinkPacket ping_packet(int interface, const MacAddress& to, const wire::Knock& ping);
 
+// This host, as it asks for one address.
 struct Asker {
     int interface = 0;
     MacAddress mac;

@@ -14,8 +14,10 @@ using Octets = std::vector<std::uint8_t>;
 
 constexpr std::uint8_t kIcmpNumber = 1, kTcpNumber = 6, kIcmpv6Number = 58;
 constexpr std::uint8_t kEchoV4 = 8, kEchoReplyV4 = 0, kEchoV6 = 128, kEchoReplyV6 = 129;
-constexpr std::uint8_t kHops = 64, kSynFlag = 2;
-constexpr std::size_t kIpv4HeaderBytes = 20, kTcpHeaderBytes = 20, kEchoBytes = 16;
+constexpr std::uint8_t kHops = 255, kSynFlag = 2;
+constexpr std::size_t kIpv4HeaderBytes = 20, kTcpHeaderBytes = 20, kLeastBody = 16;
+// In an echo. A kernel's reply repeats the sequence number, so that tells it from a claim's.
+constexpr std::size_t kClaimAt = 7, kAboutAt = 16, kMacAt = 32, kFamilyAt = 38, kEchoBytes = 40;
 
 // The order of the words does not change a sum, so one pseudo header serves both families.
 std::uint16_t sum_with_addresses(const Knock& knock, std::uint8_t protocol, const Octets& body) {
@@ -48,23 +50,12 @@ Octets with_ip_header(const Knock& knock, std::uint8_t protocol, const Octets& b
     return packet;
 }
 
-Octets encode_echo(const Knock& knock, std::uint8_t type) {
-    const bool is_v4 = knock.to.is_v4();
-    Octets echo(kEchoBytes);
-    echo[0] = type;
-    store_be16(&echo[4], kKnockId);
-    store_be32(&echo[8], knock.token);
-    store_be32(&echo[kPingMarkAt], knock.mark);
-    store_be16(&echo[2],
-               is_v4 ? internet_checksum(echo) : sum_with_addresses(knock, kIcmpv6Number, echo));
-    return with_ip_header(knock, is_v4 ? kIcmpNumber : kIcmpv6Number, echo);
-}
-
 struct IpPacket {
     IpAddress from;
     IpAddress to;
     std::uint8_t protocol = 0;
-    std::span<const std::uint8_t> body;  // kEchoBytes or more
+    std::uint8_t hops = 0;
+    std::span<const std::uint8_t> body;  // kLeastBody or more
 
     [[nodiscard]] bool is_icmp(std::uint8_t type_v4, std::uint8_t type_v6) const {
         return from.is_v4() ? protocol == kIcmpNumber && body[0] == type_v4
@@ -76,32 +67,51 @@ std::optional<IpPacket> decode_ip(std::span<const std::uint8_t> packet) {
     if (packet.empty()) return std::nullopt;
     const bool is_v4 = packet[0] >> 4U == 4;
     const std::size_t header = is_v4 ? (packet[0] & 0xfU) * std::size_t{4} : kIpv6HeaderBytes;
-    if (header < kIpv4HeaderBytes || packet.size() < header + kEchoBytes) return std::nullopt;
+    if (header < kIpv4HeaderBytes || packet.size() < header + kLeastBody) return std::nullopt;
     const auto address = [&](std::size_t at_v4, std::size_t at_v6) {
         if (is_v4) return IpAddress::v4(load_be32(&packet[at_v4]));
         IpAddress found = unspecified_v6();
         std::copy_n(&packet[at_v6], found.bytes.size(), found.bytes.begin());
         return found;
     };
-    return IpPacket{address(12, 8), address(16, 24), packet[is_v4 ? 9 : 6], packet.subspan(header)};
+    return IpPacket{address(12, 8), address(16, 24), packet[is_v4 ? 9 : 6], packet[is_v4 ? 8 : 7],
+                    packet.subspan(header)};
 }
 
 }  // namespace
 
 Octets encode_ping(const Knock& knock) {
-    return encode_echo(knock, knock.to.is_v4() ? kEchoV4 : kEchoV6);
-}
-
-Octets encode_ping_reply(const Knock& ping) {
-    return encode_echo({ping.to, ping.from, ping.token},
-                       ping.to.is_v4() ? kEchoReplyV4 : kEchoReplyV6);
+    const bool is_v4 = knock.to.is_v4();
+    Octets echo(kEchoBytes);
+    echo[0] = is_v4 ? kEchoV4 : kEchoV6;
+    if (knock.is_claim) echo[0] = is_v4 ? kEchoReplyV4 : kEchoReplyV6;
+    store_be16(&echo[4], kKnockId);
+    echo[kClaimAt] = knock.is_claim ? 1 : 0;
+    store_be32(&echo[8], knock.token);
+    store_be32(&echo[kPingMarkAt], knock.mark);
+    std::ranges::copy(knock.about.bytes, &echo[kAboutAt]);
+    std::ranges::copy(knock.mac.bytes, &echo[kMacAt]);
+    echo[kFamilyAt] = knock.about.is_v4() ? 4 : 6;
+    store_be16(&echo[2],
+               is_v4 ? internet_checksum(echo) : sum_with_addresses(knock, kIcmpv6Number, echo));
+    return with_ip_header(knock, is_v4 ? kIcmpNumber : kIcmpv6Number, echo);
 }
 
 std::optional<Knock> decode_ping(std::span<const std::uint8_t> packet) {
     const auto ip = decode_ip(packet);
-    if (!ip || !ip->is_icmp(kEchoV4, kEchoV6) || load_be16(&ip->body[4]) != kKnockId)
+    // The mark is no secret on the hosts' network, but nobody from far away may use it (RFC 5082).
+    if (!ip || ip->hops < kHops - 1 || ip->body.size() < kEchoBytes ||
+        load_be16(&ip->body[4]) != kKnockId)
         return std::nullopt;
-    return Knock{ip->from, ip->to, load_be32(&ip->body[8]), load_be32(&ip->body[kPingMarkAt])};
+    Knock knock{ip->from, ip->to, load_be32(&ip->body[8]), load_be32(&ip->body[kPingMarkAt])};
+    knock.is_claim = ip->body[kClaimAt] != 0;
+    if (!(knock.is_claim ? ip->is_icmp(kEchoReplyV4, kEchoReplyV6) : ip->is_icmp(kEchoV4, kEchoV6)))
+        return std::nullopt;
+    const bool is_v4 = ip->body[kFamilyAt] == 4;
+    knock.about = is_v4 ? IpAddress() : unspecified_v6();
+    std::copy_n(&ip->body[kAboutAt], is_v4 ? 4 : 16, knock.about.bytes.begin());
+    std::copy_n(&ip->body[kMacAt], knock.mac.bytes.size(), knock.mac.bytes.begin());
+    return knock;
 }
 
 // The acknowledgement in the reply is the token.
@@ -122,7 +132,7 @@ std::optional<IpAddress> decode_knock_reply(std::span<const std::uint8_t> packet
                                             std::uint32_t token) {
     const auto ip = decode_ip(packet);
     if (!ip) return std::nullopt;
-    const bool is_echo = ip->is_icmp(kEchoReplyV4, kEchoReplyV6);
+    const bool is_echo = ip->is_icmp(kEchoReplyV4, kEchoReplyV6) && ip->body[kClaimAt] == 0;
     if ((!is_echo && ip->protocol != kTcpNumber) ||
         load_be16(&ip->body[is_echo ? 4 : 2]) != kKnockId || load_be32(&ip->body[8]) != token)
         return std::nullopt;

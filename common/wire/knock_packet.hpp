@@ -22,14 +22,18 @@ struct Knock {
     IpAddress from;
     IpAddress to;
     std::uint32_t token = 0;  // random, so that only a host that saw the question can reply
-    std::uint32_t mark = 0;   // of a ping: the cluster whose claims answer it too
+    // The rest is in a ping, for the nodes of one cluster.
+    std::uint32_t mark = 0;
+    IpAddress about = to;   // the address that is asked for
+    MacAddress mac = {};    // the sender's, which a proxy on the way replaces in the frame
+    bool is_claim = false;  // this is the reply of a node that claims the address
 };
 
 [[nodiscard]] std::vector<std::uint8_t> encode_ping(const Knock& knock);
-[[nodiscard]] std::vector<std::uint8_t> encode_ping_reply(const Knock& ping);
+// Returns nothing for a kernel's reply, and for a packet that has passed more than one router.
 [[nodiscard]] std::optional<Knock> decode_ping(std::span<const std::uint8_t> packet);
 [[nodiscard]] std::vector<std::uint8_t> encode_syn(const Knock& knock, std::uint16_t port);
-// Returns the address that has replied to either, or nothing if the packet is something else.
+// Returns the address whose kernel has replied to either, or nothing for any other packet.
 [[nodiscard]] std::optional<IpAddress> decode_knock_reply(std::span<const std::uint8_t> packet,
                                                           std::uint32_t token);
 

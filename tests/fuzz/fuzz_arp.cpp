@@ -9,9 +9,10 @@
 int fuzz_arp(const std::uint8_t* data, std::size_t size) {
     // The replies to the gate's pings come through the same kind of socket.
     if (hb::wire::decode_knock_reply({data, size}, 0)) HB_ASSERT(size >= 36);
-    if (const auto ping = hb::wire::decode_ping({data, size}))
-        HB_ASSERT(hb::wire::decode_knock_reply(hb::wire::encode_ping_reply(*ping), ping->token) ==
-                  ping->to);
+    if (const auto ping = hb::wire::decode_ping({data, size})) {
+        const auto again = hb::wire::decode_ping(hb::wire::encode_ping(*ping));
+        HB_ASSERT(again && again->about == ping->about && again->is_claim == ping->is_claim);
+    }
     const auto packet = hb::wire::decode_arp({data, size});
     if (!packet) return 0;
     const auto bytes = hb::wire::encode_arp(*packet);

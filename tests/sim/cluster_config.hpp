@@ -80,6 +80,7 @@ struct WorldRulesDropped {
     bool g8_decoy = false;           // no made-up MAC address is asked
     bool g8_unicast = false;         // the MAC address that an answer has named is not asked
     bool g8_ip = false;              // no ping or SYN is sent through it
+    bool g8_host_pings = false;      // no ping goes to the other nodes' own addresses
     bool g8_claim_pings = false;     // only the kernel replies to that ping
     bool q4_disk = false;            // the witness forgets its ballot
     bool g9_nodes_only = false;      // any host that asks counts as a node that wants the address
@@ -130,7 +131,7 @@ struct ClusterConfig {
     bool health = false;       // every node checks the services of all groups
     bool owner_check = false;  // with `health`: the owner asks the first service of the first group
     config::CheckKind owner_check_kind = config::CheckKind::kTcp;
-    bool has_mirrors = false;  // all replicated data is DRBD
+    bool has_mirrors = false;              // all replicated data is DRBD
     bool driver_tells_history = true;      // false: it keeps the contract of release 0.2.0
     bool data_has_own_link = false;        // replication goes on while the heartbeats are cut
     bool data_first_link_is_dead = false;  // although the primary has a carrier there

@@ -89,8 +89,9 @@ void NodeNetwork::arp(const ArpPacket& packet) {
     const bool anybody_counts = dropped.g9_nodes_only;
     const bool is_proof =
         packet.request || packet.answered_by_node || packet.is_ip || dropped.g8_trial;
-    const HolderAnswer form =
+    HolderAnswer form =
         packet.target == IpAddress::v4(0) ? HolderAnswer::kToNobody : HolderAnswer::kToHost;
+    if (packet.sender_mac == gateway_mac()) form = HolderAnswer::kOfProxy;
     on_input_(
         comm::ArpSeen{.interface = kServiceInterface,
                       .request = packet.request,
@@ -101,8 +102,8 @@ void NodeNetwork::arp(const ArpPacket& packet) {
                       .asked_by_node = packet.asked_by_node || (packet.request && anybody_counts),
                       .answered_by_node = packet.answered_by_node,
                       .counts_as = is_proof ? HolderAnswer::kProof : form,
-                      .is_ip_reply = packet.is_ip && !packet.request,
-                      .ping = packet.is_ping ? std::optional(1U) : std::nullopt});
+                      .is_ip_reply = packet.is_ip && !packet.request && !packet.answered_by_node,
+                      .ping = packet.is_ping ? std::optional(comm::Pinged{}) : std::nullopt});
 }
 
 void NodeNetwork::pong(const Pong& pong) {
@@ -152,8 +153,11 @@ void NodeNetwork::carry_out(const comm::SendHolderQuestion& action) {
     const bool is_to_all = to == wire::kBroadcastMac;
     const bool is_unicast = !is_ip && !is_to_all && to != kDecoyMac;
     if (!acts() || (is_ip && dropped.g8_ip) || (to == kDecoyMac && dropped.g8_decoy) ||
-        (is_unicast && dropped.g8_unicast))
+        (is_unicast && dropped.g8_unicast) || (action.host && dropped.g8_host_pings))
         return;
+    std::optional<NodeId> host;
+    for (std::size_t r = 0; r < node_.cluster().size(); r++)
+        if (action.host == host_address(node_id(r))) host = node_id(r);
     const bool from_nobody = form == kFromNobody || (!is_ip && dropped.g8_both_forms);
     node_.cluster().service().send(
         node_.id(), {.request = true,
@@ -163,19 +167,19 @@ void NodeNetwork::carry_out(const comm::SendHolderQuestion& action) {
                      .to = is_to_all ? std::nullopt : std::optional(to),
                      .asked_by_node = true,
                      .is_ip = is_ip,
-                     .is_ping = form == kPing});
+                     .is_ping = form == kPing,
+                     .to_host = host});
 }
 
 void NodeNetwork::carry_out(const comm::SendArpAnswer& action) {
     if (!acts()) return;
-    node_.cluster().service().send(node_.id(),
-                                   {.request = false,
-                                    .sender_mac = mac_of(node_.id()),
-                                    .sender = action.where.address,
-                                    .target = action.to_ip,
-                                    .to = action.to,
-                                    .answered_by_node = action.is_marked && !action.ping,
-                                    .is_ip = action.ping.has_value()});
+    node_.cluster().service().send(node_.id(), {.request = false,
+                                                .sender_mac = mac_of(node_.id()),
+                                                .sender = action.where.address,
+                                                .target = action.to_ip,
+                                                .to = action.to,
+                                                .answered_by_node = action.is_marked,
+                                                .is_ip = action.ping.has_value()});
 }
 
 void NodeNetwork::carry_out(const comm::AskControl& action) {

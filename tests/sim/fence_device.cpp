@@ -22,12 +22,12 @@ bool in_touch(Cluster& cluster, NodeId a, NodeId b) {
 }
 
 // G16 accepts the race of a pair without a witness, whose links are all cut and whose device is
-// slower than `fence_delay`. A network that answers for any MAC address passes no marked packet, so
-// there the first node counts as silent, whatever its device.
+// slower than `fence_delay`. Where neither ARP nor IP passes, no marked packet does, so
+// the first node counts as silent, whatever its device.
 bool is_race_accepted(Cluster& cluster, NodeId a, NodeId b) {
     const ClusterConfig& config = cluster.config();
     if (config.nodes != 2 || config.witness) return false;
-    if (config.service.table != ArpTable::kForAnyMac &&
+    if ((config.service.passes_arp() || !config.service.drops_ip) &&
         (config.fence_lag <= config.fence_delay() ||
          (cluster.service().connected(a) && cluster.service().connected(b))))
         return false;

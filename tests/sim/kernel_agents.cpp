@@ -308,9 +308,8 @@ void KernelAgents::look_at_places() {
             }
         sink_(places);
     }
-    if (std::ranges::any_of(config.groups, [](const GroupSpec& g) { return !g.has_address; }))
-        sink_(resource::OwnNetworks{
-            {{{host_address(node_.id()), kServiceInterface}, 24, mac_of(node_.id())}}});
+    sink_(resource::OwnNetworks{
+        {{{host_address(node_.id()), kServiceInterface}, 24, mac_of(node_.id())}}});
     looked_ = true;
     look_at_carrier();
     if (!config.ping_nodes) return;

@@ -199,7 +199,7 @@ void Node::frame_arrived(LinkId link, const FramePtr& frame) {
 
 void Node::arp_arrived(const ArpPacket& packet) {
     if (!kernel_answers()) return;
-    if (packet.request && packet.sender != packet.target &&
+    if (packet.request && packet.sender != packet.target && !packet.to_host &&
         (kernel_.answers_for(packet.target) || packet.target == host_address(id_))) {
         cluster_.service().send(id_, {.request = false,
                                       .sender_mac = mac_of(id_),

@@ -350,10 +350,19 @@ Profile table_for_any_mac() {
 }
 
 Profile table_and_slow_starts() {
-    Profile p = base(2, 2, {{F::kCutOneWay, 4}, {F::kCutPair, 6}, {F::kStandby, 8}});
+    Profile p = base(2, 3, {{F::kCutOneWay, 4}, {F::kCutPair, 6}, {F::kStandby, 8}});
     p.adjust = [](ClusterConfig& c) {
         slow_starts(c);
         c.service.table = ArpTable::kForAnyMac;
+    };
+    return p;
+}
+
+Profile isolated_ports_and_slow_starts() {
+    Profile p = table_and_slow_starts();
+    p.adjust = [](ClusterConfig& c) {
+        slow_starts(c);
+        c.service.table = ArpTable::kIsolated;
     };
     return p;
 }

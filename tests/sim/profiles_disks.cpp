@@ -84,9 +84,7 @@ void expect_one_survivor(Cluster& cluster) {
     pass(cluster, 100);
     const int on =
         (cluster.node(kOwner).powered() ? 1 : 0) + (cluster.node(kStandby).powered() ? 1 : 0);
-    // G16 accepts that both go off where the network passes no marked packet.
-    const bool passes_marks = cluster.config().service.table != ArpTable::kForAnyMac;
-    expect_power(cluster, on == 1 || (on == 0 && !passes_marks), "no node has fenced the other");
+    expect_power(cluster, on == 1, "no node has fenced the other");
 }
 
 }  // namespace

@@ -182,8 +182,8 @@ class Run {
         if (options.seed % 8 == 3 && 8 * config.service.delay.longest() <= config.window())
             config.service.drops_probes = true;
         if (options.seed % 8 == 7 && config.service.table == ArpTable::kNone)
-            config.service.table =
-                options.seed % 16 == 7 ? ArpTable::kForBroadcasts : ArpTable::kForAnyMac;
+            config.service.table = std::array{ArpTable::kForBroadcasts, ArpTable::kForAnyMac,
+                                              ArpTable::kIsolated}[options.seed / 8 % 3];
         config.stranger_asks = config.stranger_asks || options.seed % 8 == 6;
         // (A watchdog's timeout and a line's rate are chosen for one deadtime.)
         if (options.seed % 2 == 0 && !config.watchdog && !config.slow_baud)

@@ -38,7 +38,7 @@ TEST_P(Tables, TwoOwnersNeedAnAnswerForAnyMacAndAFirewall) {
     settle(/*drops_ip=*/true);
     split();
     run_for(10s);
-    EXPECT_EQ(owner(), GetParam() == ArpTable::kForAnyMac ? "ab" : "a");
+    EXPECT_EQ(owner(), GetParam() >= ArpTable::kForAnyMac ? "ab" : "a");
 }
 
 TEST_P(Tables, AWitnessPreventsThem) {
@@ -61,7 +61,7 @@ TEST_P(Tables, TheGroupStartsAgainOnAnotherNodeThanTheTableNames) {
 
 INSTANTIATE_TEST_SUITE_P(Each, Tables,
                          testing::Values(ArpTable::kNone, ArpTable::kForBroadcasts,
-                                         ArpTable::kForAnyMac));
+                                         ArpTable::kForAnyMac, ArpTable::kIsolated));
 
 // The parameter is the owner, which is the coordinator or not.
 class Hiccups : public Scene, public testing::WithParamInterface<char> {

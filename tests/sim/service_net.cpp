@@ -31,6 +31,8 @@ bool ServiceNet::lost() {
 void ServiceNet::send(NodeId from, const ArpPacket& packet) {
     if (!sends(from)) return;
     if (packet.is_ip ? quality_.drops_ip : table_answers(from, packet)) return;
+    if (packet.to_host) return to_node(*packet.to_host, packet, Duration::zero());
+    if (quality_.table == ArpTable::kIsolated) return through_proxy(from, packet);
     if (quality_.drops_probes && packet.request && packet.sender == IpAddress::v4(0)) return;
     for (std::size_t r = 0; r < cables_.size(); r++) {
         const NodeId to = node_id(r);
@@ -55,6 +57,29 @@ bool ServiceNet::table_answers(NodeId from, const ArpPacket& packet) {
              .to = packet.sender_mac},
             Duration::zero());
     return true;
+}
+
+void ServiceNet::through_proxy(NodeId from, ArpPacket packet) {
+    if (!packet.is_ip) {
+        if (!packet.request || packet.sender == IpAddress::v4(0) ||
+            packet.sender == packet.target || packet.to.value_or(gateway_mac()) != gateway_mac())
+            return;
+        return to_node(from,
+                       {.sender_mac = gateway_mac(),
+                        .sender = packet.target,
+                        .target = packet.sender,
+                        .to = packet.sender_mac},
+                       Duration::zero());
+    }
+    if (packet.request && packet.to != gateway_mac()) return;
+    // Only what a node has written itself still names it.
+    if (!packet.request && !packet.answered_by_node) packet.sender_mac = gateway_mac();
+    const auto known = learned_.find(packet.target);
+    for (std::size_t r = 0; r < cables_.size(); r++)
+        if (const NodeId to = node_id(r);
+            to != from && (packet.target == host_address(to) ||
+                           (known != learned_.end() && known->second == mac_of(to))))
+            to_node(to, packet, Duration::zero());
 }
 
 void ServiceNet::to_node(NodeId to, const ArpPacket& packet, Duration extra) {

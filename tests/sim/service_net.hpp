@@ -38,6 +38,7 @@ struct ArpPacket {
     bool answered_by_node = false;
     bool is_ip = false;  // a ping or SYN to one MAC address, or its reply
     bool is_ping = false;
+    std::optional<NodeId> to_host = {};  // a ping to that node's own address, which names `target`
 };
 
 // What a ping and its answer carry: a host to ping, and which request it is.
@@ -48,7 +49,9 @@ struct Pong {
 
 // A network that learns addresses from ARP packets, and answers in the name of the last holder,
 // also if that is dead. It passes no question on that it has answered.
-enum class ArpTable : std::uint8_t { kNone, kForBroadcasts, kForAnyMac };
+// With kIsolated, the ports reach only the gateway, which answers ordinary questions in its own
+// name and routes by that table.
+enum class ArpTable : std::uint8_t { kNone, kForBroadcasts, kForAnyMac, kIsolated };
 
 struct ServiceQuality {
     Delay delay{50us, 500us, 0ns, 0};
@@ -60,6 +63,8 @@ struct ServiceQuality {
     bool drops_probes = false;
     ArpTable table = ArpTable::kNone;
     bool drops_ip = false;  // a firewall between the nodes, which does not see ARP
+
+    [[nodiscard]] bool passes_arp() const { return table <= ArpTable::kForBroadcasts; }
 };
 
 class ServiceNet {
@@ -98,6 +103,7 @@ class ServiceNet {
     };
     [[nodiscard]] bool lost();
     [[nodiscard]] bool table_answers(NodeId from, const ArpPacket& packet);
+    void through_proxy(NodeId from, ArpPacket packet);
     void to_gateway(NodeId from, const ArpPacket& packet);
     void to_node(NodeId to, const ArpPacket& packet, Duration extra);
 

@@ -53,6 +53,11 @@ void AddressWatch::judge_answers(Probe& p) const {
         p.status.answered = when;
         p.status.by = mac == MacAddress{} ? std::nullopt : std::optional(mac);
     }
+    // Behind a proxy, the replies of that node's kernel come with the proxy's MAC address.
+    const auto node = p.node ? p.answers.find(*p.node) : p.answers.end();
+    if (node != p.answers.end() && !switched_off_.contains(node->first) &&
+        node->second + deadtime_ / 2 > p.status.answered)
+        p.status.by = node->first;
 }
 
 void AddressWatch::set_switched_off(const std::vector<MacAddress>& macs, MonoTime now,
@@ -72,13 +77,13 @@ void AddressWatch::watch(const ipc::Watch& wish, MonoTime now, std::vector<Addre
     set_switched_off(wish.switched_off, now, out);
     set_decided_from(wish.decided_from, now);
     shows_life_ = wish.shows_life;
+    hosts_ = wish.hosts;
     for (const PlacedAddress& where : wish.claims) {
         const auto foreign = foreign_probes_.find(where);
         // It came while we still only probed, after the gate had opened: answer it now.
         if (!claims_.contains(where) && foreign != foreign_probes_.end() &&
             now - foreign->second.when <= window_)
-            out.push_back(SendArpAnswer{
-                where, foreign->second.by, {}, shows_life_ || foreign->second.is_node});
+            out.emplace_back(foreign->second.answer);
     }
     const std::set<PlacedAddress> before =
         std::exchange(claims_, {wish.claims.begin(), wish.claims.end()});
@@ -125,7 +130,8 @@ void AddressWatch::resource_gone(MonoTime now) {
     std::vector<AddressAction> ignored;
     watch({.claims = {claims_.begin(), claims_.end()},
            .decided_from = kNever,
-           .shows_life = shows_life_},
+           .shows_life = shows_life_,
+           .hosts = hosts_},
           now, ignored);
 }
 
@@ -216,6 +222,10 @@ void AddressWatch::ask(const SendArpProbe& probe, MonoTime now,
                        std::vector<AddressAction>& out) const {
     out.emplace_back(probe);
     std::ranges::copy(named_.beside(probe, now), std::back_inserter(out));
+    for (const PlacedAddress& host : hosts_)
+        if (host.interface == probe.where.interface)
+            out.emplace_back(
+                SendHolderQuestion{probe.where, {HolderQuestion::Form::kPing, {}}, host.address});
 }
 
 void AddressWatch::send_probe(Probe& p, MonoTime now, std::vector<AddressAction>& out) {
@@ -268,13 +278,13 @@ void AddressWatch::tell(Probe& p, MonoTime now, std::vector<AddressAction>& out)
 void AddressWatch::asked_for(const PlacedAddress& where, const ArpSeen& arp, MonoTime now,
                              std::vector<AddressAction>& out) {
     // The mark tells a node that no table has answered, and saves it the trial.
-    if (claims_.contains(where))
-        return out.push_back(SendArpAnswer{where, arp.sender_mac, arp.sender,
-                                           shows_life_ || arp.asked_by_node, arp.ping});
+    const SendArpAnswer answer{where, arp.sender_mac, arp.sender, shows_life_ || arp.asked_by_node,
+                               arp.ping};
+    if (claims_.contains(where)) return out.push_back(answer);
     const auto probe = probes_.find(where);
     if (probe == probes_.end()) return;
     Probe& p = probe->second;
-    foreign_probes_[where] = {now, arp.sender_mac, arp.asked_by_node};
+    foreign_probes_[where] = {now, answer};
     // A host that is no node may ask, too: a switch that tracks devices, a monitoring tool. It does
     // not want the address.
     if (!arp.asked_by_node || p.phase == Phase::kForgetting) return;
@@ -287,9 +297,10 @@ void AddressWatch::asked_for(const PlacedAddress& where, const ArpSeen& arp, Mon
 
 void AddressWatch::named(const PlacedAddress& where, const ArpSeen& arp, MonoTime now,
                          std::vector<AddressAction>& out) {
+    const auto probe = probes_.find(where);
+    if (arp.answered_by_node && probe != probes_.end()) probe->second.node = arp.sender_mac;
     if (arp.counts_as == HolderAnswer::kProof)
         return believe(where, {now, arp.sender_mac}, now, out);
-    const auto probe = probes_.find(where);
     const bool is_asked = probe != probes_.end() && probe->second.phase != Phase::kForgetting;
     if ((!is_asked && !claims_.contains(where)) || switched_off_.contains(arp.sender_mac) ||
         !named_.heard(where, arp, window_, now))

@@ -8,7 +8,8 @@
 // which the probes pause. After an answer a node asks seldom for d.
 //
 // Every second probe is an ordinary question, from an address of this host: switches and fabrics
-// drop questions from 0.0.0.0 or ::, and pass these.
+// drop questions from 0.0.0.0 or ::, and pass these. Each probe also goes to the other nodes in a
+// ping, because a table or an isolated port keeps broadcasts from them.
 //
 // Two nodes may probe for one address at a time (G9). A node that only probes and hears the probe
 // of a peer withdraws, and asks again after rank x (W + 2D); a claim never withdraws. The peer's
@@ -88,7 +89,10 @@ class AddressWatch {
     struct Heard {
         MonoTime when{};
         MacAddress by;
-        bool is_node = false;
+    };
+    struct Asked {
+        MonoTime when{};
+        SendArpAnswer answer;
     };
     struct Interface {
         bool has_carrier = false;
@@ -112,6 +116,7 @@ class AddressWatch {
         bool untold = false;  // changed since it was told
         MonoTime told = kNever;
         std::map<MacAddress, MonoTime> answers;  // newest of each MAC, of at most kAnswerers
+        std::optional<MacAddress> node;          // the last one that has answered as a node
     };
     struct Doubt {  // of an unsure claim
         MonoTime next{};
@@ -168,10 +173,11 @@ class AddressWatch {
     std::set<PlacedAddress> claims_;
     MonoTime decided_from_ = kNever;
     std::set<MacAddress> switched_off_;
+    std::vector<PlacedAddress> hosts_;
     NamedMacs named_;
     std::map<PlacedAddress, Probe> probes_;
     std::map<PlacedAddress, Doubt> doubts_;
-    std::map<PlacedAddress, Heard> foreign_probes_;  // of probed addresses, newest
+    std::map<PlacedAddress, Asked> foreign_probes_;  // of probed addresses, newest
     std::map<PlacedAddress, Heard> announced_;       // of claimed addresses, newest, for d
     std::map<std::string, Interface> interfaces_;
     std::map<std::pair<PlacedAddress, MacAddress>, MonoTime> conflicts_;  // when told

@@ -82,6 +82,12 @@ struct CarrierChanged {
     bool carrier = false;
     bool missing = false;  // there is no such interface
 };
+// What the reply to a node's ping needs.
+struct Pinged {
+    std::uint32_t token = 0;
+    IpAddress at;        // the address that is asked for, or one of this host
+    MacAddress through;  // that node, or a proxy
+};
 // An ARP packet (or NDP, mapped onto the same fields: an advertisement is a reply whose sender is
 // its target, a solicitation a request of its source) seen on an interface. The reply to a ping or
 // SYN of a HolderTrial comes as a reply too.
@@ -96,7 +102,7 @@ struct ArpSeen {
     bool answered_by_node = false;  // ... or answers, and not just its kernel or a switch
     HolderAnswer counts_as = HolderAnswer::kProof;  // for the address `sender`
     bool is_ip_reply = false;                       // to a ping or SYN of a trial
-    std::optional<std::uint32_t> ping = {};         // the token, if a node asks by a ping
+    std::optional<Pinged> ping = {};                // if a node asks by a ping
 };
 // A ping node answered: a control for G8, as any packet from another host is.
 struct ControlHeard {
@@ -186,13 +192,15 @@ struct SendArpProbe {
 struct SendHolderQuestion {
     PlacedAddress where;
     HolderQuestion question;
+    // A ping that names the address goes to this node instead, by the kernel's way to it.
+    std::optional<IpAddress> host = {};
 };
 struct SendArpAnswer {  // a claim: reply "address is at our MAC" to this target
     PlacedAddress where;
     MacAddress to;
     IpAddress to_ip;
     bool is_marked = false;  // G8, G14
-    std::optional<std::uint32_t> ping = {};  // the token, if it is the reply to a ping
+    std::optional<Pinged> ping = {};
 };
 struct AskControl {  // ARP or NDP to the gateway (or a ping): anything that makes another host
                      // speak

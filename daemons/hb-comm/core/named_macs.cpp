@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/wire/arp_packet.hpp"
+
 namespace hb::comm {
 
 bool NamedMacs::heard(const PlacedAddress& where, const ArpSeen& answer, Duration window,
@@ -23,8 +25,9 @@ std::vector<SendHolderQuestion> NamedMacs::beside(const SendArpProbe& probe, Mon
          at != tables_.end() && at->first.first == probe.where; ++at) {
         if (now >= at->second) continue;
         all.push_back({probe.where, {probe.ordinary ? kFromHost : kFromNobody, at->first.second}});
-        // A claim replies only to the ping.
         all.push_back({probe.where, {kPing, at->first.second}});
+        // A node that this one has never met may claim the address, and the table not know that.
+        all.push_back({probe.where, {kPing, wire::kBroadcastMac}});
         if (probe.ordinary) all.push_back({probe.where, {kSyn, at->first.second}});
     }
     return all;

@@ -4,10 +4,13 @@
 #include <sodium.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 #include <stdexcept>
 #include <utility>
 
 #include "common/runtime/interface_names.hpp"
+#include "common/runtime/socket_address.hpp"
 #include "daemons/hb-comm/core/ndp_seen.hpp"
 
 namespace hb::comm {
@@ -84,14 +87,19 @@ void ProbeSockets::ping(int interface, const MacAddress& from,
     const auto name = interfaces_.name_of(interface);
     const auto knock = wire::decode_ping(bytes);
     // A proxy that takes this host for the holder sends its own pings back.
-    if (!name || !knock || knock->token == token_) return;
+    if (!name || !knock || knock->is_claim != (knock->token == token_)) return;
+    if (knock->is_claim)
+        return on_input_(ArpSeen{.interface = *name,
+                                 .sender_mac = knock->mac,
+                                 .sender = knock->about,
+                                 .answered_by_node = true});
     on_input_(ArpSeen{.interface = *name,
                       .request = true,
-                      .sender_mac = from,
+                      .sender_mac = knock->mac,
                       .sender = knock->from,
-                      .target = knock->to,
+                      .target = knock->about,
                       .asked_by_node = true,
-                      .ping = knock->token});
+                      .ping = Pinged{knock->token, knock->to, from}});
 }
 
 void ProbeSockets::knock_reply(int interface, const MacAddress& from,
@@ -178,7 +186,25 @@ bool ProbeSockets::send_probe(const SendArpProbe& probe) {
 }
 
 void ProbeSockets::carry_out(const SendHolderQuestion& action) {
+    if (action.host) return ping_host(action.where, *action.host);
     if (!send_question(action)) on_input_(ProbeFailed{action.where});
+}
+
+// The kernel knows whether a proxy is on the way, which may be too slow to be found out in time. A
+// ping that cannot leave stops no takeover: it may be the dead host's queue that is full.
+void ProbeSockets::ping_host(const PlacedAddress& where, const IpAddress& host) {
+    const InterfaceState state = interfaces_.state(where.interface);
+    const std::optional<IpAddress> source = interfaces_.source_for(host, where.interface);
+    if (state.infiniband || !source || unsure_.contains(*source)) return;
+    const runtime::SocketAddress to = runtime::socket_address(host, 0, state.index);
+    runtime::UniqueFd& raw = to_hosts_[host.family];
+    if (!raw)
+        raw = runtime::UniqueFd(
+            ::socket(to.any.sa_family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_RAW));
+    if (!raw) return not_sent("send a ping", where.interface, Error{std::strerror(errno)});
+    const auto bytes =
+        wire::encode_ping({*source, host, token_, ping_mark(mark_), where.address, state.mac});
+    ::sendto(raw.get(), bytes.data(), bytes.size(), 0, &to.any, runtime::size_of(to));
 }
 
 bool ProbeSockets::send_question(const SendHolderQuestion& action) {
@@ -218,8 +244,10 @@ void ProbeSockets::carry_out(const SendArpAnswer& action) {
     const MacAddress mac = interfaces_.state(action.where.interface).mac;
     const int index = interfaces_.state(action.where.interface).index;
     if (action.ping) {
-        const auto sent = arp_.send(ping_reply_packet(
-            index, action.to, {action.to_ip, action.where.address, *action.ping}));
+        const auto& [token, at, through] = *action.ping;
+        const auto sent = arp_.send(ping_packet(
+            index, through,
+            {at, action.to_ip, token, ping_mark(mark_), action.where.address, mac, true}));
         if (!sent) not_sent("reply to a ping", action.where.interface, sent.error());
         return;
     }

@@ -45,6 +45,7 @@ class ProbeSockets {
     template <typename Packet>
     void pass_on(ArpSeen seen, const Packet& packet);
     bool send_question(const SendHolderQuestion& action);
+    void ping_host(const PlacedAddress& where, const IpAddress& host);
     bool send_arp(const std::string& interface, const MacAddress& to,
                   const wire::ArpPacket& packet);
     bool send_ndp(const std::string& interface, const wire::NdpPacket& packet,
@@ -64,6 +65,7 @@ class ProbeSockets {
     PacketSocket pings_;
     // Strangers' packets can pass its filter, so it is opened only when it is first needed.
     std::optional<PacketSocket> knock_replies_;
+    std::map<IpAddress::Family, runtime::UniqueFd> to_hosts_;  // raw sockets, which only send
     NdpGroups ndp_groups_;
     std::map<PlacedAddress, MacAddress> gateways_;
     std::map<IpAddress, std::uint16_t> ports_;

@@ -3,20 +3,14 @@
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
 
-#include <algorithm>
 #include <set>
 
 #include "common/config/address_spec.hpp"
-#include "common/config/proofs.hpp"
 
 namespace hb::resource {
 
 std::vector<OwnNetwork> own_networks(const config::Settings& settings, const KernelTable& kernel) {
     std::vector<OwnNetwork> all;
-    if (std::ranges::none_of(settings.groups, [&](const config::Group& group) {
-            return config::asks_for_hosts(settings, group);
-        }))
-        return all;
     std::set<IpAddress> floating;
     for (const config::AddressSpec& spec : config::group_addresses(settings))
         floating.insert(spec.address);

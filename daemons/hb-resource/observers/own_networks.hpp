@@ -1,4 +1,4 @@
-// The addresses that belong to this host itself, and for which a neighbour can ask (G18).
+// The addresses that belong to this host itself, and for which a neighbour can ask (G8, G18).
 #pragma once
 
 #include <vector>
@@ -8,7 +8,6 @@
 
 namespace hb::resource {
 
-// Returns none unless a group needs them.
 [[nodiscard]] std::vector<OwnNetwork> own_networks(const config::Settings& settings,
                                                    const KernelTable& kernel);
 

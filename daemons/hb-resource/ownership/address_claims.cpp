@@ -334,11 +334,16 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
     }
     ask_through_silent_ports(w, now);
     if (w.probes.empty()) w.decided_from = kNever;
+    if (!w.probes.empty() || !w.unsure.empty())
+        for (const auto& [id, p] : known_.peers)
+            w.hosts.append_range(own_places_of(known_, id));
     for (const auto& [name, g] : known_.retired)  // until the last of it is stopped (T8)
         if (is_claimed(g)) add(w.claims, g);
     std::ranges::sort(w.claims);
-    std::ranges::sort(w.probes);
-    w.probes.erase(std::ranges::unique(w.probes).begin(), w.probes.end());
+    for (std::vector<PlacedAddress>* list : {&w.probes, &w.hosts}) {
+        std::ranges::sort(*list);
+        list->erase(std::ranges::unique(*list).begin(), list->end());
+    }
     const std::set<MacAddress> off = fencing_.macs_of_the_off(now);
     w.switched_off.assign(off.begin(), off.end());
     return w;

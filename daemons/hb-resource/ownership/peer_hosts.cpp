@@ -12,7 +12,9 @@ static bool has_told_addresses(const PeerFacts& peer) {
 
 std::vector<PlacedAddress> own_places_of(const Situation& known, NodeId peer) {
     std::vector<IpAddress> theirs;
-    if (const PeerFacts& facts = known.peers.at(peer); has_told_addresses(facts))
+    const PeerFacts& facts = known.peers.at(peer);
+    const bool has_told = has_told_addresses(facts);
+    if (has_told)
         theirs = facts.report->own_addresses;
     else
         for (const config::Medium& link : known.s.config.media)
@@ -24,12 +26,12 @@ std::vector<PlacedAddress> own_places_of(const Situation& known, NodeId peer) {
     });
     std::vector<PlacedAddress> places;
     for (const OwnNetwork& own : known.networks) {
-        const auto neighbour = std::ranges::find_if(theirs, [&](const IpAddress& address) {
-            return same_subnet(address, own.place.address, own.prefix);
-        });
-        if (neighbour != theirs.end() &&
-            !std::ranges::contains(places, own.place.interface, &PlacedAddress::interface))
-            places.push_back({*neighbour, own.place.interface});
+        if (std::ranges::contains(places, own.place.interface, &PlacedAddress::interface)) continue;
+        for (const IpAddress& address : theirs) {
+            if (!same_subnet(address, own.place.address, own.prefix)) continue;
+            places.push_back({address, own.place.interface});
+            if (has_told) break;
+        }
     }
     return places;
 }

@@ -1,5 +1,5 @@
-// The own addresses of the nodes' hosts. A group without an address asks the network for those of a
-// missing node (G18). Pure.
+// The own addresses of the nodes' hosts. The gate's pings go there (G8), and a group without an
+// address asks the network for those of a missing node (G18). Pure.
 #pragma once
 
 #include <vector>
@@ -9,7 +9,7 @@
 namespace hb::resource {
 
 // One address of the peer for each of this host's interfaces that shares a network with it. For a
-// peer that has not told its addresses, those of the `ucast` lines stand in.
+// peer that has not told its addresses, all those of the `ucast` lines stand in.
 [[nodiscard]] std::vector<PlacedAddress> own_places_of(const Situation& known, NodeId peer);
 // False for the answer of another host, such as a router with proxy ARP.
 [[nodiscard]] bool may_be_mac_of(const Situation& known, NodeId peer, const MacAddress& mac);

@@ -12,8 +12,8 @@ namespace hb::sim {
 std::optional<Excuse> why_not_promised(const PromiseFacts& f) {
     if (f.always || f.fencing || f.same_view || f.remembered || f.heartbeat_heard) return {};
     if (f.either_stood_still) return Excuse::kPausedNode;
-    const bool claim_speaks = f.holder_claim_speaks && (f.arp_reaches || f.ping_finds_claim);
-    const bool speaks = (f.arp_reaches || f.ip_reaches) && (f.holder_kernel_speaks || claim_speaks);
+    const bool speaks =
+        (f.arp_reaches || f.ip_reaches) && (f.holder_kernel_speaks || f.holder_claim_speaks);
     const bool answers = f.has_address && f.service_whole && speaks;
     if (answers) return {};
     if (f.may_keep) return Excuse::kKeptInMaintenance;
@@ -141,8 +141,7 @@ PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder, std:
     if (config.far_host) f.holder_in_touch = true;
     f.heartbeat_heard = hears_heartbeat(cluster, i, holder);
     const ServiceNet& service = cluster.service();
-    f.arp_reaches = service.quality().table != ArpTable::kForAnyMac;
-    f.ping_finds_claim = cluster.size() == 2;
+    f.arp_reaches = service.quality().passes_arp();
     f.ip_reaches = !service.quality().drops_ip;
     f.service_whole = service.connected(starter) && service.connected(holder) &&
                       since(service.whole_since(starter), d + window) &&

@@ -4,8 +4,8 @@
 // NOT promised, and counted as excuses:
 // - nothing configured (ARP only): the holder is, or was a moment ago, off the service network;
 //   the heartbeats are cut and the service network flaps;
-// - nothing configured, on a network that answers for any MAC address: the holder's kernel cannot
-//   reply to a ping, because of a firewall or because the address is not up;
+// - nothing configured, on a network that answers for any MAC address or isolates the ports: a
+//   firewall blocks all IP between the hosts;
 // - anything about a paused machine until it had the time to notice and to stop (checked for its
 //   bound by thaw_checker), and about a host frozen between its check and its agent call;
 // - processes all dead or stopped, and the address not up (the middle of a start or stop): nobody
@@ -55,8 +55,7 @@ struct PromiseFacts {
     bool may_keep = false;         // ... and so many others were told that L2, L3, L5 rest (M3)
     bool remembered = false;       // in the starter's view somebody knows that it keeps it
     bool heartbeat_heard = false;  // it runs Heartbeat itself, and the starter has heard that (G11)
-    bool arp_reaches = true;       // no table answers for any MAC address
-    bool ping_finds_claim = true;  // that table cannot name a third node
+    bool arp_reaches = true;       // no table answers for any MAC, and no port is isolated
     bool ip_reaches = true;        // no firewall is between the two
     bool service_whole = false;    // between the two, for more than d
 };

@@ -73,6 +73,10 @@ class Fabric(contextlib.ExitStack):
     def set_up_client(self):
         pass
 
+    def slow(self):
+        """Meanwhile it answers late, if it can."""
+        return contextlib.nullcontext()
+
 
 class ProxyArp(Fabric):
     """The nodes' ports are isolated, and the gateway answers for the whole subnet. Linux has no such proxy for IPv6."""
@@ -87,6 +91,12 @@ class ProxyArp(Fabric):
     def set_up_client(self):
         run('sysctl -w net.ipv4.ip_forward=1 net.ipv4.conf.client.proxy_arp_pvlan=1 '
             'net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.client.send_redirects=0')
+
+    @contextlib.contextmanager
+    def slow(self):
+        run('sysctl -w net.ipv4.neigh.client.proxy_delay=3000')  # in hundredths of a second
+        yield
+        run('sysctl -w net.ipv4.neigh.client.proxy_delay=80')
 
 
 class Ovn(Fabric):

@@ -23,6 +23,7 @@ RIVALS = {ADDRESS: '10.77.0.101', ADDRESS_V6: 'fd77::101'}
 TRIALS, WORST_RATIO = 5, 1.2
 GIVEN_UP = 20  # seconds
 ON_BOTH = '10.77.0.200/24'
+LATE = '10.77.0.102'  # the last resource of a group that starts slowly
 REFUSED = 3  # the exit code
 
 # Open vSwitch in user space does not complete checksums.
@@ -79,7 +80,7 @@ class FabricPair(AdminPair):
         super().__init__(root, packages, scratch)
         self.rivals = {own: rival for own, rival in RIVALS.items() if kind.has_ipv6 or own == ADDRESS}
         self.addresses = [*self.rivals, *self.rivals.values()]
-        self.fabric = kind(root, scratch, self.addresses)
+        self.fabric = kind(root, scratch, [*self.addresses, LATE])
 
     def make_host(self, name, number):
         host = CleanPair.make_host(self, name, number)
@@ -192,6 +193,42 @@ def silent_kernel(pair):
         assert 'packets 0 ' not in replies
 
 
+def late_answers(pair):
+    """Linux's proxy delays its answers to broadcasts at random, so the standby may not learn of it in time."""
+    owner = pair.common_owner()
+    since = time.monotonic()
+    with pair.fabric.slow():
+        owner.run('nft', NO_HEARTBEATS)
+        time.sleep(10)
+        assert pair.other(owner).status()['groups'][0]['owner'] != owner.name
+    owner.run('nft delete table inet wall')
+    pair.wait_well()
+    pair.check_no_move(since)
+
+
+def cut_during_a_start(pair):
+    """The network still knows the old owner, and the new one has yet to announce the address."""
+    def starters():
+        return [e.node for e in pair.watch.so_far() if e.what == 'group-starting' and e.at >= since]
+
+    old, new = pair.nodes.values()
+    old.run(f"echo '{old.name} late = Delay::12::0 {LATE}/24' >>/etc/ha.d/haresources; hactl apply")
+    pair.wait(lambda: pair.holders(LATE) == [old], 'the group runs')
+    pair.wait_well()
+    since = time.monotonic()
+    old.run(f'systemd-run -q hactl move late {new.name}')
+    pair.wait(starters, 'the new owner starts the group')
+    new.run('nft', NO_HEARTBEATS)
+    pair.wait(lambda: pair.holders(LATE) == [new], 'the new owner has the address')
+    time.sleep(8)
+    started = starters()
+    new.run('nft delete table inet wall')
+    pair.wait_well()
+    old.run("sed -i '/ late = /d' /etc/ha.d/haresources; hactl apply --yes")
+    pair.wait_well()
+    assert started == [new.name]
+
+
 def diagnosis(pair):
     standby = pair.other(pair.common_owner())
     report = json.loads(standby.run('hactl', 'net', '--json'))
@@ -201,6 +238,7 @@ def diagnosis(pair):
 
 
 STORIES = {'diagnosis': diagnosis, 'blocked-heartbeats': blocked_heartbeats, 'silent-kernel': silent_kernel,
+           'late-answers': late_answers, 'cut-during-a-start': cut_during_a_start,
            'hang': lambda pair: compare(pair, pair.hang),
            'power-failure': lambda pair: compare(pair, pair.power_failure)}
 

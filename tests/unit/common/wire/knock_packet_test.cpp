@@ -30,16 +30,42 @@ TEST(KnockPacket, OnlyAReplyWithTheTokenCounts) {
     }
 }
 
-TEST(KnockPacket, AClaimRepliesToPingsAlone) {
+IpAddress parsed(const char* text) {
+    return IpAddress::parse(text).value_or(IpAddress());
+}
+
+TEST(KnockPacket, APingToAHostNamesAnAddressOfEitherFamily) {
+    for (const char* host : {"10.0.0.2", "2001:db8::2"})
+        for (const char* about : {"10.0.0.5", "2001:db8::5"})
+            for (const bool is_claim : {false, true}) {
+                const Knock sent{parsed(host),  parsed(host), kToken,  7,
+                                 parsed(about), {{2, 3, 4}},  is_claim};
+                const Knock heard = decode_ping(encode_ping(sent)).value_or(Knock{});
+                EXPECT_EQ(heard.about, sent.about);
+                EXPECT_EQ(heard.mac, sent.mac);
+                EXPECT_EQ(heard.mark, 7U);
+                EXPECT_EQ(heard.is_claim, is_claim);
+                EXPECT_FALSE(decode_knock_reply(encode_ping(sent), kToken));
+                EXPECT_FALSE(decode_ping(encode_syn(sent, kKnockId)));
+            }
+}
+
+TEST(KnockPacket, TheReplyOfAKernelIsNoClaim) {
+    auto echo =
+        encode_ping({parsed("10.0.0.2"), parsed("10.0.0.1"), kToken, 7, parsed("10.0.0.5")});
+    echo[20] = 0;
+    EXPECT_FALSE(decode_ping(echo));
+    EXPECT_EQ(decode_knock_reply(echo, kToken), parsed("10.0.0.2"));
+}
+
+TEST(KnockPacket, APingMayPassOneRouter) {
     for (const char* text : {"10.0.0.5", "2001:db8::5"}) {
-        const IpAddress address = IpAddress::parse(text).value_or(IpAddress());
-        const Knock sent{{.family = address.family}, address, kToken, 7};
-        const Knock heard = decode_ping(encode_ping(sent)).value_or(Knock{});
-        EXPECT_EQ(heard.from, sent.from);
-        EXPECT_EQ(heard.mark, 7U);
-        EXPECT_EQ(decode_knock_reply(encode_ping_reply(heard), kToken), address);
-        EXPECT_FALSE(decode_ping(encode_ping_reply(heard)));
-        EXPECT_FALSE(decode_ping(encode_syn(sent, kKnockId)));
+        auto echo = encode_ping({parsed(text), parsed(text), kToken, 7});
+        const std::size_t hops = parsed(text).is_v4() ? 8 : 7;
+        --echo[hops];
+        EXPECT_TRUE(decode_ping(echo));
+        --echo[hops];
+        EXPECT_FALSE(decode_ping(echo));
     }
 }
 

@@ -238,6 +238,34 @@ TEST_F(Addresses, WhatCountsAsAnAnswer) {
     }
 }
 
+TEST_F(Addresses, EachProbeAlsoGoesToTheOtherNodesOnItsNetwork) {
+    const PlacedAddress peer{IpAddress::v4(0x0a000002), kVip.interface};
+    watch.watch({.probes = {kVip}, .hosts = {peer, {IpAddress::v4(0x0a000102), "eth1"}}}, now, out);
+    run_to(t0 + kW);
+    const auto pings = taken<SendHolderQuestion>();
+    EXPECT_EQ(pings.size(), kProbesPerWindow);
+    for (const SendHolderQuestion& ping : pings) {
+        EXPECT_EQ(ping.where, kVip);
+        EXPECT_EQ(ping.host, peer.address);
+    }
+}
+
+TEST_F(Addresses, AnAnswerThroughAProxyIsThatOfTheNodeThatHasJustAnswered) {
+    const MacAddress proxy{{2, 0, 0, 0, 0, 9}};
+    const auto holder_after = [this](const ArpSeen& answer) {
+        hear(answer);
+        run_to(now + 2 * kS);
+        return last_status().by;
+    };
+    want({}, {kVip});
+    ArpSeen claim = reply_from(kMac);
+    claim.answered_by_node = true;
+    EXPECT_EQ(holder_after(claim), kMac);
+    EXPECT_EQ(holder_after(reply_from(proxy)), kMac);
+    run_to(now + 1s);
+    EXPECT_EQ(holder_after(reply_from(proxy)), proxy);
+}
+
 TEST_F(Addresses, WithdrawsForItsRankAndAsksAgain) {
     for (const std::size_t rank : {1UL, 2UL, 5UL}) {
         use_rank(rank);

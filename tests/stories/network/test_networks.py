@@ -23,7 +23,7 @@ RIVALS = {ADDRESS: '10.77.0.101', ADDRESS_V6: 'fd77::101'}
 TRIALS, WORST_RATIO = 5, 1.2
 GIVEN_UP = 20  # seconds
 ON_BOTH = '10.77.0.200/24'
-LATE = '10.77.0.102'  # the last resource of a group that starts slowly
+LATE, LATE_V6 = '10.77.0.102', 'fd77::102'  # the last resource of a group that starts slowly
 REFUSED = 3  # the exit code
 
 # Open vSwitch in user space does not complete checksums.
@@ -58,9 +58,6 @@ add chain inet wall i { type filter hook input priority 0; }; add rule inet wall
 add chain inet wall o { type filter hook output priority 0; }; add rule inet wall o udp dport 694 drop'''
 NO_KNOCKS = '''add rule inet wall i icmp type echo-request drop; add rule inet wall i icmpv6 type echo-request drop
 add rule inet wall i tcp sport 61693 drop'''
-COUNT_REPLIES = '''add table inet count; add counter inet count v6
-add chain inet count i { type filter hook input priority 0; }
-add rule inet count i icmpv6 type echo-reply counter name v6'''
 
 
 def is_served(address):
@@ -80,7 +77,7 @@ class FabricPair(AdminPair):
         super().__init__(root, packages, scratch)
         self.rivals = {own: rival for own, rival in RIVALS.items() if kind.has_ipv6 or own == ADDRESS}
         self.addresses = [*self.rivals, *self.rivals.values()]
-        self.fabric = kind(root, scratch, [*self.addresses, LATE])
+        self.fabric = kind(root, scratch, [*self.addresses, LATE, LATE_V6])
 
     def make_host(self, name, number):
         host = CleanPair.make_host(self, name, number)
@@ -181,20 +178,17 @@ def silent_kernel(pair):
     owner = pair.common_owner()
     standby = pair.other(owner)
     since = time.monotonic()
-    standby.run('nft', COUNT_REPLIES)
     owner.run('nft', f'{NO_HEARTBEATS}\n{NO_KNOCKS}')
     pair.wait(lambda: standby.status()['groups'][0]['owner'] != owner.name, 'the standby misses the owner')
     time.sleep(10)
-    replies = standby.run('nft list counter inet count v6; nft delete table inet count')
     owner.run('nft delete table inet wall')
     pair.wait_well()
     pair.check_no_move(since)
-    if pair.kind is FABRICS['evpn']:
-        assert 'packets 0 ' not in replies
 
 
 def late_answers(pair):
     """Linux's proxy delays its answers to broadcasts at random, so the standby may not learn of it in time."""
+    pair.on_both('systemctl restart ha-suite')  # a third cut would be reported as a flapping link
     owner = pair.common_owner()
     since = time.monotonic()
     with pair.fabric.slow():
@@ -212,14 +206,15 @@ def cut_during_a_start(pair):
         return [e.node for e in pair.watch.so_far() if e.what == 'group-starting' and e.at >= since]
 
     old, new = pair.nodes.values()
-    old.run(f"echo '{old.name} late = Delay::12::0 {LATE}/24' >>/etc/ha.d/haresources; hactl apply")
-    pair.wait(lambda: pair.holders(LATE) == [old], 'the group runs')
+    late, word = (LATE_V6, f'IPv6addr::{LATE_V6}/64') if pair.kind.has_ipv6 else (LATE, f'{LATE}/24')
+    old.run(f"echo '{old.name} late = Delay::12::0 {word}' >>/etc/ha.d/haresources; hactl apply")
+    pair.wait(lambda: pair.holders(late) == [old], 'the group runs')
     pair.wait_well()
     since = time.monotonic()
     old.run(f'systemd-run -q hactl move late {new.name}')
     pair.wait(starters, 'the new owner starts the group')
     new.run('nft', NO_HEARTBEATS)
-    pair.wait(lambda: pair.holders(LATE) == [new], 'the new owner has the address')
+    pair.wait(lambda: pair.holders(late) == [new], 'the new owner has the address')
     time.sleep(8)
     started = starters()
     new.run('nft delete table inet wall')

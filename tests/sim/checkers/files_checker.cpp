@@ -41,12 +41,13 @@ void FilesChecker::starts(NodeId id, const GroupName& group) {
         const bool was_away = joined_[id] >= n.born_at(Kind::kMembership) &&
                               (joined_[id] < other.born_at(Kind::kMembership) ||
                                !first_view_[id].contains(member.node));
+        const bool gives_none = is_open(other.disk().change.phase);  // N7
         if (had_them_before)
             cluster_.violated(
                 "F5 newest files first",
                 fmt::format("{} starts {} with files {}, and {} has {}", n.name(), group,
                             n.files().in_force.count, other.name(), other.files().in_force.count),
-                excuse_if(has_cause || was_away, Excuse::kOldFiles));
+                excuse_if(has_cause || was_away || gives_none, Excuse::kOldFiles));
     }
 }
 

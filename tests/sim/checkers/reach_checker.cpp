@@ -137,10 +137,18 @@ void ReachChecker::tabled(NodeId node, const Table& table) {
         // T3: a pin does not outlast a view in which the group had to be placed anew.
         if (!same_view && !row.pinned && row.cause.kind == CauseKind::kPreferredUnable)
             wishes_.erase(group);
-        if (const auto wish = wishes_.find(group); wish != wishes_.end())
+        if (const auto wish = wishes_.find(group); wish != wishes_.end()) {
+            // T4: it also ends when the suite is started again on the preferred node.
+            const GroupSpec& spec =
+                cluster_.config().groups.at(cluster_.config().group_index(group));
+            const bool is_back =
+                !same_view &&
+                cluster_.node(spec.preferred).born_at(Kind::kMembership) > wish->second.when &&
+                cluster_.node(spec.preferred).respawns(Kind::kMembership) == 1;
             if ((wish->second.owner != row.owner && (wish->second.author != node || !same_view)) ||
-                (!row.pinned && let_go_.contains(group)))
+                (!row.pinned && (is_back || let_go_.contains(group))))
                 wishes_.erase(wish);
+        }
         if (!same_view) continue;
         const auto old = before->second.rows.find(group);
         if (old != before->second.rows.end() && old->second.version != row.version &&

@@ -172,12 +172,13 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
             topic_.not_shown = done.outcome.ok ? std::string() : done.outcome.text;
             return;
         case FilesTask::kGive:
-            gift_ = {done.number, order_readers_, done.sealed};
-            if (done.outcome.ok) return;
-            out.emplace_back(event("files-not-given", Level::kError,
-                                   "this node tried to update the outdated configuration files of "
-                                   "a peer, but did not succeed. Reason: " +
-                                       done.outcome.text));
+            if (!done.outcome.ok && gift_.again == kForever)
+                out.emplace_back(event("files-not-given", Level::kError,
+                                       "this node tried to update the outdated configuration files "
+                                       "of a peer, but did not succeed. Reason: " +
+                                           done.outcome.text));
+            gift_ = {done.number, order_readers_, done.sealed,
+                     done.outcome.ok ? kForever : now + kGiveAgain};
             return;
     }
 }
@@ -266,7 +267,7 @@ std::vector<std::string_view> FilesAgreement::names_of(bool (*is_meant)(const Pe
 std::optional<ipc::FilesOrder> FilesAgreement::next_order(MonoTime now) {
     if (auto next = order_to_take(now)) return next;
     if (auto next = order_to_check()) return next;
-    if (auto next = order_to_give()) return next;
+    if (auto next = order_to_give(now)) return next;
     if (auto next = order_to_offer()) return next;
     return order_to_show();
 }
@@ -351,9 +352,10 @@ ReaderKeys FilesAgreement::readers_that_lack_files() const {
     return readers;
 }
 
-std::optional<ipc::FilesOrder> FilesAgreement::order_to_give() const {
+std::optional<ipc::FilesOrder> FilesAgreement::order_to_give(MonoTime now) const {
     ReaderKeys readers = readers_that_lack_files();
-    if (readers.empty() || (gift_.number == in_force() && includes(gift_.readers, readers)))
+    if (readers.empty() ||
+        (gift_.number == in_force() && includes(gift_.readers, readers) && now < gift_.again))
         return std::nullopt;
     return ipc::FilesOrder{
         .task = FilesTask::kGive, .number = in_force(), .readers = std::move(readers)};
@@ -550,7 +552,9 @@ void FilesAgreement::update_topic() {
     topic_.reader_with = memory_.reader.empty() ? FilesNumber{} : in_force();
     const auto publish = [this](FilesNumber number, const ReaderKeys& readers,
                                 const std::string& sealed) {
-        if (number == topic_.number && readers == topic_.sealed_for) return;
+        if (number == topic_.number && readers == topic_.sealed_for &&
+            sealed.empty() == topic_.sealed.empty())
+            return;
         topic_.number = number;
         topic_.sealed_for = readers;
         topic_.sealed = sealed;
@@ -592,6 +596,7 @@ MonoTime FilesAgreement::next_deadline() const {
     if (request_ && requested_at_ && !offer_)
         consider(*requested_at_ + (request_->kind == Kind::kShow ? kShowWithin : kAnswerWithin));
     if (offer_) consider(offer_->ends());
+    consider(gift_.again);
     if (failure_ && behind_since_) consider(failure_->again);
     if (behind_since_ && !joined_) consider(*behind_since_ + kTakeFirstWithin);
     return next;

@@ -59,6 +59,7 @@ class FilesAgreement {
     static constexpr Duration kTakeFirstWithin = 20s;     // F5
     static constexpr Duration kTakeAgain = 1s;            // after a failure; then ever later
     static constexpr Duration kTakeAgainMost = 60s;
+    static constexpr Duration kGiveAgain = 5s;  // after a refusal, as during a change (N7)
 
     FilesAgreement(const MembershipSettings& settings, const std::vector<Peer>& peers);
 
@@ -90,6 +91,7 @@ class FilesAgreement {
         FilesNumber number;
         ReaderKeys readers;
         std::string sealed;  // empty: hb-master refused
+        MonoTime again = kForever;
     };
     struct Failure {
         FilesNumber number;
@@ -100,7 +102,7 @@ class FilesAgreement {
     [[nodiscard]] std::optional<ipc::FilesOrder> order_to_take(MonoTime now) const;
     [[nodiscard]] std::optional<ipc::FilesOrder> order_to_check();
     [[nodiscard]] std::optional<ipc::FilesOrder> order_to_offer();
-    [[nodiscard]] std::optional<ipc::FilesOrder> order_to_give() const;
+    [[nodiscard]] std::optional<ipc::FilesOrder> order_to_give(MonoTime now) const;
     [[nodiscard]] std::optional<ipc::FilesOrder> order_to_show();
     [[nodiscard]] ReaderKeys readers_that_lack_files() const;
     [[nodiscard]] std::vector<std::string_view> names_of(bool (*is_meant)(const Peer&)) const;

@@ -240,7 +240,9 @@ class History {
     std::string write(std::size_t n) {
         FilesNode& node = nodes_[n];
         const ipc::FilesOrder& order = *node.order;
-        if (order.task == ipc::FilesTask::kGive) return node.content;
+        // N7: for a while, as during a change, hb-master gives no files.
+        if (order.task == ipc::FilesTask::kGive)
+            return step_ > 450 && step_ < 530 ? "" : node.content;
         if (order.task == ipc::FilesTask::kTake && order.number == node.disk.in_force)
             return node.content;
         const bool is_offer = order.task == ipc::FilesTask::kOffer;
@@ -273,7 +275,9 @@ class History {
             .task = order.task,
             .number = order.number,
             .memory = node.disk,
-            .sealed = fmt::format("{} for {}", content, fmt::join(order.readers, " ")),
+            .sealed = content.empty()
+                          ? ""
+                          : fmt::format("{} for {}", content, fmt::join(order.readers, " ")),
             .outcome = {.ok = !content.empty() && !reload_fails},
             .life = order.life};
         if (node.next) begins(n, *std::exchange(node.next, std::nullopt));

@@ -6,14 +6,10 @@
 
 namespace hb::resource {
 
-static bool has_told_addresses(const PeerFacts& peer) {
-    return peer.report && !peer.report->own_addresses.empty();
-}
-
 std::vector<PlacedAddress> own_places_of(const Situation& known, NodeId peer) {
     std::vector<IpAddress> theirs;
     const PeerFacts& facts = known.peers.at(peer);
-    const bool has_told = has_told_addresses(facts);
+    const bool has_told = facts.report && !facts.report->own_addresses.empty();
     if (has_told)
         theirs = facts.report->own_addresses;
     else
@@ -37,8 +33,7 @@ std::vector<PlacedAddress> own_places_of(const Situation& known, NodeId peer) {
 }
 
 bool may_be_mac_of(const Situation& known, NodeId peer, const MacAddress& mac) {
-    const std::optional<NodeId> node = known.node_with(mac);
-    return node ? *node == peer : !has_told_addresses(known.peers.at(peer));
+    return known.node_with(mac).value_or(peer) == peer;
 }
 
 void describe_own_addresses(const Situation& known, Report& report) {

@@ -11,7 +11,7 @@ namespace hb::resource {
 // One address of the peer for each of this host's interfaces that shares a network with it. For a
 // peer that has not told its addresses, all those of the `ucast` lines stand in.
 [[nodiscard]] std::vector<PlacedAddress> own_places_of(const Situation& known, NodeId peer);
-// False for the answer of another host, such as a router with proxy ARP.
+// False only for another node's. Behind a proxy, the peer's replies have the proxy's MAC address.
 [[nodiscard]] bool may_be_mac_of(const Situation& known, NodeId peer, const MacAddress& mac);
 
 void describe_own_addresses(const Situation& known, Report& report);

@@ -548,7 +548,10 @@ void slow_stop_at_b(ClusterConfig& c) {
 
 Profile ack_before_view() {
     Profile p = scripted(scripts::ack_before_view);
-    p.adjust = slow_stop_at_b;
+    p.adjust = [](ClusterConfig& c) {
+        slow_stop_at_b(c);
+        c.always_one_owner = true;
+    };
     return p;
 }
 

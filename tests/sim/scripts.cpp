@@ -219,7 +219,10 @@ void ack_before_view(Cluster& cluster, Faults&) {
     a_waits_for_a_lease(cluster);
     wait(cluster, part(cluster, 88, 94));
     cluster.network().cut(kB, kA);
-    wait(cluster, part(cluster, 8, 30));
+    // A's probes would keep B from starting the group again in a view of its own.
+    cluster.service().set_cable(kA, false, true);
+    wait(cluster, part(cluster, 40, 55));  // A has yet to declare B dead
+    cluster.service().heal_all();
     cluster.network().heal_all();
     wait(cluster, part(cluster, 50, 100));
 }

@@ -691,6 +691,7 @@ const std::vector<Kind> kKinds = {
      .must_be_finished = true},
     {.name = "rehearse-interrupted",
      .since = kVersionWithData,
+     .weight = 4,
      .effects = kMovesAny | kKillsOwnDaemons,
      .length = Length::kAny,
      .command = "rehearse --yes --timeout 15",

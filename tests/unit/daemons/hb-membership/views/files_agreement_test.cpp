@@ -242,7 +242,7 @@ class History {
         const ipc::FilesOrder& order = *node.order;
         // N7: for a while, as during a change, hb-master gives no files.
         if (order.task == ipc::FilesTask::kGive)
-            return step_ > 450 && step_ < 530 ? "" : node.content;
+            return step_ >= 520 && step_ < 530 ? "" : node.content;
         if (order.task == ipc::FilesTask::kTake && order.number == node.disk.in_force)
             return node.content;
         const bool is_offer = order.task == ipc::FilesTask::kOffer;

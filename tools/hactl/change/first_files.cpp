@@ -139,8 +139,11 @@ Result<std::vector<SharedNetwork>> shared_networks(const Wanted& wanted, const H
         });
     }
     if (all.empty())
-        return failure(fmt::format("{} and {} have no network in common for heartbeats", here.name,
-                                   there.name));
+        return failure(
+            fmt::format("{} and {} have no network in common for heartbeats. This "
+                        "command needs IPv4; with IPv6 alone, write ha.cf with 'ucast6' "
+                        "lines yourself",
+                        here.name, there.name));
     return all;
 }
 

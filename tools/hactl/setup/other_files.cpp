@@ -52,6 +52,15 @@ std::string directory_of_package(const std::string& unit_file) {
     return most == entries.end() ? "" : std::string(kEtc) + most->first;
 }
 
+// A script of the package may have written the file, so that the package manager does not list it.
+std::string configuration_of(const std::string& unit_file) {
+    const std::string directory = directory_of_package(unit_file);
+    const std::string file =
+        fmt::format("/etc/{}.conf", std::filesystem::path(unit_file).stem().string());
+    std::error_code unreadable;
+    return directory.empty() && std::filesystem::exists(file, unreadable) ? file : directory;
+}
+
 // Root copies no directory that another user can write.
 std::string owner_unless_root(const std::string& path) {
     struct stat found{};
@@ -88,7 +97,12 @@ std::string other_files_lines(const Session& session, const config::Settings& se
         if (!is_other(service)) continue;
         const auto unit =
             config::find_unit(service.unit, config::agent_directories(session.config_dir));
-        const std::string directory = unit ? directory_of_package(unit->path) : "";
+        const std::string directory = unit ? configuration_of(unit->path) : "";
+        if (directory.empty() && config::files_of(settings, group).empty())
+            fmt::print(
+                "Nothing copies the configuration of {} to the other host. If it has any, "
+                "add a 'files' line to ha.cf.\n",
+                service.unit);
         const auto covers = [&](const config::FilesLine& line) {
             return std::ranges::any_of(
                 line.paths, [&](const auto& path) { return path.starts_with(directory); });
@@ -98,7 +112,7 @@ std::string other_files_lines(const Session& session, const config::Settings& se
             continue;
         const std::string line = line_for({directory}, &service);
         if (session.wants(fmt::format("{} has its configuration in {}. ha-suite can keep that "
-                                      "directory equal on all hosts, if nothing in it must differ.",
+                                      "equal on all hosts, if nothing in it must differ.",
                                       service.unit, directory)))
             lines += line;
         else

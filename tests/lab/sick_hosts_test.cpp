@@ -353,6 +353,7 @@ TEST_F(SickHosts, a_standby_that_listens_only_on_loopback_is_reported) {
         std::string(kEnterWebUnit) + "/etc/greeter stop; /etc/greeter start";
     shell(2, "touch /run/only-loopback; " + restart);
     wait_problem(1, "listens-elsewhere");
+    hactl(1, {"move", "web", "node2"}, 3);
     shell(2, "rm /run/only-loopback; " + restart);
     wait_all_well();
     nothing_moved();

@@ -63,10 +63,11 @@ Ports narrow_ports(const std::vector<TcpListener>& own, const ServicePlan& servi
             if (static_cast<std::uint16_t>(wide) == one.port &&
                 (wide >> kPortBits & kHeldByHelper) == 0)
                 narrow.insert(one.port);
-    for (const TcpListener& one : own)
-        if (!one.address || std::ranges::contains(service.addresses, *one.address))
-            narrow.erase(one.port);
-    return narrow;
+    // One port that differs may be that of a statistics page, which must not stop a failover.
+    const auto takes_clients = [&](const TcpListener& one) {
+        return !one.address || std::ranges::contains(service.addresses, *one.address);
+    };
+    return std::ranges::any_of(own, takes_clients) ? Ports() : narrow;
 }
 
 std::vector<std::uint64_t> image_marks(const StartNeeds& needs) {

@@ -34,8 +34,8 @@ enum class PortHolder : std::uint8_t {
                                       PortHolder holder = PortHolder::kMovingService);
 // Whether the group's service could not bind its port beside this listener of another program.
 [[nodiscard]] bool is_in_the_way(const TcpListener& other, const ServicePlan& service);
-// The ports on which these listeners of a spare node's services would take no client of the group,
-// although the owner listens on them at all addresses.
+// If none of these listeners of a spare node's services would take a client of the group, returns
+// those of their ports on which the owner listens at all addresses.
 [[nodiscard]] Ports narrow_ports(const std::vector<TcpListener>& own, const ServicePlan& service);
 
 // ---- containers

@@ -1,5 +1,5 @@
 // ServicePorts: learns the TCP ports of each group, and finds those that have stopped working (H7).
-// The owner looks at its sockets, and the other nodes connect. Nothing is decided by this.
+// The owner looks at its sockets, and the other nodes connect.
 #pragma once
 
 #include <optional>

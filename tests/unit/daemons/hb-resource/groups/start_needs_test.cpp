@@ -71,7 +71,7 @@ TEST(StartNeeds, ASpareNodeHasToListenForClientsWhereTheOwnerListensAtAllAddress
     EXPECT_EQ(narrow_ports({local}, service), Ports{});
     service.wide_ports = {wide_port(listener_for(kIpv4Bit), PortHolder::kUnitOnAllHosts)};
     EXPECT_EQ(narrow_ports({local}, service), Ports{80});
-    EXPECT_EQ(narrow_ports({local, listener_for(kIpv4Bit, 81)}, service), Ports{80});
+    EXPECT_EQ(narrow_ports({local, listener_for(kIpv4Bit, 81)}, service), Ports{});
     EXPECT_EQ(narrow_ports({local, listener_for(kIpv4Bit)}, service), Ports{});
     EXPECT_EQ(narrow_ports({local, listener_at("10.0.0.5")}, service), Ports{});
 }

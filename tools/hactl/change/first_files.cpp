@@ -138,12 +138,14 @@ Result<std::vector<SharedNetwork>> shared_networks(const Wanted& wanted, const H
             return one.name == all.back().there.interface;
         });
     }
+    if (ours.empty())
+        return failure(fmt::format(
+            "{} has no IPv4 network for heartbeats. With IPv6 alone, write ha.cf yourself, with "
+            "'ucast6' lines",
+            here.name));
     if (all.empty())
-        return failure(
-            fmt::format("{} and {} have no network in common for heartbeats. This "
-                        "command needs IPv4; with IPv6 alone, write ha.cf with 'ucast6' "
-                        "lines yourself",
-                        here.name, there.name));
+        return failure(fmt::format("{} and {} have no network in common for heartbeats", here.name,
+                                   there.name));
     return all;
 }
 

@@ -112,6 +112,27 @@ TEST_P(CoordinatorLosesANodeFirst, TheTakeoverWaitsForNoHeartbeat) {
 
 INSTANTIATE_TEST_SUITE_P(Scene, CoordinatorLosesANodeFirst, testing::Range(100, 900, 100));
 
+// G3. Node b no longer knows that it has given c a lease, and a has never learned of it.
+TEST_F(Scene, APeerThatComesBackRestartedMayStillBeTheOwnersMajority) {
+    settled(3, [](ClusterConfig& c) {
+        c.quorum = true;
+        c.keepalive = 150ms;
+        c.groups = {{.name = "g", .preferred = id('c'), .has_address = false, .address = {}}};
+    });
+    for (const char other : {'b', 'c'})
+        cluster_->network().cut_both(id('a'), id(other));
+    run_for(2s);
+    ASSERT_EQ(owner(), "c");
+    node('b').power_off();
+    cluster_->network().heal_all();
+    for (const char other : {'a', 'b'})
+        cluster_->network().cut_both(id('c'), id(other));
+    node('b').boot();
+    run_for(4s);
+    ASSERT_EQ(owner(), "a");
+    EXPECT_GT(gap('c', 'a'), 0s);
+}
+
 TEST_F(Scene, KillOfEverythingOnTheOwner) {
     settled(2);
     node('a').kill_all(3s);

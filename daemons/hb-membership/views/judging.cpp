@@ -100,7 +100,7 @@ bool Judging::hear(Peer& p, const ipc::FrameSeen& seen, MonoTime now, std::vecto
     bool changed = p.late;
     const MonoTime at = std::min(seen.received, now);
     if (index(seen.link) < p.links.size()) p.links[index(seen.link)].last_heard = at;
-    if (seen.generation > p.generation || seen.session != p.session) remember_hearing(p);
+    if (seen.generation > p.generation || seen.session != p.session) remember_hearing(p, at);
     if (seen.generation > p.generation) {
         changed = true;
         new_life(p, seen.generation, now, events);
@@ -133,13 +133,19 @@ bool Judging::hear(Peer& p, const ipc::FrameSeen& seen, MonoTime now, std::vecto
     return changed;
 }
 
-void Judging::remember_hearing(Peer& p) const {
-    if (!p.heard() || !p.head.received || p.head.hears.empty()) return;
-    Duration longest = own_deadtime(*p.head.received);
-    for (const Peer& x : peers_)
+// The earlier session may have acknowledged frames until now, also if none of its own came through.
+void Judging::remember_hearing(Peer& p, MonoTime now) const {
+    if (p.generation == 0) return;
+    Duration longest = own_deadtime(now);
+    NodeSet may_have_heard = NodeSet::from_bits(p.head.hears.bits() | p.heard_before.bits());
+    for (const Peer& x : peers_) {
         longest = std::max(longest, x.deadtime);
-    p.heard_before = p.head.hears;
-    p.heard_before_until = *p.head.received + longest;
+        if (!p.heard() && x.node != p.node && x.node != settings_.self)
+            may_have_heard.insert(x.node);
+    }
+    if (may_have_heard.empty()) return;
+    p.heard_before = may_have_heard;
+    p.heard_before_until = now + longest;
 }
 
 // A newer generation: everything on that host began anew. What its earlier life said is void.

@@ -62,7 +62,7 @@ class Judging {
     [[nodiscard]] const std::vector<std::string>& links() const { return links_; }
 
   private:
-    void remember_hearing(Peer& peer) const;
+    void remember_hearing(Peer& peer, MonoTime now) const;
     void new_life(Peer& peer, std::uint64_t generation, MonoTime now, std::vector<Event>& events);
     void listen_anew(MonoTime now);
     void drop_stale_links(MonoTime now, std::vector<Event>& events);

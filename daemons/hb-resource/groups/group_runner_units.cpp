@@ -63,7 +63,9 @@ void GroupRunner::try_missing_units(MonoTime now, std::vector<RunnerAction>& out
     for (auto& [resource, unit] : missing_) {
         if (now < unit.try_at) continue;
         unit.try_at = now + kTryAgain;
-        if (left_alone_ || holds_restarts_ || !idle()) continue;
+        const bool waits_its_turn = std::ranges::any_of(
+            missing_, [](const auto& other) { return other.second.start.has_value(); });
+        if (left_alone_ || holds_restarts_ || !idle() || waits_its_turn) continue;
         if (has_fit_peer_)
             return failed(std::size_t{resource}, "it does not stay up on this node",
                           Failure::kBeyondRepair, now, out);

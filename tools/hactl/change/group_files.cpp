@@ -204,9 +204,11 @@ void name_files_left_out(const Session& session, const ClusterStatus& status) {
 // "In effect" would otherwise let the admin believe that the owner's service has read the files.
 void name_restart(const Session& session, const ClusterStatus& status, const GroupName& group) {
     const GroupFilesState* const own = own_files(status).find(group);
-    if (session.json || session.dry_run || own == nullptr || own->agreed.serial == 0 ||
-        own->digest == own->agreed.digest)
-        return;
+    if (session.json || session.dry_run || own == nullptr || own->agreed.serial == 0) return;
+    // The status from before the copy may not show an edit that has only just been made.
+    const ClusterStatus after = control::present_status(session.run_dir).value_or(status);
+    const GroupFilesState* const sent = own_files(after).find(group);
+    if (sent == nullptr || sent->digest == own->agreed.digest) return;
     const config::Settings settings =
         config::load_directory(session.config_dir, own_node(status).name, {}).settings;
     const auto found = std::ranges::find(settings.groups, group, &config::Group::name);

@@ -9,9 +9,9 @@ namespace {
 
 constexpr std::size_t kNodes = 16;
 constexpr std::size_t kLeft = kNodes - 1;
-// Of each node its report for the view, that of what it promised since, and one of both again; the
-// table, and what the new owner says.
-constexpr std::size_t kMostReports = 3 * kLeft + 6;
+// Of each node its report for the view, and that of what it promised since. Either may be repeated
+// before it is acknowledged. Thirty seeds gave 44 to 55 frames.
+constexpr std::size_t kMostReports = 4 * kLeft;
 
 class ManyNodes : public Scene {
   protected:

@@ -173,9 +173,15 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
     node_.cluster().tell([&](Checker& c) { c.called(node_.id(), call); });
     node_.kernel().run(call, [this, group, call, &node = node_, life = node_.life(Kind::kResource)](
                                  const resource::OperationDone& done) {
-        const Duration lag = node.cluster().config().channel.draw(node.cluster().world().prng());
+        // A table learns of a new holder from its announcements, or later from its clients'
+        // traffic.
+        const ClusterConfig& config = node.cluster().config();
+        const GroupSpec& spec = config.groups.at(config.group_index(call.group));
+        if (call.operation == resource::Operation::kStart && call.resource == 0 &&
+            done.outcome == resource::OperationDone::Outcome::kOk && spec.has_address)
+            node.cluster().service().learn(spec.address, node.id());
+        const Duration lag = config.channel.draw(node.cluster().world().prng());
         node.post(Kind::kResource, life, lag, [this, group, call, done](auto&&...) {
-            // The start of an address announces it, from which a table learns the new holder.
             if (call.operation == resource::Operation::kStart && call.resource == 0 &&
                 done.outcome == resource::OperationDone::Outcome::kOk &&
                 node_.cluster().service().quality().table != ArpTable::kNone)

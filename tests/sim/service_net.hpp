@@ -75,6 +75,7 @@ class ServiceNet {
     ServiceNet(World& world, std::size_t nodes, Deliver deliver, PongTo pong);
 
     void send(NodeId from, const ArpPacket& packet);
+    void learn(const IpAddress& address, NodeId holder) { learned_[address] = mac_of(holder); }
     // Answered by PongTo when the way there and back is whole and the host answers this node.
     void ping(NodeId from, const Pong& ping = {});
     void set_ping_host(NodeId from, std::uint32_t host, bool answers);

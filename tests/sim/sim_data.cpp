@@ -23,6 +23,9 @@ bool is_prefix(const std::vector<std::uint32_t>& part, const std::vector<std::ui
 void end_at_damage(SimCopy& own) {
     own.log.resize(std::min(own.log.size(), own.readable.value_or(own.log.size())));
     own.readable.reset();
+    // Nothing is left that shows the promotion by hand, so only the stamp says what is saved.
+    if (own.by_hand && (own.log.empty() || own.log.back() < own.by_hand->first_write))
+        own.safe_up_to = std::exchange(own.by_hand, {})->safe_before;
 }
 
 NodeId node_at(const std::string& host) {
@@ -216,6 +219,7 @@ void SimData::promote_by_hand(NodeId node, unsigned writes) {
     cluster_.world().say(cluster_.node(node).name(), "its copy of {} is PROMOTED BY HAND", name_);
     end_at_damage(own);
     begin_timeline(own, "");
+    own.by_hand = {static_cast<std::uint32_t>(timeline_of_.size()), own.safe_up_to};
     for (; writes > 0; writes--) {
         own.safe_up_to = write_on(own);
         acknowledged_.push_back(own.safe_up_to);
@@ -336,6 +340,7 @@ DriverDone::End SimData::stamp(const Call& call) {
     own.stamp = std::stoull(words[1]);
     if (const auto position = parse_data_position(words.back()); position && !own.log.empty()) {
         own.acknowledged = position;
+        own.by_hand.reset();
         own.safe_up_to =
             std::max(own.safe_up_to,
                      own.log.at(std::min<std::size_t>(position->offset, own.log.size()) - 1));

@@ -25,7 +25,12 @@ struct SimCopy {
     std::optional<std::size_t> readable;  // a recovery ends after so many writes of the log
     // ---- known only to the checker
     std::uint32_t safe_up_to = 0;  // no write up to this one may be erased unasked
-    bool is_earlier = false;       // its volume has returned, and hides a newer copy
+    struct ByHand {
+        std::uint32_t first_write = 0;
+        std::uint32_t safe_before = 0;
+    };
+    std::optional<ByHand> by_hand;  // its last promotion by hand, until the next stamp
+    bool is_earlier = false;        // its volume has returned, and hides a newer copy
     // ---- lost in a crash
     DataRole role = DataRole::kStopped;
     std::string token;

@@ -1,6 +1,8 @@
 #include "tests/sim/checkers/order_checker.hpp"
 
+#include "common/model/group_change.hpp"
 #include "tests/sim/cluster.hpp"
+#include "tests/sim/resource_process.hpp"
 
 namespace hb::sim {
 
@@ -57,7 +59,11 @@ void OrderChecker::called(NodeId node, const resource::RunOperation& operation) 
                 return violated(fmt::format("{} is not up", r));
             cluster_.note_excuse(Excuse::kUnnoticedDeath);
         }
-        if (!start && r > operation.resource && kernel.up(group, r))
+        // H3: a sick node steps aside, although a resource that was removed has failed to stop.
+        const bool is_left_over = r + 1 == config.groups[group].resources &&
+                                  n.timings().without.contains(removed_part(operation.group)) &&
+                                  n.resource()->state(operation.group) == GroupState::kFailed;
+        if (!start && r > operation.resource && kernel.up(group, r) && !is_left_over)
             return violated(fmt::format("{} is up", r));
     }
 }

@@ -131,11 +131,9 @@ void StartChecker::watches(NodeId node) {
     if (!process.seen().membership_there) return;  // what it does is not published yet
     for (const GroupSpec& spec : cluster_.config().groups) {
         if (!spec.has_address || claims(*process.watch(), spec.address)) continue;
-        // Reports about data or many groups can fill the way to a frozen hb-membership, so that a
-        // newer one waits. Then the kernel tells.
-        const bool has_large_reports =
-            !cluster_.stores().empty() || cluster_.config().groups.size() > 16;
-        if (has_large_reports && process.queued_bytes(Kind::kMembership) > 0 &&
+        // Reports can fill the way to a frozen hb-membership, so that a newer one waits. Then the
+        // kernel tells.
+        if (process.queued_bytes(Kind::kMembership) > 0 &&
             !n.kernel().address_up(cluster_.config().group_index(spec.name)))
             continue;
         const GroupState state = process.state(spec.name);

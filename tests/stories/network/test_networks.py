@@ -39,6 +39,8 @@ KEEPALIVED = '''vrrp_instance web {{
     interface eth0
     virtual_router_id 51
     nopreempt
+    # If both have been master for a moment at the start, EVPN would otherwise keep the loser.
+    garp_master_refresh 10
     unicast_peer {{
         10.77.0.{peer}
     }}

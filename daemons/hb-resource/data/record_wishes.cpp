@@ -182,7 +182,7 @@ std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
                 peer.name);
     }
     if (facts.has_weak_key)
-        return "the key in authkeys is too weak for a new database; run 'hactl key rotate'";
+        return "the key in authkeys is too weak for a new database; see 'man authkeys'";
     if (std::string why = why_not_first(facts, own); !why.empty()) return why;
     return own.state == CopyState::kGood ? "" : fmt::format("its copy {}", describe(own.state));
 }

@@ -25,7 +25,7 @@ const char* why_not_for_peers(const PassedRequest& asked, bool has_weak_key) {
         return "this command must be run on the node itself";
     return risks_data && has_weak_key
                ? "the key in authkeys is too weak to change data from another node. Run the "
-                 "command on the node itself, or run 'hactl key rotate' first"
+                 "command on the node itself, or replace the key as 'man authkeys' says"
                : "";
 }
 

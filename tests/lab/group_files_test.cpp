@@ -271,7 +271,7 @@ TEST_F(FilesOfGroup, a_fault_during_an_apply_leaves_a_whole_set_and_delays_no_fa
 
 TEST_F(FilesOfGroup, the_largest_tree_travels_and_no_heartbeat_is_missed) {
     run_web();
-    sh(1, "mkdir /etc/certs; cd /etc/certs; head -c 32993400 /dev/urandom | split -a 4 -b 6600");
+    sh(1, "mkdir /etc/certs; cd /etc/certs; head -c 98996700 /dev/urandom | split -a 4 -b 3300");
     node(2).lose_packets(Cable::kHeartbeat, or_a_sample(1, 0));
     // On a busy machine, so many files need more than the usual time limit of a command.
     const CommandResult applied = node(1).run({"/media/bin/hactl", "apply"}, 180s);
@@ -279,7 +279,7 @@ TEST_F(FilesOfGroup, the_largest_tree_travels_and_no_heartbeat_is_missed) {
     EXPECT_EQ(sh(2, "cat /etc/certs/* | cksum"), sh(1, "cat /etc/certs/* | cksum"));
     unsaid({"is dead"});
     sh(1, "touch /etc/web/one-too-many");
-    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("5000"));
+    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("30000"));
     wait_problem(2, "group-files-unusable");
     nothing_moved();
 }

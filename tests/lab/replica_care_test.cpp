@@ -113,7 +113,16 @@ TEST_F(ReplicaCare, replication_needs_a_strong_key_and_outlasts_a_rotation_and_a
     wait_weak_key(true);
     hactl(1, {"check"}, 6);
     EXPECT_FALSE(db().replicas_of(1).has_value());
-    hactl(1, {"key", "rotate"});
+    // No new key travels under a weak one, so the admin takes the steps of authkeys(5).
+    hactl(1, {"key", "rotate"}, 3);
+    const std::string strong =
+        "2 hmac-sha256 4f9c27d1e8b3065a7d2c91e4b7f05c3a8e61d94b27f0c5a3e8d1\n";
+    const std::string both = "1 hmac-sha256 somerandomstring\n" + strong;
+    for (const std::string& keys : {"auth 1\n" + both, "auth 2\n" + both, "auth 2\n" + strong})
+        for (const unsigned n : {1U, 2U}) {
+            node(n).write_file("/etc/ha.d/authkeys", keys, 0600);
+            hactl(n, {"reload"});
+        }
     wait_weak_key(false);
     wait_replica_at("10.77.1.2");
     hactl(2, {"node", "remove", "node1", "--yes"}, 3);

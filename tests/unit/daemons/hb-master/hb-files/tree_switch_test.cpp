@@ -260,7 +260,7 @@ TEST_F(TreeOnDisk, an_unknown_owner_or_a_file_of_this_host_in_the_way_changes_no
 }
 
 TEST_F(TreeOnDisk, a_look_at_unchanged_files_opens_none_of_them) {
-    make("mkdir site; cd site; seq 5000 | split -a 4 -l 1");
+    make("mkdir site; cd site; seq 30000 | split -a 4 -l 1");
     // A file is read again as long as its time of change is not surely in the past.
     Tree known;
     const auto is_fresh = [](const TreeEntry& entry) { return entry.stamp == 0; };
@@ -283,7 +283,7 @@ TEST_F(TreeOnDisk, what_cannot_be_copied_safely_is_refused) {
     lines_[0].test = "true";
     for (const char* fault :
          {"mknod site/x c 1 3", "mkfifo site/x", "touch site/x; chmod u+s site/x",
-          "truncate -s 33M site/x", "chmod o+w site", "mkdir site/x; chown daemon site/x",
+          "truncate -s 97M site/x", "chmod o+w site", "mkdir site/x; chown daemon site/x",
           "touch site/x; chown daemon site/x", "ln -s site second",
           "mkdir other; chown daemon other; ln -s ../other/x site/x"}) {
         make("mkdir site");

@@ -63,15 +63,22 @@ void ProbeSockets::listen_for(const ipc::Watch& watch) {
 
 // ---- what is heard
 
+std::optional<MacAddress> ProbeSockets::gateway_mac(const IpAddress& like,
+                                                    const std::string& interface) const {
+    const InterfaceState state = interfaces_.state(interface);
+    const auto known = gateways_.find(
+        {(like.is_v4() ? state.gateway : state.gateway_v6).value_or(IpAddress()), interface});
+    return known == gateways_.end() ? std::nullopt : std::optional(known->second);
+}
+
 template <typename Packet>
 void ProbeSockets::pass_on(ArpSeen seen, const Packet& packet) {
     const InterfaceState state = interfaces_.state(seen.interface);
     const std::optional<IpAddress>& gateway =
         seen.sender.is_v4() ? state.gateway : state.gateway_v6;
     if (seen.sender == gateway) gateways_[{seen.sender, seen.interface}] = seen.sender_mac;
-    const auto known = gateways_.find({gateway.value_or(IpAddress()), seen.interface});
     const bool is_from_gateway =
-        seen.sender != gateway && known != gateways_.end() && known->second == seen.sender_mac;
+        seen.sender != gateway && gateway_mac(seen.sender, seen.interface) == seen.sender_mac;
     // On InfiniBand, no question can be sent to a single host.
     if (!seen.answered_by_node && !state.infiniband)
         seen.counts_as = holder_answer(packet, is_from_gateway);
@@ -186,24 +193,38 @@ bool ProbeSockets::send_probe(const SendArpProbe& probe) {
 }
 
 void ProbeSockets::carry_out(const SendHolderQuestion& action) {
-    if (action.host) return ping_host(action.where, *action.host);
-    if (!send_question(action)) on_input_(ProbeFailed{action.where});
+    if (!(action.host ? ping_host(action.where, *action.host) : send_question(action)))
+        on_input_(ProbeFailed{action.where});
 }
 
-// The kernel knows whether a proxy is on the way, which may be too slow to be found out in time. A
-// ping that cannot leave stops no takeover: it may be the dead host's queue that is full.
-void ProbeSockets::ping_host(const PlacedAddress& where, const IpAddress& host) {
+// The kernel's route may wait for a slow proxy, or end in this host's firewall. So the ping also
+// goes straight to each device that may be the proxy.
+bool ProbeSockets::ping_host(const PlacedAddress& where, const IpAddress& host) {
     const InterfaceState state = interfaces_.state(where.interface);
     const std::optional<IpAddress> source = interfaces_.source_for(host, where.interface);
-    if (state.infiniband || !source || unsure_.contains(*source)) return;
-    const runtime::SocketAddress to = runtime::socket_address(host, 0, state.index);
-    runtime::UniqueFd& raw = to_hosts_[host.family];
+    if (state.infiniband || !source || unsure_.contains(*source)) return true;
+    const wire::Knock ping{*source, host, token_, ping_mark(mark_), where.address, state.mac};
+    route(ping, where.interface);
+    std::vector<MacAddress> proxies = settings_.gate_ignore;
+    if (const auto gateway = gateway_mac(host, where.interface)) proxies.push_back(*gateway);
+    return std::ranges::all_of(proxies, [&](const MacAddress& proxy) {
+        const auto sent = arp_.send(ping_packet(state.index, proxy, ping));
+        if (!sent) not_sent("send a ping", where.interface, sent.error());
+        return sent.has_value();
+    });
+}
+
+// A ping that cannot leave this way stops no takeover: it may be the dead host's queue that is
+// full.
+void ProbeSockets::route(const wire::Knock& ping, const std::string& interface) {
+    const runtime::SocketAddress to =
+        runtime::socket_address(ping.to, 0, interfaces_.state(interface).index);
+    runtime::UniqueFd& raw = to_hosts_[ping.to.family];
     if (!raw)
         raw = runtime::UniqueFd(
             ::socket(to.any.sa_family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_RAW));
-    if (!raw) return not_sent("send a ping", where.interface, Error{std::strerror(errno)});
-    const auto bytes =
-        wire::encode_ping({*source, host, token_, ping_mark(mark_), where.address, state.mac});
+    if (!raw) return not_sent("send a ping", interface, Error{std::strerror(errno)});
+    const auto bytes = wire::encode_ping(ping);
     ::sendto(raw.get(), bytes.data(), bytes.size(), 0, &to.any, runtime::size_of(to));
 }
 

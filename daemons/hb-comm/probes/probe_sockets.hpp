@@ -42,10 +42,14 @@ class ProbeSockets {
     void ndp(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes);
     void ping(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes);
     void knock_reply(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes);
+    // Of the default gateway for the family of `like`, once it has been heard.
+    [[nodiscard]] std::optional<MacAddress> gateway_mac(const IpAddress& like,
+                                                        const std::string& interface) const;
     template <typename Packet>
     void pass_on(ArpSeen seen, const Packet& packet);
     bool send_question(const SendHolderQuestion& action);
-    void ping_host(const PlacedAddress& where, const IpAddress& host);
+    bool ping_host(const PlacedAddress& where, const IpAddress& host);
+    void route(const wire::Knock& ping, const std::string& interface);
     bool send_arp(const std::string& interface, const MacAddress& to,
                   const wire::ArpPacket& packet);
     bool send_ndp(const std::string& interface, const wire::NdpPacket& packet,

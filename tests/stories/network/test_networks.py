@@ -60,6 +60,7 @@ add chain inet wall i { type filter hook input priority 0; }; add rule inet wall
 add chain inet wall o { type filter hook output priority 0; }; add rule inet wall o udp dport 694 drop'''
 NO_KNOCKS = '''add rule inet wall i icmp type echo-request drop; add rule inet wall i icmpv6 type echo-request drop
 add rule inet wall i tcp sport 61693 drop'''
+NO_PINGS_OUT = 'add rule inet wall o icmp type echo-request drop; add rule inet wall o icmpv6 type echo-request drop'
 
 
 def is_served(address):
@@ -189,16 +190,35 @@ def silent_kernel(pair):
 
 
 def late_answers(pair):
-    """Linux's proxy delays its answers to broadcasts at random, so the standby may not learn of it in time."""
+    """Linux's proxy delays its answers to broadcasts at random, so the standby may not learn of it in time.
+    The standby's own firewall drops its pings as well."""
     pair.on_both('systemctl restart ha-suite')  # a third cut would be reported as a flapping link
     owner = pair.common_owner()
     since = time.monotonic()
     with pair.fabric.slow():
-        owner.run('nft', NO_HEARTBEATS)
+        pair.other(owner).run('nft', f'{NO_HEARTBEATS}\n{NO_PINGS_OUT}')
         time.sleep(10)
         assert pair.other(owner).status()['groups'][0]['owner'] != owner.name
-    owner.run('nft delete table inet wall')
+    pair.other(owner).run('nft delete table inet wall')
     pair.wait_well()
+    pair.check_no_move(since)
+
+
+def start_behind_a_cut(pair):
+    """The standby has no `ucast` line for its peer, and no entry in the kernel's table of neighbours."""
+    owner = pair.common_owner()
+    standby = pair.other(owner)
+    since = time.monotonic()
+    standby.run('''systemctl stop ha-suite keepalived; cp /etc/ha.d/ha.cf /root/ha.cf; ip neighbour flush all
+        sed -i '/^ucast/d; /^initdead/d' /etc/ha.d/ha.cf; printf 'bcast eth0\\ninitdead 6\\n' >>/etc/ha.d/ha.cf''')
+    with pair.fabric.slow():
+        standby.run('nft', NO_HEARTBEATS)
+        standby.run('systemctl start ha-suite')
+        time.sleep(15)
+        holders = pair.holders(ADDRESS)
+    standby.run('nft delete table inet wall; cp /root/ha.cf /etc/ha.d; systemctl restart ha-suite')
+    pair.wait_well()
+    assert holders == [owner]
     pair.check_no_move(since)
 
 
@@ -235,7 +255,8 @@ def diagnosis(pair):
 
 
 STORIES = {'diagnosis': diagnosis, 'blocked-heartbeats': blocked_heartbeats, 'silent-kernel': silent_kernel,
-           'late-answers': late_answers, 'cut-during-a-start': cut_during_a_start,
+           'late-answers': late_answers, 'start-behind-a-cut': start_behind_a_cut,
+           'cut-during-a-start': cut_during_a_start,
            'hang': lambda pair: compare(pair, pair.hang),
            'power-failure': lambda pair: compare(pair, pair.power_failure)}
 

@@ -45,8 +45,9 @@ enum class StateFile : std::uint8_t {
     kHere,
     kLastOwner,
     kReservations,
+    kPeerAddresses,
 };
-HB_VALUES(StateFile, kGenerations, kReservations)
+HB_VALUES(StateFile, kGenerations, kPeerAddresses)
 
 // Each value includes those before it. Only the last one is kept in the state directory.
 enum class Survives : std::uint8_t {
@@ -118,6 +119,7 @@ inline constexpr auto kStateTable = [] {
         {kHere, "here", "hb-master", kPowerLoss},
         {kLastOwner, "last-owner", "hb-resource", kRestart},
         {kReservations, "reservations", "hb-resource", kPowerLoss, 256 * kKiB},
+        {kPeerAddresses, "peer-addresses", "hb-resource", kPowerLoss, 256 * kKiB},
     });
 }();
 

@@ -25,8 +25,10 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
     config::Settings s;
     for (std::size_t r = 0; r < c.nodes; r++)
         s.nodes.push_back(c.node_name(node_id(r)));
-    // On isolated ports, only these lines tell a node where to ask for a peer that it has not met.
-    for (std::size_t r = 0; c.service.table == ArpTable::kIsolated && r < c.nodes; r++)
+    // On isolated ports, only these lines tell a node where to ask for a peer that it has never
+    // met.
+    const bool has_lines = c.service.table == ArpTable::kIsolated && c.service.has_ucast_lines;
+    for (std::size_t r = 0; has_lines && r < c.nodes; r++)
         s.media.push_back({.kind = config::MediumKind::kUcast,
                            .interface = kServiceInterface,
                            .peer = host_address(node_id(r)).to_string()});

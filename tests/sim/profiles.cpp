@@ -367,6 +367,16 @@ Profile isolated_ports_and_slow_starts() {
     return p;
 }
 
+Profile isolated_ports_without_ucast() {
+    Profile p = scripted(scripts::both_boot_behind_a_cut);
+    p.adjust = [](ClusterConfig& c) {
+        slow_starts(c);
+        c.service.table = ArpTable::kIsolated;
+        c.service.has_ucast_lines = false;
+    };
+    return p;
+}
+
 Profile table_and_firewall() {
     Profile p = cuts();
     p.adjust = [](ClusterConfig& c) {

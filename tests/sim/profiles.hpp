@@ -60,6 +60,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile table_for_any_mac();
 [[nodiscard]] Profile table_and_slow_starts();
 [[nodiscard]] Profile isolated_ports_and_slow_starts();
+[[nodiscard]] Profile isolated_ports_without_ucast();
 [[nodiscard]] Profile table_and_firewall();
 [[nodiscard]] Profile fabric();
 [[nodiscard]] Profile off_and_back_behind_a_cut();

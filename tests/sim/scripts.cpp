@@ -91,6 +91,18 @@ void off_and_back_behind_a_cut(Cluster& cluster, Faults&) {
     wait(cluster, part(cluster, 200, 300));
 }
 
+void both_boot_behind_a_cut(Cluster& cluster, Faults&) {
+    settle(cluster);
+    cluster.disturbed();
+    cluster.node(kA).power_off();
+    cluster.node(kB).power_off();
+    cluster.network().cut_both(kA, kB);
+    cluster.node(kA).boot();
+    wait(cluster, part(cluster, 0, 50));
+    cluster.node(kB).boot();
+    wait(cluster, cluster.config().initdead + part(cluster, 400, 600));
+}
+
 void paused_while_fencing(Cluster& cluster, Faults&) {
     settle(cluster);
     cluster.disturbed();

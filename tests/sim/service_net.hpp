@@ -62,7 +62,8 @@ struct ServiceQuality {
     // A fabric that learns from questions passes none from nobody (neigh_suppress, ARP inspection).
     bool drops_probes = false;
     ArpTable table = ArpTable::kNone;
-    bool drops_ip = false;  // a firewall between the nodes, which does not see ARP
+    bool has_ucast_lines = true;  // with kIsolated, as `hactl init` writes them
+    bool drops_ip = false;        // a firewall between the nodes, which does not see ARP
 
     [[nodiscard]] bool passes_arp() const { return table <= ArpTable::kForBroadcasts; }
 };

@@ -67,6 +67,7 @@ struct TestOnlyRulesDropped {
     bool g7 = false;
     bool g8 = false;
     bool g8_hold = false;
+    bool g8_saved = false;           // the peers' addresses are forgotten in a restart
     bool g8_strangers = false;       // the first owner in a whole view asks, too
     bool g8_off_for_ever = false;    // what was switched off never answers again
     bool g11_old_heartbeat = false;  // who runs Heartbeat itself may run anything

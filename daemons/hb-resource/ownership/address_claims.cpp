@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "common/model/probe_window.hpp"
-#include "daemons/hb-resource/ownership/peer_hosts.hpp"
 
 namespace hb::resource {
 
@@ -334,9 +333,7 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
     }
     ask_through_silent_ports(w, now);
     if (w.probes.empty()) w.decided_from = kNever;
-    if (!w.probes.empty() || !w.unsure.empty())
-        for (const auto& [id, p] : known_.peers)
-            w.hosts.append_range(own_places_of(known_, id));
+    if (!w.probes.empty() || !w.unsure.empty()) w.hosts = ping_targets_.places();
     for (const auto& [name, g] : known_.retired)  // until the last of it is stopped (T8)
         if (is_claimed(g)) add(w.claims, g);
     std::ranges::sort(w.claims);

@@ -16,6 +16,7 @@
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/owner_table.hpp"
+#include "daemons/hb-resource/ownership/peer_hosts.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
@@ -45,6 +46,7 @@ class AddressClaims {
     }
     void heard(const ipc::ProbeStatuses& m, MonoTime now);
     void heard(const ipc::AddressConflict& m, MonoTime now);
+    void learn(NodeId peer, const Report& report) { ping_targets_.learn(peer, report); }
     void all_read() { questions_.all_read(); }
     [[nodiscard]] bool has_unread() const { return questions_.has_unread(); }
 
@@ -101,6 +103,7 @@ class AddressClaims {
     const OwnerTable& table_;
     PerGroup<GroupAddresses> addresses_;
     AddressQuestions questions_;
+    PingTargets ping_targets_{known_, outbox_};
     std::optional<ipc::Watch> last_;
     MonoTime listens_from_ = kNever;  // the end of the last gap
     bool keeps_announcing_ = false;

@@ -137,6 +137,7 @@ void Impl::on(const ipc::PeerReport& m, MonoTime) {
     orders.learn(m.report);
     serials.learn(m.report.routing);
     ports.learn(m.report);
+    claims.learn(m.peer, m.report);
 }
 
 void Impl::on(const ipc::PeerTable& m, MonoTime now) {

@@ -2,8 +2,12 @@
 // address asks the network for those of a missing node (G18). Pure.
 #pragma once
 
+#include <map>
+#include <string>
+#include <string_view>
 #include <vector>
 
+#include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
 namespace hb::resource {
@@ -15,5 +19,26 @@ namespace hb::resource {
 [[nodiscard]] bool may_be_mac_of(const Situation& known, NodeId peer, const MacAddress& mac);
 
 void describe_own_addresses(const Situation& known, Report& report);
+
+using AddressesByNode = std::map<std::string, std::vector<IpAddress>, std::less<>>;
+
+// Reads the state file `peer-addresses`.
+[[nodiscard]] Result<AddressesByNode> parse_peer_addresses(std::string_view text);
+
+// Where the gate's pings go. On isolated ports nothing else reaches a peer, so its addresses are
+// kept for a start at which it cannot be heard. They may be a stranger's by then, which is harmless
+// for a ping that only a node can answer, but would hold a group back under G18.
+class PingTargets {
+  public:
+    PingTargets(const Situation& known, Outbox& outbox);
+
+    void learn(NodeId peer, const Report& report);
+    [[nodiscard]] std::vector<PlacedAddress> places() const;
+
+  private:
+    const Situation& known_;
+    Outbox& outbox_;
+    AddressesByNode told_;
+};
 
 }  // namespace hb::resource

@@ -51,6 +51,34 @@ TEST(AddressClaims, WhatIsActiveHereIsClaimed) {
     }
 }
 
+TEST(PingTargets, APeersAddressesOutlastARestart) {
+    const auto at = [](const char* address) {
+        return PlacedAddress{IpAddress::parse(address).value(), "eth0"};
+    };
+    Report report;
+    report.own_addresses = {at("172.17.0.1").address, at("fd00::2").address};
+    Parts before;
+    PingTargets first(before.known, before.outbox);
+    first.learn(kB, report);
+    first.learn(kB, report);
+    first.learn(kB, Report{});
+    const std::vector<OwnershipAction> stored = before.took();
+    ASSERT_EQ(stored.size(), 1U) << "only a change is written";
+
+    OwnershipSettings again = three_nodes();
+    again.stored.files = {std::get<ipc::Store>(stored.front())};
+    Parts after(again);
+    after.known.networks = {{.place = at("fd00::1"), .prefix = 64}};
+    EXPECT_EQ(PingTargets(after.known, after.outbox).places(), std::vector{at("fd00::2")});
+    EXPECT_TRUE(own_places_of(after.known, kB).empty()) << "G18 does not go by old addresses";
+}
+
+TEST(PingTargets, AnotherFormatIsRefused) {
+    EXPECT_TRUE(parse_peer_addresses("ha-suite peer-addresses 1\nnode2 10.0.0.2\n"));
+    EXPECT_FALSE(parse_peer_addresses("ha-suite peer-addresses 2\n"));
+    EXPECT_FALSE(parse_peer_addresses("ha-suite peer-addresses 1\nnode2 10.0.\n"));
+}
+
 TEST(AddressClaims, OnlyWhatHasNoAddressStartsWithoutHbComm) {
     Successor a;
     EXPECT_FALSE(a.claims.can_claim(a.g())) << "there was none yet";

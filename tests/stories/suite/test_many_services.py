@@ -22,8 +22,8 @@ from stories.recipes import SECOND_ADDRESS, Recipe
 from stories.suite.many_clients import Client, Webhook, ask_dns, ask_web
 from stories.web.web_pair import ADDRESS_V6, WebPair
 
-DNS, APP = '10.77.0.53', '10.77.0.110'
-PROGRAMS = ['haproxy', 'unbound', 'dns-root-data', 'python3-psycopg2', 'sudo', 'libnftables1']
+DNS, APP, CACHE = '10.77.0.53', '10.77.0.110', '10.77.0.111'
+PROGRAMS = ['haproxy', 'unbound', 'dns-root-data', 'python3-psycopg2', 'sudo', 'libnftables1', 'memcached']
 PLAYBOOK, REBOOT = re.findall(r'```yaml\n(.*?)```', (TREE / 'docs/guide/ansible.md').read_text(encoding='utf-8'), re.S)
 FRONTEND = '''    option idle-close-on-response
 frontend web
@@ -279,3 +279,18 @@ def test_a_standby_restarts_a_unit_without_a_reload_on_an_ipv6_address(pair):
     pair.wait_well()
     first.run('hactl move greeter node2')
     assert ask_web(ADDRESS_V6, port=8001) == 'new'
+
+
+def test_a_service_with_one_file_that_its_package_has_copied_from_a_template(pair):
+    """Debian's memcached listens only on loopback, and dpkg does not know /etc/memcached.conf."""
+    first, second = pair.nodes.values()
+    first.run("sed -i '/^-l /d' /etc/memcached.conf; systemctl restart memcached")
+    said = first.run(f'hactl init --address {CACHE}/24 --on-both memcached.service 2>&1')
+    line = re.search(r'files memcached /etc/memcached.conf.*', said)
+    assert line, said
+    pair.wait(lambda: 'listens-elsewhere' in first.problems(), 'the standby is found to listen elsewhere')
+    assert not first.succeeds('hactl move memcached node2')
+    edit_ha_cf(first, f'$a {line[0]}')
+    pair.wait_well()
+    assert second.run('cat /etc/memcached.conf') == first.run('cat /etc/memcached.conf')
+    first.run('hactl move memcached node2')

@@ -96,8 +96,9 @@ class Image:
         return path
 
     def put_program(self, source, target=None):
-        for library in libraries(source):
-            self.put(library)
+        """The guest has no ld.so.conf, so its loader finds libraries only in the standard places."""
+        for library in map(pathlib.Path, libraries(source)):
+            self.put(library, library if library.name.startswith('ld-') else f'/usr/lib/{library.name}')
         return self.put(source, target)
 
     def put_modules(self, missing):

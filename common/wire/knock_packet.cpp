@@ -17,11 +17,14 @@ constexpr std::uint8_t kEchoV4 = 8, kEchoReplyV4 = 0, kEchoV6 = 128, kEchoReplyV
 constexpr std::uint8_t kHops = 255, kSynFlag = 2;
 constexpr std::size_t kIpv4HeaderBytes = 20, kTcpHeaderBytes = 20, kLeastBody = 16;
 // In an echo. A kernel's reply repeats the sequence number, so that tells it from a claim's.
-constexpr std::size_t kClaimAt = 7, kAboutAt = 16, kMacAt = 32, kFamilyAt = 38, kEchoBytes = 40;
+constexpr std::size_t kClaimAt = 7, kMacAt = 16, kCountAt = 22, kAboutAt = 24;
+// Each address that a ping names follows two bytes, of which the first is its family.
+constexpr std::size_t kAboutBytes = 18;
 
 // The order of the words does not change a sum, so one pseudo header serves both families.
 std::uint16_t sum_with_addresses(const Knock& knock, std::uint8_t protocol, const Octets& body) {
-    Octets summed{0, protocol, 0, static_cast<std::uint8_t>(body.size())};
+    Octets summed{0, protocol, 0, 0};
+    store_be16(&summed[2], static_cast<std::uint16_t>(body.size()));
     std::ranges::copy(knock.from.bytes, std::back_inserter(summed));
     std::ranges::copy(knock.to.bytes, std::back_inserter(summed));
     std::ranges::copy(body, std::back_inserter(summed));
@@ -82,16 +85,20 @@ std::optional<IpPacket> decode_ip(std::span<const std::uint8_t> packet) {
 
 Octets encode_ping(const Knock& knock) {
     const bool is_v4 = knock.to.is_v4();
-    Octets echo(kEchoBytes);
+    Octets echo(kAboutAt);
     echo[0] = is_v4 ? kEchoV4 : kEchoV6;
     if (knock.is_claim) echo[0] = is_v4 ? kEchoReplyV4 : kEchoReplyV6;
     store_be16(&echo[4], kKnockId);
     echo[kClaimAt] = knock.is_claim ? 1 : 0;
     store_be32(&echo[8], knock.token);
     store_be32(&echo[kPingMarkAt], knock.mark);
-    std::ranges::copy(knock.about.bytes, &echo[kAboutAt]);
     std::ranges::copy(knock.mac.bytes, &echo[kMacAt]);
-    echo[kFamilyAt] = knock.about.is_v4() ? 4 : 6;
+    echo[kCountAt] = static_cast<std::uint8_t>(knock.about.size());
+    for (const IpAddress& address : knock.about) {
+        echo.push_back(address.is_v4() ? 4 : 6);
+        echo.push_back(0);
+        echo.append_range(address.bytes);
+    }
     store_be16(&echo[2],
                is_v4 ? internet_checksum(echo) : sum_with_addresses(knock, kIcmpv6Number, echo));
     return with_ip_header(knock, is_v4 ? kIcmpNumber : kIcmpv6Number, echo);
@@ -100,16 +107,21 @@ Octets encode_ping(const Knock& knock) {
 std::optional<Knock> decode_ping(std::span<const std::uint8_t> packet) {
     const auto ip = decode_ip(packet);
     // The mark is no secret on the hosts' network, but nobody from far away may use it (RFC 5082).
-    if (!ip || ip->hops < kHops - 1 || ip->body.size() < kEchoBytes ||
+    if (!ip || ip->hops < kHops - 1 || ip->body.size() < kAboutAt ||
         load_be16(&ip->body[4]) != kKnockId)
         return std::nullopt;
     Knock knock{ip->from, ip->to, load_be32(&ip->body[8]), load_be32(&ip->body[kPingMarkAt])};
     knock.is_claim = ip->body[kClaimAt] != 0;
     if (!(knock.is_claim ? ip->is_icmp(kEchoReplyV4, kEchoReplyV6) : ip->is_icmp(kEchoV4, kEchoV6)))
         return std::nullopt;
-    const bool is_v4 = ip->body[kFamilyAt] == 4;
-    knock.about = is_v4 ? IpAddress() : unspecified_v6();
-    std::copy_n(&ip->body[kAboutAt], is_v4 ? 4 : 16, knock.about.bytes.begin());
+    const std::size_t count = ip->body[kCountAt];
+    if (count > kMostAbout || ip->body.size() < kAboutAt + count * kAboutBytes) return std::nullopt;
+    knock.about.clear();
+    for (std::size_t at = kAboutAt; knock.about.size() < count; at += kAboutBytes) {
+        const bool is_v4 = ip->body[at] == 4;
+        IpAddress& address = knock.about.emplace_back(is_v4 ? IpAddress() : unspecified_v6());
+        std::copy_n(&ip->body[at + 2], is_v4 ? 4 : 16, address.bytes.begin());
+    }
     std::copy_n(&ip->body[kMacAt], knock.mac.bytes.size(), knock.mac.bytes.begin());
     return knock;
 }

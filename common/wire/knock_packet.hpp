@@ -17,6 +17,8 @@ inline constexpr std::uint16_t kKnockId = 61693;
 inline constexpr std::uint16_t kSshPort = 22;
 
 inline constexpr std::uint32_t kPingMarkAt = 12;  // behind the IP header
+// Some firewalls drop pings of more than 1,024 bytes.
+inline constexpr std::size_t kMostAbout = 48;
 
 struct Knock {
     IpAddress from;
@@ -24,9 +26,9 @@ struct Knock {
     std::uint32_t token = 0;  // random, so that only a host that saw the question can reply
     // The rest is in a ping, for the nodes of one cluster.
     std::uint32_t mark = 0;
-    IpAddress about = to;   // the address that is asked for
+    std::vector<IpAddress> about = {to};  // those that are asked for or claimed; kMostAbout at most
     MacAddress mac = {};    // the sender's, which a proxy on the way replaces in the frame
-    bool is_claim = false;  // this is the reply of a node that claims the address
+    bool is_claim = false;  // this is the reply of a node that claims the addresses
 };
 
 [[nodiscard]] std::vector<std::uint8_t> encode_ping(const Knock& knock);

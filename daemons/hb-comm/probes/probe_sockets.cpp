@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <ranges>
 #include <stdexcept>
 #include <utility>
 
@@ -40,7 +41,8 @@ ProbeSockets::ProbeSockets(skeleton::Process& process, const InterfaceTable& int
           [this](const std::string& interface) { return interfaces_.state(interface).index; },
           [this](const PlacedAddress& where, const Error& why) noexcept {
               not_sent("listen for probes of IPv6 addresses", where.interface, why);
-          }) {}
+          }),
+      sender_(process.loop(), [this]() noexcept { send_gathered(); }) {}
 
 bool ProbeSockets::read_all() {
     const bool all_arp = arp_.drain();
@@ -95,18 +97,18 @@ void ProbeSockets::ping(int interface, const MacAddress& from,
     const auto knock = wire::decode_ping(bytes);
     // A proxy that takes this host for the holder sends its own pings back.
     if (!name || !knock || knock->is_claim != (knock->token == token_)) return;
-    if (knock->is_claim)
-        return on_input_(ArpSeen{.interface = *name,
-                                 .sender_mac = knock->mac,
-                                 .sender = knock->about,
-                                 .answered_by_node = true});
-    on_input_(ArpSeen{.interface = *name,
-                      .request = true,
-                      .sender_mac = knock->mac,
-                      .sender = knock->from,
-                      .target = knock->about,
-                      .asked_by_node = true,
-                      .ping = Pinged{knock->token, knock->to, from}});
+    for (const IpAddress& address : knock->about)
+        on_input_(knock->is_claim ? ArpSeen{.interface = *name,
+                                            .sender_mac = knock->mac,
+                                            .sender = address,
+                                            .answered_by_node = true}
+                                  : ArpSeen{.interface = *name,
+                                            .request = true,
+                                            .sender_mac = knock->mac,
+                                            .sender = knock->from,
+                                            .target = address,
+                                            .asked_by_node = true,
+                                            .ping = Pinged{knock->token, knock->to, from}});
 }
 
 void ProbeSockets::knock_reply(int interface, const MacAddress& from,
@@ -193,23 +195,50 @@ bool ProbeSockets::send_probe(const SendArpProbe& probe) {
 }
 
 void ProbeSockets::carry_out(const SendHolderQuestion& action) {
-    if (!(action.host ? ping_host(action.where, *action.host) : send_question(action)))
-        on_input_(ProbeFailed{action.where});
+    if (action.host) return gather({action.where.interface, *action.host}, action.where.address);
+    if (!send_question(action)) on_input_(ProbeFailed{action.where});
+}
+
+// A ping for each of a thousand addresses would keep this process too busy to finish a window.
+void ProbeSockets::gather(const PingWay& way, const IpAddress& about) {
+    if (gathered_.empty()) sender_.arm(process_.now());
+    gathered_[way].push_back(about);
+}
+
+void ProbeSockets::send_gathered() {
+    for (const auto& [way, all] : std::exchange(gathered_, {}))
+        for (const auto some : all | std::views::chunk(wire::kMostAbout)) {
+            std::vector about(std::from_range, some);
+            if (way.is_reply)
+                reply_to_ping(way, std::move(about));
+            else if (!ping_host(way, std::move(about)))
+                for (const IpAddress& address : some)
+                    on_input_(ProbeFailed{{address, way.interface}});
+        }
+}
+
+void ProbeSockets::reply_to_ping(const PingWay& way, std::vector<IpAddress> about) {
+    const InterfaceState state = interfaces_.state(way.interface);
+    const auto sent = arp_.send(ping_packet(
+        state.index, way.through,
+        {way.from, way.host, way.token, ping_mark(mark_), std::move(about), state.mac, true}));
+    if (!sent) not_sent("reply to a ping", way.interface, sent.error());
 }
 
 // The kernel's route may wait for a slow proxy, or end in this host's firewall. So the ping also
 // goes straight to each device that may be the proxy.
-bool ProbeSockets::ping_host(const PlacedAddress& where, const IpAddress& host) {
-    const InterfaceState state = interfaces_.state(where.interface);
-    const std::optional<IpAddress> source = interfaces_.source_for(host, where.interface);
+bool ProbeSockets::ping_host(const PingWay& way, std::vector<IpAddress> about) {
+    const InterfaceState state = interfaces_.state(way.interface);
+    const std::optional<IpAddress> source = interfaces_.source_for(way.host, way.interface);
     if (state.infiniband || !source || unsure_.contains(*source)) return true;
-    const wire::Knock ping{*source, host, token_, ping_mark(mark_), where.address, state.mac};
-    route(ping, where.interface);
+    const wire::Knock ping{*source,          way.host,         token_,
+                           ping_mark(mark_), std::move(about), state.mac};
+    route(ping, way.interface);
     std::vector<MacAddress> proxies = settings_.gate_ignore;
-    if (const auto gateway = gateway_mac(host, where.interface)) proxies.push_back(*gateway);
+    if (const auto gateway = gateway_mac(way.host, way.interface)) proxies.push_back(*gateway);
     return std::ranges::all_of(proxies, [&](const MacAddress& proxy) {
         const auto sent = arp_.send(ping_packet(state.index, proxy, ping));
-        if (!sent) not_sent("send a ping", where.interface, sent.error());
+        if (!sent) not_sent("send a ping", way.interface, sent.error());
         return sent.has_value();
     });
 }
@@ -262,16 +291,12 @@ bool ProbeSockets::send_question(const SendHolderQuestion& action) {
 }
 
 void ProbeSockets::carry_out(const SendArpAnswer& action) {
+    if (const std::optional<Pinged>& ping = action.ping)
+        return gather(
+            {action.where.interface, action.to_ip, true, ping->at, ping->token, ping->through},
+            action.where.address);
     const MacAddress mac = interfaces_.state(action.where.interface).mac;
     const int index = interfaces_.state(action.where.interface).index;
-    if (action.ping) {
-        const auto& [token, at, through] = *action.ping;
-        const auto sent = arp_.send(ping_packet(
-            index, through,
-            {at, action.to_ip, token, ping_mark(mark_), action.where.address, mac, true}));
-        if (!sent) not_sent("reply to a ping", action.where.interface, sent.error());
-        return;
-    }
     if (!action.where.address.is_v4()) {
         wire::NdpPacket answer =
             wire::ndp_announcement(mac, action.where.address, runtime::forwards_ipv6(index));

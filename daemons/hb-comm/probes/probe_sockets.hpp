@@ -9,6 +9,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "common/log/rate_limiter.hpp"
 #include "common/net/holder_packets.hpp"
@@ -38,6 +39,16 @@ class ProbeSockets {
     void carry_out(const AskControl& action);
 
   private:
+    struct PingWay {
+        std::string interface;
+        IpAddress host;
+        bool is_reply = false;  // the rest is then from that host's ping
+        IpAddress from = {};
+        std::uint32_t token = 0;
+        MacAddress through = {};
+        auto operator<=>(const PingWay&) const = default;
+    };
+
     void arp(int interface, std::span<const std::uint8_t> bytes);
     void ndp(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes);
     void ping(int interface, const MacAddress& from, std::span<const std::uint8_t> bytes);
@@ -48,7 +59,10 @@ class ProbeSockets {
     template <typename Packet>
     void pass_on(ArpSeen seen, const Packet& packet);
     bool send_question(const SendHolderQuestion& action);
-    bool ping_host(const PlacedAddress& where, const IpAddress& host);
+    void gather(const PingWay& way, const IpAddress& about);
+    void send_gathered();
+    void reply_to_ping(const PingWay& way, std::vector<IpAddress> about);
+    bool ping_host(const PingWay& way, std::vector<IpAddress> about);
     void route(const wire::Knock& ping, const std::string& interface);
     bool send_arp(const std::string& interface, const MacAddress& to,
                   const wire::ArpPacket& packet);
@@ -74,6 +88,8 @@ class ProbeSockets {
     std::map<PlacedAddress, MacAddress> gateways_;
     std::map<IpAddress, std::uint16_t> ports_;
     std::set<IpAddress> unsure_;  // L13: a question in their name would announce them
+    std::map<PingWay, std::vector<IpAddress>> gathered_;  // what the next pings name
+    runtime::Timer sender_;
 };
 
 }  // namespace hb::comm

@@ -38,8 +38,9 @@ TEST(KnockPacket, APingToAHostNamesAnAddressOfEitherFamily) {
     for (const char* host : {"10.0.0.2", "2001:db8::2"})
         for (const char* about : {"10.0.0.5", "2001:db8::5"})
             for (const bool is_claim : {false, true}) {
-                const Knock sent{parsed(host),  parsed(host), kToken,  7,
-                                 parsed(about), {{2, 3, 4}},  is_claim};
+                const Knock sent{
+                    parsed(host), parsed(host), kToken, 7, {parsed(about), parsed(host)},
+                    {{2, 3, 4}},  is_claim};
                 const Knock heard = decode_ping(encode_ping(sent)).value_or(Knock{});
                 EXPECT_EQ(heard.about, sent.about);
                 EXPECT_EQ(heard.mac, sent.mac);
@@ -50,9 +51,20 @@ TEST(KnockPacket, APingToAHostNamesAnAddressOfEitherFamily) {
             }
 }
 
+TEST(KnockPacket, APingWithMoreAddressesThanItCanHaveIsRefused) {
+    Knock ping{parsed("2001:db8::1"), parsed("2001:db8::2"), kToken, 7};
+    ping.about.resize(kMostAbout);
+    const auto full = encode_ping(ping);
+    EXPECT_LE(full.size(), 1024U);
+    EXPECT_EQ(decode_ping(full).value_or(Knock{}).about, ping.about);
+    EXPECT_FALSE(decode_ping(std::span(full).first(full.size() - 1)));
+    ping.about.emplace_back();
+    EXPECT_FALSE(decode_ping(encode_ping(ping)));
+}
+
 TEST(KnockPacket, TheReplyOfAKernelIsNoClaim) {
     auto echo =
-        encode_ping({parsed("10.0.0.2"), parsed("10.0.0.1"), kToken, 7, parsed("10.0.0.5")});
+        encode_ping({parsed("10.0.0.2"), parsed("10.0.0.1"), kToken, 7, {parsed("10.0.0.5")}});
     echo[20] = 0;
     EXPECT_FALSE(decode_ping(echo));
     EXPECT_EQ(decode_knock_reply(echo, kToken), parsed("10.0.0.2"));

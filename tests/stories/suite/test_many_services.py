@@ -257,7 +257,9 @@ def test_the_playbook_reboots_both_hosts_in_turn(pair):
 def test_no_alert_has_spoken_of_an_outage_that_no_client_had(pair):
     outages = [alert for alert in pair.webhook.alerts
                if alert['health'] == 'outage' or re.search('again after|was lost', alert['subject'])]
-    assert any(alert['subject'].startswith('3 groups') for alert in outages), 'no alert has told of the power failure'
+    for group in 'web1', 'dns', 'app':  # one alert has them all only if the database is quick
+        assert any(re.search(f'{group} runs on node2, .* was lost', alert['text']) for alert in outages), \
+            f'no alert has told that the power failure hit {group}'
     for alert in outages:
         groups = [group for group in pair.clients if re.search(rf'\b{group}\b', alert['subject'])]
         assert groups, f'no group is named: {alert}'

@@ -19,6 +19,7 @@ inline constexpr std::string_view kVersionWithSelfTests = "0.3.0";
 inline constexpr std::string_view kVersionWithPairWatchdog = "0.4.0";
 inline constexpr std::string_view kVersionWithDrains = "0.4.0";
 inline constexpr std::string_view kVersionWithPager = "0.4.0";
+inline constexpr std::string_view kVersionWithLocalData = "0.6.0";
 
 // The manual advises a `handover` for services that stop slowly. `hactl init` leaves it at 0.
 inline constexpr Time kLongHandover = 2s;

@@ -87,6 +87,8 @@ std::string edited_ha_cf(lab::Cluster& cluster, const Plan& plan, const Programs
         text += fmt::format("drain {}ms\nhealth {} interval=500ms fall=2 tcp 127.0.0.1:{}\n",
                             kDrainTime.count(), kDataGroup, lab::kNamingPort);
     if (programs.are_at_least(kVersionWithPager)) text += Pager::lines_of_ha_cf();
+    if (programs.are_at_least(kVersionWithLocalData))  // the services' diaries
+        text += fmt::format("local_data {}\n", kServiceDirectory);
     if (plan.profile.has_devices) text += Controllers::line_for(1) + Controllers::line_for(2);
     if (plan.profile.has_disk())
         text += fmt::format("agent_timeout stop {}ms service\n", kStopTimeout.count());

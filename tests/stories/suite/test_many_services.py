@@ -275,6 +275,7 @@ def test_a_standby_restarts_a_unit_without_a_reload_on_an_ipv6_address(pair):
     first.write('/etc/greeter/text', 'old')
     with pair.unnoticed():
         print(first.run(f'hactl init --address {ADDRESS_V6}/64 --files /etc/greeter --on-both greeter.service'))
+    first.run('hactl move greeter node1')  # it runs where systemd has been quicker to start the new unit
     first.write('/etc/greeter/text', 'new')
     assert 'note:' in first.run('hactl apply 2>&1')
     assert ask_web(ADDRESS_V6, port=8001) == 'old', "the owner's unit was restarted"

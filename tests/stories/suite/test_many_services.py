@@ -293,7 +293,8 @@ def test_a_service_with_one_file_that_its_package_has_copied_from_a_template(pai
     assert line, said
     pair.wait(lambda: 'listens-elsewhere' in first.problems(), 'the standby is found to listen elsewhere')
     assert not first.succeeds('hactl move memcached node2')
-    edit_ha_cf(first, f'$a {line[0]}')
+    first.append('/etc/ha.d/ha.cf', line[0])
+    first.run('hactl apply')
     pair.wait_well()
     assert second.run('cat /etc/memcached.conf') == first.run('cat /etc/memcached.conf')
     first.run('hactl move memcached node2')

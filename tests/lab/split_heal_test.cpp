@@ -4,14 +4,21 @@
 namespace hb::lab {
 namespace {
 
-class Split : public ClusterTest {};
+class Split : public ClusterTest {
+  protected:
+    // A ping through the router would still find the owner (G8).
+    void split_everything() {
+        lab().router().sysctl("ipv4/ip_forward", "0");
+        lab().split({1}, {2});
+    }
+};
 
 // All networks, without ping nodes, fencing or quorum: the one case in which both own, as
 // docs/internals/protocol.md says in advance. The heal ends it.
 TEST_F(Split, of_everything_ends_with_one_owner_that_announces_itself) {
     two_owners_are_allowed();
     run_cluster();
-    lab().split({1}, {2});
+    split_everything();
     cluster().wait("both have the address",
                    [&] { return lab().addresses().holders(kVip) == std::set<unsigned>{1, 2}; });
     says(2, "runs on node2");
@@ -37,7 +44,7 @@ TEST_F(Split, that_the_other_owner_does_not_survive_ends_with_announcements_too)
     config.groups = {
         {.preferred = 1, .resources = "10.77.0.100/24/eth0 IPv6addr::fd77::100/64/eth0"}};
     run_cluster(config);
-    lab().split({1}, {2});
+    split_everything();
     cluster().wait("node2 has the address", [&] { return node(2).holds(kVip); });
     node(2).power_off();
     lab().heal();

@@ -81,9 +81,11 @@ struct ProbeStatus {
     std::optional<MonoTime> answered;  // newest answer by a foreign MAC
     std::optional<MacAddress> by;
     bool crossed = false;  // G9: a foreign claim or probe met ours; we withdrew and ask again later
-    bool is_in_doubt = false;  // an answer has come, and may be that of a table
+    bool is_in_doubt = false;         // an answer has come, and may be that of a table
+    std::optional<MacAddress> proxy;  // it has answered for the address in its own name
     HB_FIELDS(ProbeStatus, HB_F(where), HB_F(carrier), HB_F(window_complete), HB_F(control_heard),
-              HB_F(no_control_expected), HB_F(answered), HB_F(by), HB_F(crossed), HB_F(is_in_doubt))
+              HB_F(no_control_expected), HB_F(answered), HB_F(by), HB_F(crossed), HB_F(is_in_doubt),
+              HB_F(proxy))
 };
 
 // Told at every change and once per window: those whose windows end together together, so that a

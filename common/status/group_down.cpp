@@ -87,7 +87,7 @@ class DownGroup {
         if ((is_blocked_by("G5") || is_blocked_by("G13")) && unheard_.size() == 1)
             return fmt::format("if this lasts, switch {0} off, then run 'hactl lost {0}'",
                                name(unheard_.front()));
-        if (is_blocked_by("G17") && !unheard_.empty())
+        if ((is_blocked_by("G17") || is_blocked_by("G18")) && !unheard_.empty())
             return fmt::format("make sure that {} is off, and then run '{}'",
                                listed_nodes(status_, unheard_), lost_command(status_));
         if (waits_for_unheard()) return start_or_give_up(status_);

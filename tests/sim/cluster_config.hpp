@@ -81,6 +81,7 @@ struct WorldRulesDropped {
     bool g8_unicast = false;         // the MAC address that an answer has named is not asked
     bool g8_ip = false;              // no ping or SYN is sent through it
     bool g8_host_pings = false;      // no ping goes to the other nodes' own addresses
+    bool g8_gateway = false;         // no probe goes straight to the gateway
     bool g8_claim_pings = false;     // only the kernel replies to that ping
     bool q4_disk = false;            // the witness forgets its ballot
     bool g9_nodes_only = false;      // any host that asks counts as a node that wants the address

@@ -143,6 +143,9 @@ void NodeNetwork::carry_out(const comm::SendArpProbe& action) {
                      .target = action.where.address,
                      .to = std::nullopt,
                      .asked_by_node = true});
+    if (action.asks_gateway && !node_.cluster().config().drop_world.g8_gateway)
+        carry_out(comm::SendHolderQuestion{action.where,
+                                           {HolderQuestion::Form::kFromHost, gateway_mac()}});
 }
 
 void NodeNetwork::carry_out(const comm::SendHolderQuestion& action) {

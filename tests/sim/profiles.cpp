@@ -368,11 +368,12 @@ Profile isolated_ports_and_slow_starts() {
 }
 
 Profile isolated_ports_without_ucast() {
-    Profile p = scripted(scripts::both_boot_behind_a_cut);
+    Profile p = scripted(scripts::first_boot_behind_a_cut);
     p.adjust = [](ClusterConfig& c) {
         slow_starts(c);
         c.service.table = ArpTable::kIsolated;
         c.service.has_ucast_lines = false;
+        c.service.proxy_delay = 4 * c.window();
     };
     return p;
 }

@@ -184,6 +184,7 @@ class Run {
         if (options.seed % 8 == 7 && config.service.table == ArpTable::kNone)
             config.service.table = std::array{ArpTable::kForBroadcasts, ArpTable::kForAnyMac,
                                               ArpTable::kIsolated}[options.seed / 8 % 3];
+        if (options.seed % 48 == 47) config.service.has_ucast_lines = false;
         config.stranger_asks = config.stranger_asks || options.seed % 8 == 6;
         // (A watchdog's timeout and a line's rate are chosen for one deadtime.)
         if (options.seed % 2 == 0 && !config.watchdog && !config.slow_baud)

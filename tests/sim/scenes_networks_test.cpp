@@ -63,6 +63,47 @@ INSTANTIATE_TEST_SUITE_P(Each, Tables,
                          testing::Values(ArpTable::kNone, ArpTable::kForBroadcasts,
                                          ArpTable::kForAnyMac, ArpTable::kIsolated));
 
+class IsolatedPortsWithoutUcast : public Scene {
+  protected:
+    static void configure(ClusterConfig& c) {
+        c.service.table = ArpTable::kIsolated;
+        c.service.has_ucast_lines = false;
+        c.service.proxy_delay = 800ms;
+    }
+    void boot_behind_a_cut() {
+        for (const char name : {'a', 'b'})
+            node(name).power_off();
+        split();
+        cluster_->boot_all();
+        run_for(10s);
+    }
+};
+
+TEST_F(IsolatedPortsWithoutUcast, NodesThatHaveMetFindOneOwnerBehindACut) {
+    settled(2, configure);
+    boot_behind_a_cut();
+    EXPECT_EQ(owner().size(), 1U);
+}
+
+TEST_F(IsolatedPortsWithoutUcast, WithoutTheSavedAddressesNeitherStarts) {
+    settled(2, [](ClusterConfig& c) {
+        configure(c);
+        c.drop_resource.g8_saved = true;
+    });
+    boot_behind_a_cut();
+    for (const char name : {'a', 'b'})
+        EXPECT_EQ(node(name).resource()->published()->groups.at("g").gate_rule, "G18");
+}
+
+TEST_F(IsolatedPortsWithoutUcast, AWitnessDoesInsteadOfTheAddresses) {
+    settled(2, [](ClusterConfig& c) {
+        configure(c);
+        c.witness = c.drop_resource.g8_saved = true;
+    });
+    boot_behind_a_cut();
+    EXPECT_EQ(owner().size(), 1U);
+}
+
 // The parameter is the owner, which is the coordinator or not.
 class Hiccups : public Scene, public testing::WithParamInterface<char> {
   protected:

@@ -91,11 +91,8 @@ void off_and_back_behind_a_cut(Cluster& cluster, Faults&) {
     wait(cluster, part(cluster, 200, 300));
 }
 
-void both_boot_behind_a_cut(Cluster& cluster, Faults&) {
-    settle(cluster);
+void first_boot_behind_a_cut(Cluster& cluster, Faults&) {
     cluster.disturbed();
-    cluster.node(kA).power_off();
-    cluster.node(kB).power_off();
     cluster.network().cut_both(kA, kB);
     cluster.node(kA).boot();
     wait(cluster, part(cluster, 0, 50));

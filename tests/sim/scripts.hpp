@@ -12,8 +12,8 @@ void left_and_came_back(Cluster& cluster, Faults& faults);
 void one_of_many_dies(Cluster& cluster, Faults& faults);
 // G8: A is confirmed off, comes back behind a cut, and may own the group by its own gate.
 void off_and_back_behind_a_cut(Cluster& cluster, Faults& faults);
-// G8: both nodes lose their power, and boot at about the same time without hearing each other.
-void both_boot_behind_a_cut(Cluster& cluster, Faults& faults);
+// G18: nodes that have never met boot at about the same time, and do not hear each other.
+void first_boot_behind_a_cut(Cluster& cluster, Faults& faults);
 // B is paused before it has switched A off, and A comes back meanwhile.
 void paused_while_fencing(Cluster& cluster, Faults& faults);
 // T9.2: standby of A and back within a hop or two, again and again.

@@ -69,7 +69,7 @@ void ServiceNet::through_proxy(NodeId from, ArpPacket packet) {
                         .sender = packet.target,
                         .target = packet.sender,
                         .to = packet.sender_mac},
-                       Duration::zero());
+                       packet.to ? Duration::zero() : quality_.proxy_delay);
     }
     if (packet.request && packet.to != gateway_mac()) return;
     // Only what a node has written itself still names it.

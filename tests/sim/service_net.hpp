@@ -63,6 +63,7 @@ struct ServiceQuality {
     bool drops_probes = false;
     ArpTable table = ArpTable::kNone;
     bool has_ucast_lines = true;  // with kIsolated, as `hactl init` writes them
+    Duration proxy_delay{};       // with kIsolated, for its answers to broadcasts
     bool drops_ip = false;        // a firewall between the nodes, which does not see ARP
 
     [[nodiscard]] bool passes_arp() const { return table <= ArpTable::kForBroadcasts; }

@@ -104,6 +104,7 @@ void AddressWatch::watch(const ipc::Watch& wish, MonoTime now, std::vector<Addre
         named_.end_trial(where);
         probe.phase = Phase::kForgetting;
         probe.status.is_in_doubt = false;
+        probe.status.proxy.reset();
         probe.answered = false;
         probe.status.window_complete.reset();
     }
@@ -218,8 +219,9 @@ void AddressWatch::begin_anew(Probe& p, MonoTime now, std::vector<AddressAction>
     tell(p, now, out);
 }
 
-void AddressWatch::ask(const SendArpProbe& probe, MonoTime now,
-                       std::vector<AddressAction>& out) const {
+void AddressWatch::ask(SendArpProbe probe, MonoTime now, std::vector<AddressAction>& out) const {
+    probe.asks_gateway = probe.ordinary && !std::ranges::contains(hosts_, probe.where.interface,
+                                                                  &PlacedAddress::interface);
     out.emplace_back(probe);
     std::ranges::copy(named_.beside(probe, now), std::back_inserter(out));
     for (const PlacedAddress& host : hosts_)
@@ -302,6 +304,8 @@ void AddressWatch::named(const PlacedAddress& where, const ArpSeen& arp, MonoTim
     if (arp.counts_as == HolderAnswer::kProof)
         return believe(where, {now, arp.sender_mac}, now, out);
     const bool is_asked = probe != probes_.end() && probe->second.phase != Phase::kForgetting;
+    if (is_asked && arp.counts_as == HolderAnswer::kOfProxy)
+        probe->second.status.proxy = arp.sender_mac;
     if ((!is_asked && !claims_.contains(where)) || switched_off_.contains(arp.sender_mac) ||
         !named_.heard(where, arp, window_, now))
         return;

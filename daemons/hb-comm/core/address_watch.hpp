@@ -137,7 +137,7 @@ class AddressWatch {
     void set_decided_from(MonoTime when, MonoTime now);
     // As begin_window(), and what is known of quiet windows is void.
     void begin_anew(Probe& p, MonoTime now, std::vector<AddressAction>& out);
-    void ask(const SendArpProbe& probe, MonoTime now, std::vector<AddressAction>& out) const;
+    void ask(SendArpProbe probe, MonoTime now, std::vector<AddressAction>& out) const;
     void send_probe(Probe& p, MonoTime now, std::vector<AddressAction>& out);
     void end_window(Probe& p, MonoTime now, std::vector<AddressAction>& out);
     void note_answer(Probe& p, const Heard& answer) const;

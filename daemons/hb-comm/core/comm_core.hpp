@@ -188,6 +188,8 @@ struct SendArpProbe {
     PlacedAddress where;
     // From an address of this host, as any host asks; else without a sender (RFC 5227).
     bool ordinary = false;
+    // Straight to the gateway as well, whose proxy may answer a broadcast only after the window.
+    bool asks_gateway = false;
 };
 struct SendHolderQuestion {
     PlacedAddress where;

@@ -73,6 +73,13 @@ std::optional<MacAddress> ProbeSockets::gateway_mac(const IpAddress& like,
     return known == gateways_.end() ? std::nullopt : std::optional(known->second);
 }
 
+std::vector<MacAddress> ProbeSockets::possible_proxies(const IpAddress& like,
+                                                       const std::string& interface) const {
+    std::vector<MacAddress> all = settings_.gate_ignore;
+    if (const auto gateway = gateway_mac(like, interface)) all.push_back(*gateway);
+    return all;
+}
+
 template <typename Packet>
 void ProbeSockets::pass_on(ArpSeen seen, const Packet& packet) {
     const InterfaceState state = interfaces_.state(seen.interface);
@@ -174,14 +181,18 @@ void ProbeSockets::not_sent(const char* what, const std::string& interface, cons
 }
 
 void ProbeSockets::carry_out(const SendArpProbe& action) {
-    if (!send_probe(action)) on_input_(ProbeFailed{action.where});
+    if (!send_probe(action)) return on_input_(ProbeFailed{action.where});
+    const auto& [address, interface] = action.where;
+    if (!action.asks_gateway || interfaces_.state(interface).infiniband) return;
+    for (const MacAddress& proxy : possible_proxies(address, interface))
+        carry_out(SendHolderQuestion{action.where, {HolderQuestion::Form::kFromHost, proxy}});
 }
 
 bool ProbeSockets::send_probe(const SendArpProbe& probe) {
-    const auto& [where, ordinary] = probe;
+    const PlacedAddress& where = probe.where;
     const MacAddress mac = interfaces_.state(where.interface).mac;
     std::optional<IpAddress> own =
-        ordinary ? interfaces_.neighbour_of(where.address, where.interface) : std::nullopt;
+        probe.ordinary ? interfaces_.neighbour_of(where.address, where.interface) : std::nullopt;
     if (own && unsure_.contains(*own)) own.reset();
     if (!where.address.is_v4()) {
         // A node that does not hear the probes of others (G9) has not asked, whatever it sends.
@@ -234,8 +245,7 @@ bool ProbeSockets::ping_host(const PingWay& way, std::vector<IpAddress> about) {
     const wire::Knock ping{*source,          way.host,         token_,
                            ping_mark(mark_), std::move(about), state.mac};
     route(ping, way.interface);
-    std::vector<MacAddress> proxies = settings_.gate_ignore;
-    if (const auto gateway = gateway_mac(way.host, way.interface)) proxies.push_back(*gateway);
+    const std::vector<MacAddress> proxies = possible_proxies(way.host, way.interface);
     return std::ranges::all_of(proxies, [&](const MacAddress& proxy) {
         const auto sent = arp_.send(ping_packet(state.index, proxy, ping));
         if (!sent) not_sent("send a ping", way.interface, sent.error());

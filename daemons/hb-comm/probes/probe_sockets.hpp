@@ -56,6 +56,8 @@ class ProbeSockets {
     // Of the default gateway for the family of `like`, once it has been heard.
     [[nodiscard]] std::optional<MacAddress> gateway_mac(const IpAddress& like,
                                                         const std::string& interface) const;
+    [[nodiscard]] std::vector<MacAddress> possible_proxies(const IpAddress& like,
+                                                           const std::string& interface) const;
     template <typename Packet>
     void pass_on(ArpSeen seen, const Packet& packet);
     bool send_question(const SendHolderQuestion& action);

@@ -54,6 +54,7 @@ struct TestOnlyRulesDropped {
     bool g17_handed = false;         // a node stays the last owner after it has handed a group over
     bool g17_last = false;           // the last owner needs a proof too
     bool g18_hosts = false;          // a missing node's own addresses are not asked for
+    bool g18_proxy = false;          // a node that cannot be pinged behind a proxy counts as gone
     bool g19_when = false;           // a disk is reserved although it has the data of others too
     bool g19_test = false;           // a reservation counts without a test of the storage
     bool g19_wait = false;           // the holder gets no time to defend its reservation

@@ -333,7 +333,9 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
     }
     ask_through_silent_ports(w, now);
     if (w.probes.empty()) w.decided_from = kNever;
-    if (!w.probes.empty() || !w.unsure.empty()) w.hosts = ping_targets_.places();
+    if (!w.probes.empty() || !w.unsure.empty())
+        for (const auto& [id, peer] : known_.peers)
+            w.hosts.append_range(ping_targets_.of(id));
     for (const auto& [name, g] : known_.retired)  // until the last of it is stopped (T8)
         if (is_claimed(g)) add(w.claims, g);
     std::ranges::sort(w.claims);

@@ -65,6 +65,7 @@ class AddressClaims {
     void tell_comm(MonoTime now, std::optional<MonoTime> silent_until,
                    std::vector<OwnershipAction>& out);
     [[nodiscard]] const AddressQuestions& questions() const { return questions_; }
+    [[nodiscard]] const PingTargets& ping_targets() const { return ping_targets_; }
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;      // of what is asked for
     [[nodiscard]] MonoTime findings_deadline(MonoTime from) const;  // conflicts, and M6
 

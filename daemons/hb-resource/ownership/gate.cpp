@@ -298,11 +298,16 @@ GateVerdict ask_other_groups(const GateInput& in) {
 
 // G18. Without an arbiter, only the silence of a node's host shows that it has stopped a group that
 // has no address. A direct cable loses its carrier with the host, so that is no reason to wait.
+// Behind a proxy, a node that has yet to add its addresses shows only in its replies to pings.
 GateVerdict ask_hosts(const GateInput& in, const TestOnlyRulesDropped& drop) {
     if (in.witness_vote || in.quorum_applies || in.quorum_ignored || drop.g18_hosts) return {};
     for (const GatePeer& p : in.peers) {
         if (p.status.hearing == ipc::Hearing::kHeard || left_in_order(p) || is_off(p, in, drop))
             continue;
+        if (p.hidden_on && !drop.g18_proxy)
+            return closed("G18", fmt::format("a proxy answers for other hosts on {}, and this node "
+                                             "has no way to ask {} whether it runs the group",
+                                             *p.hidden_on, p.name));
         for (const ipc::ProbeStatus& probe : p.own_probes) {
             if (!probe.carrier || ask_address(probe, in, drop).open()) continue;
             const bool is_answered =
@@ -397,15 +402,16 @@ GateVerdict ask_gate(const GateInput& in, const TestOnlyRulesDropped& drop) {
     // know it yet (L6).
     const Duration long_enough = 2 * ping_patience(longest_deadtime(in)) + letting_go(in, drop);
     const bool asked_enough = in.asked_since && in.now - *in.asked_since >= long_enough;
+    const GateVerdict hosts = ask_hosts(in, drop);
     for (const ipc::ProbeStatus& probe : in.probes) {
         if (in.ping_nodes && !asked_enough && !drop.g8_hold) return closed("G8", asking_for(in));
         const GateVerdict v = ask_address(probe, in, drop);
-        if (!v.open()) return v;
+        // A proxy is tried again and again, which is no new reason.
+        if (!v.open()) return v.is_asking && !hosts.open() ? hosts : v;
         verdict.weak = verdict.weak || (v.weak && !are_all_off(in, drop));
     }
     if (GateVerdict v = ask_other_groups(in); !v.open() && !drop.g12_alive) return v;
-    if (GateVerdict v = ask_hosts(in, drop); !v.open()) return v;
-    return verdict;
+    return hosts.open() ? verdict : hosts;
 }
 
 }  // namespace hb::resource

@@ -43,6 +43,8 @@ struct GatePeer {
     bool keeps = false;          // it held the group in maintenance, and may still (M4)
     bool is_unmet = false;       // G15
     std::vector<ipc::ProbeStatus> own_probes = {};  // G18: for its host's own addresses
+    // G18: there a proxy answers for one of the group's addresses, and no ping can go to this node.
+    std::optional<std::string> hidden_on = {};
 };
 
 // G12: what the questions for the addresses of all groups that wait here have shown.

@@ -86,13 +86,13 @@ void PingTargets::learn(NodeId peer, const Report& report) {
     outbox_.after_publish(ipc::Store{StateFile::kPeerAddresses, std::move(text)});
 }
 
-std::vector<PlacedAddress> PingTargets::places() const {
-    std::vector<PlacedAddress> all;
-    for (const auto& [id, peer] : known_.peers) {
-        all.append_range(own_places_of(known_, id));
-        if (const auto told = told_.find(known_.name_of(id)); told != told_.end())
-            all.append_range(places_of(known_, told->second, /*are_of_one_host=*/true));
-    }
+std::vector<PlacedAddress> PingTargets::of(NodeId peer) const {
+    const auto told = told_.find(known_.name_of(peer));
+    const bool has_told = told != told_.end() && !told->second.empty();
+    // A node that reports no addresses does not reply to these pings either.
+    if (!has_told && known_.peers.at(peer).report) return {};
+    std::vector<PlacedAddress> all = own_places_of(known_, peer);
+    if (has_told) all.append_range(places_of(known_, told->second, /*are_of_one_host=*/true));
     return all;
 }
 

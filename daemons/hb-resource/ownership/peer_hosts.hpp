@@ -33,7 +33,7 @@ class PingTargets {
     PingTargets(const Situation& known, Outbox& outbox);
 
     void learn(NodeId peer, const Report& report);
-    [[nodiscard]] std::vector<PlacedAddress> places() const;
+    [[nodiscard]] std::vector<PlacedAddress> of(NodeId peer) const;
 
   private:
     const Situation& known_;

@@ -187,6 +187,20 @@ std::string Starting::forbidden_by(NodeId member, const Group& g, MonoTime now) 
 
 // ---- the nodes outside the view: the gate
 
+// With `gate_ignore`, the admin has asked for a failover between nodes that know each other.
+std::optional<std::string> Starting::hidden_on(NodeId peer, const Group& g) const {
+    for (const PlacedAddress& place : g.addresses.places) {
+        const std::optional<MacAddress> proxy = claims_.questions().known_of(place).proxy;
+        if (!proxy || (known_.peers.at(peer).report &&
+                       std::ranges::contains(known_.s.config.gate_ignore, *proxy)))
+            continue;
+        const std::vector<PlacedAddress> ways = claims_.ping_targets().of(peer);
+        if (!std::ranges::contains(ways, place.interface, &PlacedAddress::interface))
+            return place.interface;
+    }
+    return std::nullopt;
+}
+
 GatePeer Starting::gate_peer(NodeId id, const PeerFacts& p, const Group& g, MonoTime now) const {
     GatePeer peer{.status = p.status,
                   .name = known_.name_of(id),
@@ -204,6 +218,7 @@ GatePeer Starting::gate_peer(NodeId id, const PeerFacts& p, const Group& g, Mono
             if (const ipc::ProbeStatus probe = claims_.questions().known_of(place);
                 !probe.by || may_be_mac_of(known_, id, *probe.by))
                 peer.own_probes.push_back(probe);
+    if (!known_.in_view(id)) peer.hidden_on = hidden_on(id, g);
     if (!p.report) return peer;
     peer.report = {
         .leaving = p.report->leaving, .generation = p.report->incarnation.generation, .state = {}};

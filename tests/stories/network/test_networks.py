@@ -12,7 +12,7 @@ from hosts.clean_pair import CleanPair, debs_in, prepare_root
 from hosts.host import run
 from hosts.pair import at_once
 from hosts.systemd_pair import ADDRESS
-from stories.network.fabrics import FABRICS, mac_of
+from stories.network.fabrics import FABRICS, ProxyArp, mac_of
 from stories.web.side_by_side import attempt, side_by_side
 from stories.web.web_pair import ADDRESS_V6, words_of_the_readme
 
@@ -61,6 +61,7 @@ add chain inet wall o { type filter hook output priority 0; }; add rule inet wal
 NO_KNOCKS = '''add rule inet wall i icmp type echo-request drop; add rule inet wall i icmpv6 type echo-request drop
 add rule inet wall i tcp sport 61693 drop'''
 NO_PINGS_OUT = 'add rule inet wall o icmp type echo-request drop; add rule inet wall o icmpv6 type echo-request drop'
+AS_BEFORE = 'nft delete table inet wall; cp /root/ha.cf /etc/ha.d; systemctl restart ha-suite'
 
 
 def is_served(address):
@@ -204,22 +205,44 @@ def late_answers(pair):
     pair.check_no_move(since)
 
 
+def without_ucast(node):
+    node.run('''systemctl stop ha-suite keepalived; cp /etc/ha.d/ha.cf /root/ha.cf; ip neighbour flush all
+        sed -i '/^ucast/d; /^initdead/d' /etc/ha.d/ha.cf; printf 'bcast eth0\\ninitdead 6\\n' >>/etc/ha.d/ha.cf''')
+
+
 def start_behind_a_cut(pair):
     """The standby has no `ucast` line for its peer, and no entry in the kernel's table of neighbours."""
     owner = pair.common_owner()
     standby = pair.other(owner)
     since = time.monotonic()
-    standby.run('''systemctl stop ha-suite keepalived; cp /etc/ha.d/ha.cf /root/ha.cf; ip neighbour flush all
-        sed -i '/^ucast/d; /^initdead/d' /etc/ha.d/ha.cf; printf 'bcast eth0\\ninitdead 6\\n' >>/etc/ha.d/ha.cf''')
+    without_ucast(standby)
     with pair.fabric.slow():
         standby.run('nft', NO_HEARTBEATS)
         standby.run('systemctl start ha-suite')
         time.sleep(15)
         holders = pair.holders(ADDRESS)
-    standby.run('nft delete table inet wall; cp /root/ha.cf /etc/ha.d; systemctl restart ha-suite')
+    standby.run(AS_BEFORE)
     pair.wait_well()
     assert holders == [owner]
     pair.check_no_move(since)
+
+
+def first_start_behind_a_cut(pair):
+    """Neither node knows the other's address, so nothing connects them on isolated ports."""
+    pair.common_owner()
+    for node in pair.nodes.values():
+        without_ucast(node)
+    with pair.fabric.slow():
+        pair.on_both('rm /var/lib/ha-suite/peer-addresses')
+        for node in pair.nodes.values():
+            node.run('nft', NO_HEARTBEATS)
+        pair.on_both('systemctl start ha-suite')
+        time.sleep(15)
+        holders = pair.holders(ADDRESS)
+        print(pair.nodes['node2'].call('hactl', 'status')[1])
+    pair.on_both(AS_BEFORE)
+    pair.wait_well()
+    assert len(holders) == (0 if pair.kind is ProxyArp else 1)
 
 
 def cut_during_a_start(pair):
@@ -256,7 +279,7 @@ def diagnosis(pair):
 
 STORIES = {'diagnosis': diagnosis, 'blocked-heartbeats': blocked_heartbeats, 'silent-kernel': silent_kernel,
            'late-answers': late_answers, 'start-behind-a-cut': start_behind_a_cut,
-           'cut-during-a-start': cut_during_a_start,
+           'first-start-behind-a-cut': first_start_behind_a_cut, 'cut-during-a-start': cut_during_a_start,
            'hang': lambda pair: compare(pair, pair.hang),
            'power-failure': lambda pair: compare(pair, pair.power_failure)}
 

@@ -69,8 +69,21 @@ TEST(PingTargets, APeersAddressesOutlastARestart) {
     again.stored.files = {std::get<ipc::Store>(stored.front())};
     Parts after(again);
     after.known.networks = {{.place = at("fd00::1"), .prefix = 64}};
-    EXPECT_EQ(PingTargets(after.known, after.outbox).places(), std::vector{at("fd00::2")});
+    EXPECT_EQ(PingTargets(after.known, after.outbox).of(kB), std::vector{at("fd00::2")});
     EXPECT_TRUE(own_places_of(after.known, kB).empty()) << "G18 does not go by old addresses";
+}
+
+TEST(PingTargets, AUcastLineStandsInOnlyUntilThePeerIsHeard) {
+    const PlacedAddress peer{IpAddress::parse("10.0.0.2").value(), "eth0"};
+    OwnershipSettings s = three_nodes();
+    s.config.media = {
+        {.kind = config::MediumKind::kUcast, .interface = "eth0", .peer = "10.0.0.2"}};
+    Parts a(s);
+    a.known.networks = {{.place = {IpAddress::parse("10.0.0.1").value(), "eth0"}, .prefix = 24}};
+    const PingTargets targets(a.known, a.outbox);
+    EXPECT_EQ(targets.of(kB), std::vector{peer});
+    a.reports(kB, GroupState::kRunning);
+    EXPECT_TRUE(targets.of(kB).empty());
 }
 
 TEST(PingTargets, AnotherFormatIsRefused) {

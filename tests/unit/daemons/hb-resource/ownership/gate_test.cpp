@@ -417,6 +417,15 @@ TEST(Gate, AGroupWithoutAnAddressWaitsWhileTheMissingHostAnswers) {
     EXPECT_TRUE(ask_gate(in, {}).open());
 }
 
+TEST(Gate, ANodeThatAProxyHidesIsWaitedForUntilItIsOff) {
+    GateInput in = open_gate();
+    b(in).hidden_on = "eth0";
+    EXPECT_EQ(ask_gate(in, {}).rule, "G18");
+    EXPECT_FALSE(ask_gate(in, {}).is_answered);
+    b(in).fenced_generation = b(in).status.generation;
+    EXPECT_TRUE(ask_gate(in, {}).open());
+}
+
 TEST(Gate, AWatchdogCoversAFenceDeviceThatHasDiedWithItsHost) {
     GateInput in = pair_with_watchdogs(config::GroupKind::kSharedDisk);
     b(in).fence_covered = in.is_peer_armed = true;

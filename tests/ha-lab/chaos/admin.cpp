@@ -37,6 +37,7 @@ void Admin::begin(const Step& step) {
     }
     if (!step.kind->remedies.empty()) remedied_[std::string(step.kind->name)] = step;
     if (step.kind->command.empty()) return;
+    if (step.kind->narrower_command == "apply haresources") edit_ = step;
     const std::string words = step.fill(step.kind->command);
     if (step.kind->must_be_finished) debts_[words] = {step, clock_.now()};
     give(step, step.desk(), words, false);
@@ -188,6 +189,16 @@ void Admin::renew_forgotten_applies(const Scene& scene) {
             debts_.try_emplace(command.words, Debt{command.step, clock_.now()});
 }
 
+// A change of the nodes takes an edit along that was not applied yet. If the change is taken back,
+// the edit is kept beside the file.
+void Admin::fetch_edit_put_aside(const Scene& scene) {
+    if (!edit_ || scene.without_last_edit.size() < scene.looks.size()) return;
+    const std::string aside = stage_.read(edit_->node, std::string(kGroupsPath) + ".not-applied");
+    if (!aside.contains(stage_.last_edit())) return;
+    stage_.node(edit_->node).write_file(kGroupsPath, aside);
+    debts_[edit_->fill(edit_->kind->command)] = {*edit_, clock_.now()};
+}
+
 void Admin::tidy_up(const Scene& scene) {
     free_guest(scene);
     // The nodes have to find each other by themselves.
@@ -219,6 +230,7 @@ void Admin::tidy_up(const Scene& scene) {
     }
     decide_on_data(scene);
     renew_forgotten_applies(scene);
+    fetch_edit_put_aside(scene);
     if (!debts_.empty()) {
         // One at a time and in turn, because one of them may be refused until another is through.
         const auto turn = static_cast<std::ptrdiff_t>(repetitions_++ % debts_.size());

@@ -42,6 +42,7 @@ class Admin {
     void free_guest(const Scene& scene);
     void decide_on_data(const Scene& scene);
     void renew_forgotten_applies(const Scene& scene);
+    void fetch_edit_put_aside(const Scene& scene);
     // Returns false if no status advises that.
     bool force_fullest_copy(const Scene& scene);
 
@@ -58,6 +59,7 @@ class Admin {
     std::map<std::string, Step> remedied_;  // by the name of the kind
     std::optional<Step> data_step_;         // of this round; it may leave the copies to an admin
     std::optional<Step> stop_;              // the last stop of a group
+    std::optional<Step> edit_;              // the last edit of haresources
     std::optional<Step> replacement_;       // until the new host has its files
     Time replacement_tried_{};
     unsigned data_complaints_ = 0;  // tidyings in a row at which the data waited for an admin

@@ -82,6 +82,7 @@ TEST(PingTargets, AUcastLineStandsInOnlyUntilThePeerIsHeard) {
     a.known.networks = {{.place = {IpAddress::parse("10.0.0.1").value(), "eth0"}, .prefix = 24}};
     const PingTargets targets(a.known, a.outbox);
     EXPECT_EQ(targets.of(kB), std::vector{peer});
+    a.enter({kB, kA});
     a.reports(kB, GroupState::kRunning);
     EXPECT_TRUE(targets.of(kB).empty());
 }

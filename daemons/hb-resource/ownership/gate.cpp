@@ -305,9 +305,12 @@ GateVerdict ask_hosts(const GateInput& in, const TestOnlyRulesDropped& drop) {
         if (p.status.hearing == ipc::Hearing::kHeard || left_in_order(p) || is_off(p, in, drop))
             continue;
         if (p.hidden_on && !drop.g18_proxy)
-            return closed("G18", fmt::format("a proxy answers for other hosts on {}, and this node "
-                                             "has no way to ask {} whether it runs the group",
-                                             *p.hidden_on, p.name));
+            return closed(
+                "G18",
+                fmt::format("a proxy answers for other hosts on {0}, and this node "
+                            "cannot ask {1} whether it runs the group{2}",
+                            *p.hidden_on, p.name,
+                            p.report ? "" : ", because no 'ucast' line has its address there"));
         for (const ipc::ProbeStatus& probe : p.own_probes) {
             if (!probe.carrier || ask_address(probe, in, drop).open()) continue;
             const bool is_answered =
@@ -406,8 +409,8 @@ GateVerdict ask_gate(const GateInput& in, const TestOnlyRulesDropped& drop) {
     for (const ipc::ProbeStatus& probe : in.probes) {
         if (in.ping_nodes && !asked_enough && !drop.g8_hold) return closed("G8", asking_for(in));
         const GateVerdict v = ask_address(probe, in, drop);
-        // A proxy is tried again and again, which is no new reason.
-        if (!v.open()) return v.is_asking && !hosts.open() ? hosts : v;
+        // The questions go on behind a proxy, and their state is no new reason.
+        if (!v.open()) return (v.is_asking || probe.crossed) && !hosts.open() ? hosts : v;
         verdict.weak = verdict.weak || (v.weak && !are_all_off(in, drop));
     }
     if (GateVerdict v = ask_other_groups(in); !v.open() && !drop.g12_alive) return v;

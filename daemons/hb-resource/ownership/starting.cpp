@@ -189,10 +189,11 @@ std::string Starting::forbidden_by(NodeId member, const Group& g, MonoTime now) 
 
 // With `gate_ignore`, the admin has asked for a failover between nodes that know each other.
 std::optional<std::string> Starting::hidden_on(NodeId peer, const Group& g) const {
+    const bool has_met = known_.peers.at(peer).report ||
+                         (known_.s.generations && known_.s.generations->contains(peer));
     for (const PlacedAddress& place : g.addresses.places) {
         const std::optional<MacAddress> proxy = claims_.questions().known_of(place).proxy;
-        if (!proxy || (known_.peers.at(peer).report &&
-                       std::ranges::contains(known_.s.config.gate_ignore, *proxy)))
+        if (!proxy || (has_met && std::ranges::contains(known_.s.config.gate_ignore, *proxy)))
             continue;
         const std::vector<PlacedAddress> ways = claims_.ping_targets().of(peer);
         if (!std::ranges::contains(ways, place.interface, &PlacedAddress::interface))

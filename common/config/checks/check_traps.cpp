@@ -120,8 +120,8 @@ void check_unfenced_disks(const Settings& settings, Diagnostics& to) {
                 disks.front().position,
                 fmt::format("{}{}. For an automatic failover, {}",
                             why_not_reserved(settings, group).empty()
-                                ? "this applies only to storage without SCSI reservations, which "
-                                  "'hactl status' reports: "
+                                ? "on storage without SCSI reservations, which 'hactl status' "
+                                  "reports, "
                                 : "",
                             why_disk_waits(group.shown(), printable(disks.front().name)),
                             kHowToProtectDisks));

@@ -21,7 +21,7 @@ HolderTrial::HolderTrial(const MacAddress& named, HolderAnswer first, Duration w
 }
 
 void HolderTrial::heard(const MacAddress& by, HolderAnswer answer, MonoTime now) {
-    if (by != named_ || is_over()) return;
+    if (by != named_ || (is_over() && answer != HolderAnswer::kProof)) return;
     answered_ = now;
     if (answer == HolderAnswer::kProof)
         is_proved_ = true;

@@ -271,6 +271,7 @@ def cut_during_a_start(pair):
 
 def diagnosis(pair):
     standby = pair.other(pair.common_owner())
+    pair.on_both('ip neighbour flush all')  # the owner's reply then waits for a proxy
     report = json.loads(standby.run('hactl', 'net', '--json'))
     print(standby.run('hactl', 'net'))
     assert report['addresses'][0]['network'] in pair.kind.kinds

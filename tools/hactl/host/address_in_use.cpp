@@ -19,7 +19,7 @@ namespace hb::hactl {
 
 namespace {
 
-constexpr int kTimesAsked = 3;
+constexpr int kTimesAsked = 4;  // Linux's proxy delays its answer by up to 0.8 s
 constexpr Duration kAnswerWithin = 200ms;
 
 // For an address of another subnet it asks from 0.0.0.0, or a router with proxy ARP would answer.

@@ -13,6 +13,8 @@ namespace hb::hactl {
 namespace {
 
 constexpr Duration kWindow = probe_window(1s);
+// A kernel may have to ask the proxy for this host before it replies. Linux's takes up to 0.8 s.
+constexpr Duration kLateReply = 1s;
 constexpr std::size_t kMostTried = 4;  // for one address; any further answers stand
 
 using AskedPlace = std::pair<int, IpAddress>;
@@ -66,20 +68,9 @@ class Trials {
 
     void run() {
         for (MonoTime next = step(); next != kForever; next = step())
-            listener_.listen(
-                next, [](const HeardPacket&) {},
-                [&](const HeardAnswer& answer) {
-                    const AskedPlace place{answer.interface, answer.address};
-                    const auto at = running_.find(place);
-                    if (at == running_.end()) return;
-                    HolderTrial& trial = at->second.second;
-                    // A reply may come back through another card or router than the question took.
-                    if (answer.is_reply)
-                        trial.heard(trial.named(), HolderAnswer::kProof, runtime::now());
-                    else
-                        trial.heard(answer.by, as_it_counts(place, answer.by, answer.kind),
-                                    runtime::now());
-                });
+            listen(next);
+        const auto is_in_use = [](const auto& each) { return each.second.second.is_in_use(); };
+        if (!std::ranges::all_of(running_, is_in_use)) listen(runtime::now() + kLateReply);
     }
 
     [[nodiscard]] const HolderTrial* of(const AskedAddress& asked) const {
@@ -88,6 +79,23 @@ class Trials {
     }
 
   private:
+    void listen(MonoTime until) {
+        listener_.listen(
+            until, [](const HeardPacket&) {},
+            [&](const HeardAnswer& answer) {
+                const AskedPlace place{answer.interface, answer.address};
+                const auto at = running_.find(place);
+                if (at == running_.end()) return;
+                HolderTrial& trial = at->second.second;
+                // A reply may come back through another card or router than the question took.
+                if (answer.is_reply)
+                    trial.heard(trial.named(), HolderAnswer::kProof, runtime::now());
+                else
+                    trial.heard(answer.by, as_it_counts(place, answer.by, answer.kind),
+                                runtime::now());
+            });
+    }
+
     [[nodiscard]] HolderAnswer as_it_counts(const AskedPlace& place, const MacAddress& by,
                                             HolderAnswer kind) const {
         const std::optional<IpAddress>& gateway = place.second.is_v4() ? gateway_ : gateway_v6_;

@@ -85,5 +85,15 @@ TEST(HolderTrial, JudgesEachNetworkInSpiteOfDelaysAndALostPacket) {
                     << row.name << ", after " << to_string(delay) << ", without answer " << lost;
 }
 
+TEST(HolderTrial, OnlyAProofCountsAfterItsEnd) {
+    HolderTrial trial(kNamed, kOfProxy, kWindow, MonoTime{100s});
+    while (!trial.is_over())
+        std::ignore = trial.step(trial.next_deadline());
+    trial.heard(kNamed, kToNobody, MonoTime{101s});
+    EXPECT_FALSE(trial.is_in_use());
+    trial.heard(kNamed, kProof, MonoTime{101s});
+    EXPECT_TRUE(trial.is_in_use());
+}
+
 }  // namespace
 }  // namespace hb

@@ -157,8 +157,10 @@ class LimitWatch final : public Limits {
     [[nodiscard]] bool unrevealed_lie(const Violation& violation) const {
         if (is_second_owner(violation) || violation.property.starts_with("M4"))
             return started_after_lie_.contains(started_);
-        return (is_parted_data(violation) || violation.property == kNoTugOfWar ||
-                violation.property == kBestRoute) &&
+        // Copies that part write different records before a client can miss a write.
+        return (is_parted_data(violation) ||
+                violation.property == "D3 one record for each number" ||
+                violation.property == kNoTugOfWar || violation.property == kBestRoute) &&
                cluster_.fence().has_deceived_any();
     }
 

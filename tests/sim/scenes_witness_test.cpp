@@ -78,6 +78,26 @@ TEST_F(WitnessScene, TheNodesLoseEachOther) {
     EXPECT_EQ(owner(), "b") << "an admin knows";
 }
 
+class SlowStopsWithAWitness : public Scene {};
+
+TEST_F(SlowStopsWithAWitness, ARemovedGroupIsHeldUntilItHasStopped) {
+    settled(2, [](ClusterConfig& c) {
+        c.witness = true;
+        c.keepalive = 150ms;
+        c.groups.front().has_address = false;
+        c.agents.stop = {200ms, 200ms, 0ns, 0};
+    });
+    run_for(4s);
+    split();
+    run_for(3s);
+    node('a').write_groups({"g"});
+    node('a').reload();
+    run_for(150ms);
+    EXPECT_FALSE(diary_->started.contains(id('b')));
+    run_for(3s);
+    EXPECT_EQ(owner(), "b");
+}
+
 TEST_F(WitnessScene, WhatOneNodeGivesUpTheOtherStarts) {
     split();
     run_for(3s);

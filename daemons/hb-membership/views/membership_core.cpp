@@ -315,7 +315,8 @@ void MembershipCore::Impl::tell_of_witness(MonoTime now, Actions& out) {
             .alone =
                 views.accepted() && views.accepted()->members.size() == 1 && !has_no_use_for_vote,
             .deadtime = longest,
-            .is_idle = report != nullptr && std::ranges::all_of(report->groups, is_stopped),
+            .is_idle = report != nullptr && !report->is_removing &&
+                       std::ranges::all_of(report->groups, is_stopped),
             .waits =
                 report != nullptr && (std::ranges::any_of(report->groups, waits) ||
                                       std::ranges::any_of(report->data, &DataReport::asks_yield)),

@@ -1,6 +1,7 @@
 #include "tests/sim/checkers/lost_checker.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/membership_process.hpp"
@@ -61,7 +62,10 @@ void LostChecker::follow(NodeId node, Loss& loss) {
         loss.told_since = now;
     }
     const bool is_saved = witness.ballot().vote == loss.survivor;
-    if (!is_saved && (!survivor.all_work() || survivor.respawns(Kind::kMembership) > 1))
+    const bool has_restarted =
+        std::exchange(loss.survivors_generation, survivor.generation()) != survivor.generation();
+    if (!is_saved &&
+        (has_restarted || !survivor.all_work() || survivor.respawns(Kind::kMembership) > 1))
         loss.known_in_boot = 0;
     loss.has_missed_witness = lost.powered() && (loss.has_missed_witness || !asks(lost));
 }

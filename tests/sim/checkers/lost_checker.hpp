@@ -33,8 +33,9 @@ class LostChecker final : public Checker {
   private:
     struct Loss {
         NodeId survivor{};
-        WorldTime told_since{};           // the survivor has been able to tell the witness
-        std::uint64_t known_in_boot = 0;  // of the witness
+        WorldTime told_since{};                  // the survivor has been able to tell the witness
+        std::uint64_t known_in_boot = 0;         // of the witness
+        std::uint64_t survivors_generation = 0;  // a restart can fall between two looks
         bool has_missed_witness = false;
     };
 

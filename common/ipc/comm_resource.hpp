@@ -83,9 +83,10 @@ struct ProbeStatus {
     bool crossed = false;  // G9: a foreign claim or probe met ours; we withdrew and ask again later
     bool is_in_doubt = false;         // an answer has come, and may be that of a table
     std::optional<MacAddress> proxy;  // it has answered for the address in its own name
+    bool is_decoy_answered = false;   // within the last deadtime, by a table that takes any MAC
     HB_FIELDS(ProbeStatus, HB_F(where), HB_F(carrier), HB_F(window_complete), HB_F(control_heard),
               HB_F(no_control_expected), HB_F(answered), HB_F(by), HB_F(crossed), HB_F(is_in_doubt),
-              HB_F(proxy))
+              HB_F(proxy), HB_F(is_decoy_answered))
 };
 
 // Told at every change and once per window: those whose windows end together together, so that a

@@ -378,6 +378,32 @@ Profile isolated_ports_without_ucast() {
     return p;
 }
 
+namespace {
+
+// Each node looks to the other like one of 0.5.0: it tells no addresses and replies to no ping.
+template <ArpTable kTable>
+void beside_an_old_node(ClusterConfig& c) {
+    c.drop_resource.g8_told = c.drop_world.g8_claim_pings = true;
+    c.service.table = kTable;
+    const Duration start = c.initdead + c.deadtime * 6;
+    c.agents.start = {start, start, 0ns, 0};
+    c.agents.timeout = 2 * start;
+}
+
+}  // namespace
+
+Profile table_beside_an_old_node() {
+    Profile p = scripted(scripts::cut_during_a_start);
+    p.adjust = beside_an_old_node<ArpTable::kForAnyMac>;
+    return p;
+}
+
+Profile isolated_ports_beside_an_old_node() {
+    Profile p = scripted(scripts::cut_during_a_start);
+    p.adjust = beside_an_old_node<ArpTable::kIsolated>;
+    return p;
+}
+
 Profile table_and_firewall() {
     Profile p = cuts();
     p.adjust = [](ClusterConfig& c) {

@@ -61,6 +61,8 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile table_and_slow_starts();
 [[nodiscard]] Profile isolated_ports_and_slow_starts();
 [[nodiscard]] Profile isolated_ports_without_ucast();
+[[nodiscard]] Profile table_beside_an_old_node();
+[[nodiscard]] Profile isolated_ports_beside_an_old_node();
 [[nodiscard]] Profile table_and_firewall();
 [[nodiscard]] Profile fabric();
 [[nodiscard]] Profile off_and_back_behind_a_cut();

@@ -104,6 +104,38 @@ TEST_F(IsolatedPortsWithoutUcast, AWitnessDoesInsteadOfTheAddresses) {
     EXPECT_EQ(owner().size(), 1U);
 }
 
+// A node of 0.5.0 tells no addresses, and replies to no ping in the suite's name.
+class BesideAnOldNode : public Scene {
+  protected:
+    void lose_the_owner(ArpTable table, bool has_witness = false) {
+        settled(2, [&](ClusterConfig& c) {
+            c.drop_resource.g8_told = c.drop_world.g8_claim_pings = true;
+            c.service.table = table;
+            c.witness = has_witness;
+        });
+        node('a').power_off();
+        run_for(10s);
+    }
+};
+
+TEST_F(BesideAnOldNode, ATableThatPassesUnicastQuestionsDelaysNoFailover) {
+    lose_the_owner(ArpTable::kForBroadcasts);
+    EXPECT_EQ(owner(), "b");
+}
+
+TEST_F(BesideAnOldNode, ATableForAnyMacDelaysItUntilItForgetsTheAddress) {
+    lose_the_owner(ArpTable::kForAnyMac);
+    EXPECT_EQ(node('b').resource()->published()->groups.at("g").gate_rule, "G18");
+    cluster_->service().set_quality({});
+    run_for(2s);
+    EXPECT_EQ(owner(), "b");
+}
+
+TEST_F(BesideAnOldNode, AWitnessEndsThatWait) {
+    lose_the_owner(ArpTable::kForAnyMac, /*has_witness=*/true);
+    EXPECT_EQ(owner(), "b");
+}
+
 // The parameter is the owner, which is the coordinator or not.
 class Hiccups : public Scene, public testing::WithParamInterface<char> {
   protected:

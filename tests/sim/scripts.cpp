@@ -100,6 +100,21 @@ void first_boot_behind_a_cut(Cluster& cluster, Faults&) {
     wait(cluster, cluster.config().initdead + part(cluster, 400, 600));
 }
 
+void cut_during_a_start(Cluster& cluster, Faults&) {
+    const Duration start = cluster.config().agents.start.longest();
+    settle(cluster);
+    wait(cluster, 3 * start);
+    cluster.disturbed();
+    all_groups(cluster, kA, ipc::RequestKind::kStandby);
+    wait(cluster, part(cluster, 100, 150));
+    cluster.network().cut_both(kA, kB);
+    if (cluster.world().prng().chance(500)) {
+        cluster.node(kA).power_off();
+        cluster.node(kA).boot();
+    }
+    wait(cluster, 3 * start);
+}
+
 void paused_while_fencing(Cluster& cluster, Faults&) {
     settle(cluster);
     cluster.disturbed();

@@ -14,6 +14,8 @@ void one_of_many_dies(Cluster& cluster, Faults& faults);
 void off_and_back_behind_a_cut(Cluster& cluster, Faults& faults);
 // G18: nodes that have never met boot at about the same time, and do not hear each other.
 void first_boot_behind_a_cut(Cluster& cluster, Faults& faults);
+// G18: the heartbeats are cut while B starts the group that A has handed over. A may restart then.
+void cut_during_a_start(Cluster& cluster, Faults& faults);
 // B is paused before it has switched A off, and A comes back meanwhile.
 void paused_while_fencing(Cluster& cluster, Faults& faults);
 // T9.2: standby of A and back within a hop or two, again and again.

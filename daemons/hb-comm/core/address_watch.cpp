@@ -274,6 +274,7 @@ void AddressWatch::withdraw(Probe& p, MonoTime until, MonoTime now,
 void AddressWatch::tell(Probe& p, MonoTime now, std::vector<AddressAction>& out) {
     p.untold = false;
     p.told = now;
+    p.status.is_decoy_answered = now < p.decoy_answered + deadtime_;
     out.push_back(p.status);
 }
 
@@ -306,6 +307,7 @@ void AddressWatch::named(const PlacedAddress& where, const ArpSeen& arp, MonoTim
     const bool is_asked = probe != probes_.end() && probe->second.phase != Phase::kForgetting;
     if (is_asked && arp.counts_as == HolderAnswer::kOfProxy)
         probe->second.status.proxy = arp.sender_mac;
+    if (is_asked && named_.takes_any_mac(where, arp.sender_mac)) probe->second.decoy_answered = now;
     if ((!is_asked && !claims_.contains(where)) || switched_off_.contains(arp.sender_mac) ||
         !named_.heard(where, arp, window_, now))
         return;
@@ -361,6 +363,8 @@ void AddressWatch::go_on_with_trials(MonoTime now, std::vector<AddressAction>& o
         // The holder may have been there until the trial first asked it.
         const MonoTime answered =
             std::min(now, trial.answered() + 2 * probe_delay_bound(deadtime_));
+        if (probe != probes_.end() && trial.is_decoy_answered())
+            probe->second.decoy_answered = trial.answered();
         if (trial.is_in_use())
             believe(where, {answered, trial.named()}, now, out);
         else if (probe != probes_.end() && probe->second.phase == Phase::kProbing)

@@ -111,6 +111,7 @@ class AddressWatch {
         bool answered = false;     // the newest probe was
         bool whole = true;         // all probes left, and all that came was read
         MonoTime last_sent = kNever;
+        MonoTime decoy_answered = kNever;   // the newest answer of a table that takes any MAC
         std::uint64_t controls_before = 0;  // of its interface, when the window began
         ipc::ProbeStatus status;
         bool untold = false;  // changed since it was told

@@ -22,6 +22,10 @@ class NamedMacs {
     [[nodiscard]] bool is_on_trial(const PlacedAddress& where) const {
         return trials_.contains(where);
     }
+    [[nodiscard]] bool takes_any_mac(const PlacedAddress& where, const MacAddress& named) const {
+        const auto table = tables_.find({where, named});
+        return table != tables_.end() && table->second.takes_any_mac;
+    }
     void end_trial(const PlacedAddress& where) { trials_.erase(where); }
     void end_all_trials() { trials_.clear(); }
     // Where a table answers, a broadcast may reach no host. So these go with each probe.
@@ -34,8 +38,13 @@ class NamedMacs {
     [[nodiscard]] MonoTime next_deadline() const;
 
   private:
+    struct Table {
+        MonoTime until{};
+        bool takes_any_mac = false;
+    };
+
     std::map<PlacedAddress, HolderTrial> trials_;
-    std::map<std::pair<PlacedAddress, MacAddress>, MonoTime> tables_;  // until when
+    std::map<std::pair<PlacedAddress, MacAddress>, Table> tables_;
 };
 
 }  // namespace hb::comm

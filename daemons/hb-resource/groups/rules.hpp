@@ -55,6 +55,8 @@ struct TestOnlyRulesDropped {
     bool g17_last = false;           // the last owner needs a proof too
     bool g18_hosts = false;          // a missing node's own addresses are not asked for
     bool g18_proxy = false;          // a node that cannot be pinged behind a proxy counts as gone
+    bool g18_table = false;          // so does one that replies to no ping behind any-MAC tables
+    bool g18_ucast = false;          // such a node counts as asked if it has a `ucast` line
     bool g19_when = false;           // a disk is reserved although it has the data of others too
     bool g19_test = false;           // a reservation counts without a test of the storage
     bool g19_wait = false;           // the holder gets no time to defend its reservation
@@ -69,6 +71,7 @@ struct TestOnlyRulesDropped {
     bool g8 = false;
     bool g8_hold = false;
     bool g8_saved = false;           // the peers' addresses are forgotten in a restart
+    bool g8_told = false;            // as in 0.5.0, a node does not report its own addresses
     bool g8_strangers = false;       // the first owner in a whole view asks, too
     bool g8_off_for_ever = false;    // what was switched off never answers again
     bool g11_old_heartbeat = false;  // who runs Heartbeat itself may run anything

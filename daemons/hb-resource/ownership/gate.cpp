@@ -298,19 +298,21 @@ GateVerdict ask_other_groups(const GateInput& in) {
 
 // G18. Without an arbiter, only the silence of a node's host shows that it has stopped a group that
 // has no address. A direct cable loses its carrier with the host, so that is no reason to wait.
-// Behind a proxy, a node that has yet to add its addresses shows only in its replies to pings.
+// Where ARP does not reach it, a node that has yet to add its addresses shows only in its replies
+// to pings.
 GateVerdict ask_hosts(const GateInput& in, const TestOnlyRulesDropped& drop) {
     if (in.witness_vote || in.quorum_applies || in.quorum_ignored || drop.g18_hosts) return {};
     for (const GatePeer& p : in.peers) {
         if (p.status.hearing == ipc::Hearing::kHeard || left_in_order(p) || is_off(p, in, drop))
             continue;
-        if (p.hidden_on && !drop.g18_proxy)
-            return closed(
-                "G18",
-                fmt::format("a proxy answers for other hosts on {0}, and this node "
-                            "cannot ask {1} whether it runs the group{2}",
-                            *p.hidden_on, p.name,
-                            p.report ? "" : ", because no 'ucast' line has its address there"));
+        if (p.hidden && !drop.g18_proxy)
+            return closed("G18",
+                          fmt::format("the network answers for other hosts on {0}, and this node "
+                                      "cannot ask {1} whether it runs the group{2}",
+                                      p.hidden->interface, p.name,
+                                      p.hidden->lacks_ucast_line
+                                          ? ", because no 'ucast' line has its address there"
+                                          : ""));
         for (const ipc::ProbeStatus& probe : p.own_probes) {
             if (!probe.carrier || ask_address(probe, in, drop).open()) continue;
             const bool is_answered =

@@ -28,6 +28,12 @@ struct GateReport {
     bool is_last_owner = false;
 };
 
+// G18: the network answers for one of the group's addresses, and no ping shows a node's start.
+struct HiddenPeer {
+    std::string interface;
+    bool lacks_ucast_line = false;  // with one, a ping would
+};
+
 // What is known of one node, in or outside the view.
 struct GatePeer {
     ipc::PeerStatus status;
@@ -43,8 +49,7 @@ struct GatePeer {
     bool keeps = false;          // it held the group in maintenance, and may still (M4)
     bool is_unmet = false;       // G15
     std::vector<ipc::ProbeStatus> own_probes = {};  // G18: for its host's own addresses
-    // G18: there a proxy answers for one of the group's addresses, and no ping can go to this node.
-    std::optional<std::string> hidden_on = {};
+    std::optional<HiddenPeer> hidden = {};
 };
 
 // G12: what the questions for the addresses of all groups that wait here have shown.

@@ -86,13 +86,22 @@ void PingTargets::learn(NodeId peer, const Report& report) {
     outbox_.after_publish(ipc::Store{StateFile::kPeerAddresses, std::move(text)});
 }
 
-std::vector<PlacedAddress> PingTargets::of(NodeId peer) const {
+bool PingTargets::has_met(NodeId peer) const {
+    return known_.peers.at(peer).report ||
+           (known_.s.generations && known_.s.generations->contains(peer));
+}
+
+bool PingTargets::has_told(NodeId peer) const {
     const auto told = told_.find(known_.name_of(peer));
-    const bool has_told = told != told_.end() && !told->second.empty();
-    // A node that reports no addresses does not reply to these pings either.
-    if (!has_told && known_.peers.at(peer).report) return {};
+    return told != told_.end() && !told->second.empty();
+}
+
+std::vector<PlacedAddress> PingTargets::of(NodeId peer) const {
+    if (has_met(peer) && !has_told(peer) && !known_.s.dropped.g18_ucast) return {};
     std::vector<PlacedAddress> all = own_places_of(known_, peer);
-    if (has_told) all.append_range(places_of(known_, told->second, /*are_of_one_host=*/true));
+    if (has_told(peer))
+        all.append_range(
+            places_of(known_, told_.at(known_.name_of(peer)), /*are_of_one_host=*/true));
     return all;
 }
 

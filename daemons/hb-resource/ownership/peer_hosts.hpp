@@ -33,6 +33,9 @@ class PingTargets {
     PingTargets(const Situation& known, Outbox& outbox);
 
     void learn(NodeId peer, const Report& report);
+    [[nodiscard]] bool has_met(NodeId peer) const;  // also before a restart
+    // A node of 0.5.0 neither tells its addresses nor replies to these pings.
+    [[nodiscard]] bool has_told(NodeId peer) const;
     [[nodiscard]] std::vector<PlacedAddress> of(NodeId peer) const;
 
   private:

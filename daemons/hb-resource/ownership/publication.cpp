@@ -93,7 +93,7 @@ Report Publication::make(MonoTime now) const {
         if (with_resources) of_group.resources = g.settings.resources;
         r.groups.append(name, std::move(of_group));
     }
-    describe_own_addresses(known_, r);
+    if (!known_.s.dropped.g8_told) describe_own_addresses(known_, r);
     if (known_.s.dropped.l9_report)
         for (const auto& [name, g] : known_.retired)
             if (!is_removed_part(name)) r.groups[name].state = GroupState::kStopped;

@@ -188,16 +188,18 @@ std::string Starting::forbidden_by(NodeId member, const Group& g, MonoTime now) 
 // ---- the nodes outside the view: the gate
 
 // With `gate_ignore`, the admin has asked for a failover between nodes that know each other.
-std::optional<std::string> Starting::hidden_on(NodeId peer, const Group& g) const {
-    const bool has_met = known_.peers.at(peer).report ||
-                         (known_.s.generations && known_.s.generations->contains(peer));
+std::optional<HiddenPeer> Starting::hidden(NodeId peer, const Group& g) const {
+    const PingTargets& targets = claims_.ping_targets();
     for (const PlacedAddress& place : g.addresses.places) {
-        const std::optional<MacAddress> proxy = claims_.questions().known_of(place).proxy;
-        if (!proxy || (has_met && std::ranges::contains(known_.s.config.gate_ignore, *proxy)))
+        const ipc::ProbeStatus probe = claims_.questions().known_of(place);
+        // Such a table passes a ping to all hosts on, but this peer may not reply to it.
+        if (probe.is_decoy_answered && !targets.has_told(peer) && !known_.s.dropped.g18_table)
+            return HiddenPeer{place.interface};
+        if (!probe.proxy || (targets.has_met(peer) &&
+                             std::ranges::contains(known_.s.config.gate_ignore, *probe.proxy)))
             continue;
-        const std::vector<PlacedAddress> ways = claims_.ping_targets().of(peer);
-        if (!std::ranges::contains(ways, place.interface, &PlacedAddress::interface))
-            return place.interface;
+        if (!std::ranges::contains(targets.of(peer), place.interface, &PlacedAddress::interface))
+            return HiddenPeer{place.interface, !targets.has_met(peer)};
     }
     return std::nullopt;
 }
@@ -219,7 +221,7 @@ GatePeer Starting::gate_peer(NodeId id, const PeerFacts& p, const Group& g, Mono
             if (const ipc::ProbeStatus probe = claims_.questions().known_of(place);
                 !probe.by || may_be_mac_of(known_, id, *probe.by))
                 peer.own_probes.push_back(probe);
-    if (!known_.in_view(id)) peer.hidden_on = hidden_on(id, g);
+    if (!known_.in_view(id)) peer.hidden = hidden(id, g);
     if (!p.report) return peer;
     peer.report = {
         .leaving = p.report->leaving, .generation = p.report->incarnation.generation, .state = {}};

@@ -58,7 +58,7 @@ class Starting {
     [[nodiscard]] bool wants_to_start(const Group& g) const;
     [[nodiscard]] std::string start_forbidden(const Group& g, MonoTime now) const;
     [[nodiscard]] std::string forbidden_by(NodeId member, const Group& g, MonoTime now) const;
-    [[nodiscard]] std::optional<std::string> hidden_on(NodeId peer, const Group& g) const;
+    [[nodiscard]] std::optional<HiddenPeer> hidden(NodeId peer, const Group& g) const;
     [[nodiscard]] GatePeer gate_peer(NodeId id, const PeerFacts& p, const Group& g,
                                      MonoTime now) const;
     [[nodiscard]] SignsOfLife signs_of_life(MonoTime now) const;

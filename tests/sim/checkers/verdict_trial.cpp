@@ -33,6 +33,7 @@ constexpr std::size_t kLastingKinds = static_cast<std::size_t>(Lasting::kWitness
 void VerdictTrial::run() {
     const ClusterConfig& c = cluster_.config();
     if (c.service.proxy) return;  // docs/reference/promises.md: such a host blocks takeovers
+    if (c.drop_resource.g8_told) return;  // docs/guide/networks.md: so may a peer of 0.5.0
     const WorldTime begun = world_.now();
     const Duration settled =
         c.deadtime * 5 + (c.longest_start() + c.longest_stop()) * 2 + c.handover + kStepTime;

@@ -419,7 +419,7 @@ TEST(Gate, AGroupWithoutAnAddressWaitsWhileTheMissingHostAnswers) {
 
 TEST(Gate, ANodeThatAProxyHidesIsWaitedForUntilItIsOff) {
     GateInput in = open_gate();
-    b(in).hidden_on = "eth0";
+    b(in).hidden = HiddenPeer{"eth0"};
     EXPECT_EQ(ask_gate(in, {}).rule, "G18");
     EXPECT_FALSE(ask_gate(in, {}).is_answered);
     b(in).fenced_generation = b(in).status.generation;

@@ -118,6 +118,7 @@ class FabricPair(AdminPair):
         owner, = self.holders(RIVALS[ADDRESS])
         if self.holders(ADDRESS) != [owner]:
             owner.run('hactl', 'move', 'nginx', owner.name, '--wait-drained')
+            self.wait(lambda: self.holders(ADDRESS) == [owner], 'the end of the drain has removed the address')
         for address in self.addresses:
             self.wait(lambda: is_served(address), f'{address} is served')
         return owner

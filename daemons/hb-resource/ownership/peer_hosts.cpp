@@ -77,7 +77,10 @@ PingTargets::PingTargets(const Situation& known, Outbox& outbox) : known_(known)
 
 void PingTargets::learn(NodeId peer, const Report& report) {
     std::vector<IpAddress>& last = told_[known_.name_of(peer)];
-    if (report.own_addresses.empty() || report.own_addresses == last) return;
+    // A node that has just started has yet to read its kernel's tables. One that has read them and
+    // tells no address may have gone back to 0.5.0.
+    const bool is_early = report.own_addresses.empty() && report.macs.empty();
+    if (is_early || report.own_addresses == last) return;
     last = report.own_addresses;
     std::string text = fmt::format("{}\n", kPeerAddressesHeading);
     for (const std::string& node : known_.s.config.nodes)

@@ -87,6 +87,34 @@ TEST(PingTargets, AUcastLineStandsInOnlyUntilThePeerIsHeard) {
     EXPECT_TRUE(targets.of(kB).empty());
 }
 
+TEST(PingTargets, AUcastLineDoesNotStandInForAPeerThatWasMetBeforeARestart) {
+    OwnershipSettings s = three_nodes();
+    s.config.media = {
+        {.kind = config::MediumKind::kUcast, .interface = "eth0", .peer = "10.0.0.2"}};
+    s.generations.emplace()[kB] = 1;
+    Parts a(s);
+    a.known.networks = {{.place = {IpAddress::parse("10.0.0.1").value(), "eth0"}, .prefix = 24}};
+    EXPECT_TRUE(PingTargets(a.known, a.outbox).of(kB).empty());
+}
+
+TEST(PingTargets, TheAddressesOfAPeerThatHasGoneBackAreForgotten) {
+    Parts a;
+    PingTargets targets(a.known, a.outbox);
+    Report report;
+    report.macs = {MacAddress{{2, 0, 0, 0, 0, 2}}};
+    report.own_addresses = {IpAddress::parse("10.0.0.2").value()};
+    targets.learn(kB, report);
+    EXPECT_TRUE(targets.has_told(kB));
+    report.own_addresses.clear();
+    targets.learn(kB, report);
+    EXPECT_FALSE(targets.has_told(kB));
+
+    OwnershipSettings again = three_nodes();
+    again.stored.files = {std::get<ipc::Store>(a.took().back())};
+    Parts after(again);
+    EXPECT_FALSE(PingTargets(after.known, after.outbox).has_told(kB));
+}
+
 TEST(PingTargets, AnotherFormatIsRefused) {
     EXPECT_TRUE(parse_peer_addresses("ha-suite peer-addresses 1\nnode2 10.0.0.2\n"));
     EXPECT_FALSE(parse_peer_addresses("ha-suite peer-addresses 2\n"));

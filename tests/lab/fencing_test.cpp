@@ -294,7 +294,7 @@ TEST_P(WrongDevice, proves_nothing_until_it_passes_again) {
     cluster().stop(2);
     cluster().start(2);
     cluster().wait_settled();
-    EXPECT_TRUE(has_problem(2, "fence-false"));
+    wait_problem(2, "fence-false");  // with the first report of hb-resource
     hactl(2, {"fence", "test", "node1"}, 3);
     switch_on();
     hactl(2, {"fence", "test", "node1"});

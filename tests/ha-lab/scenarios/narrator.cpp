@@ -33,7 +33,7 @@ Narrator::Narrator(Lab& lab, Cluster& cluster, Voice voice)
 void Narrator::begin(const std::vector<unsigned>& nodes) {
     step(fmt::format("Two hosts, {} belongs on node1. Starting the suite{}.", vip_,
                      nodes.empty() ? " on both" : fmt::format(" on node{}", nodes.front())));
-    if (nodes.empty()) cluster_.start_all();
+    if (nodes.empty()) cluster_.run();
     for (const unsigned n : nodes)
         cluster_.start(n);
     cluster_.wait_settled();

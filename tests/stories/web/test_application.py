@@ -70,10 +70,14 @@ systemctl enable --now nightly.timer
 '''
 
 
+class WikiPair(GuidePair):
+    patience = LONG_PATIENCE  # to disable three units, systemd is reloaded again and again
+
+
 @pytest.fixture(scope='module')
 def pair(build, scratch):
     image = DebianImage(build, scratch, 'bookworm', PACKAGES, [*drbd.MODULES, 'unix_diag'])
-    with GuidePair(image, FILES, '64M') as pair:
+    with WikiPair(image, FILES, '64M') as pair:
         yield pair
 
 

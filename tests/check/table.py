@@ -33,7 +33,7 @@ QUICK = [
 REST = [
     Row('build', 0, 'the programs and all their tests, by g++', [b.programs], []),
     Row('deps', 0, 'the Debian packages that the tests need', [b.packages], []),
-    Row('lint', 6, 'formatters and linters, on the files added since the first release', LAB,
+    Row('lint', 13, 'formatters and linters, on the files added since the first release', LAB,
         [Program(f'python3 tests/tidy/lint.py {BUILD}')]),
     Row('corpora', 1, "the fuzzers' corpora", [b.programs], [Suites('fuzz')]),
     Row('sim', 3, 'the simulator with scenes, scripts and more fixed seeds', [b.programs], [Suites('sim')]),

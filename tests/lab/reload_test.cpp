@@ -128,9 +128,9 @@ TEST_F(Reload, that_one_daemon_does_not_answer_changes_nothing) {
     config.keepalive = "150ms";
     write_ha_cf(1, config);
     node(1).signal("hb-ipfail", SIGSTOP);
-    const std::string late = hactl(1, {"reload"}, 3);
-    EXPECT_THAT(late,
-                HasSubstr("hb-ipfail does not answer. The running configuration is unchanged"));
+    // hactl asks for the status first, and hb-master might replace the daemon in both waits.
+    node(1).signal(cluster().master(1), SIGHUP);
+    cluster().wait_log(1, "hb-ipfail does not answer. The running configuration is unchanged");
     // It goes on, answers the first question late and the second one in time.
     node(1).signal("hb-ipfail", SIGCONT);
     hactl(1, {"reload"});

@@ -35,7 +35,8 @@ scenarios = [
 ]
 # The others take seconds and need no server. The two with cables wait for the failback_delay.
 suites_of_scenarios = {'postgresql': 'lab', 'cables-in-turn': 'slow', 'all-cables': 'slow'}
+# The web pair may fail no request, and its server in Python needs a processor for that.
 foreach name : scenarios
   test('scenario ' + name, ha_lab, args: ['scenario', name], depends: lab_programs,
-    suite: suites_of_scenarios.get(name, 'scenarios'), timeout: 180)
+    suite: suites_of_scenarios.get(name, 'scenarios'), timeout: 180, is_parallel: name != 'web-pair')
 endforeach

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "common/model/cause.hpp"
 #include "daemons/hb-master/state/generation_store.hpp"
 
 namespace hb::lab {
@@ -69,18 +70,31 @@ void replica_paused(FaultPlay& p) {
 
 // ---- a database or a connection
 
+// Whether the primary has given way by D30, which a busy machine brings about: the recovery that
+// began after `killed` had not ended in time.
+bool recovered_too_slowly(FaultPlay& p, LabTime killed, std::size_t mark) {
+    constexpr Duration kRecoveryPatience = 3s;
+    const std::optional<LogLine> released = p.db.cluster().lab().log().find(
+        p.node(p.primary).name(), describe(CauseKind::kOwnerCrashed, "", ""), mark);
+    return released && released->at - killed >= kRecoveryPatience;
+}
+
 void primary_database_killed(FaultPlay& p) {
     constexpr unsigned kRestartsInPlace = 3;
     const unsigned kills = p.pick(2) == 0 ? kRestartsInPlace + 1 : 1;
     p.note(fmt::format("it is killed {} times", kills));
     p.ask(p.primary, {"cleanup", kDataGroup});
-    unsigned serves = p.primary;
-    for (unsigned kill = 0; kill < kills && serves == p.primary; ++kill) {
+    for (unsigned kill = 1; kill <= kills; ++kill) {
+        const std::size_t mark = p.db.cluster().lab().log().mark();
+        const LabTime killed = LabClock::now();
         p.kill_database(p.primary);
-        serves = p.db.wait_whole().primary;
+        const unsigned serves = p.db.wait_whole().primary;
+        const bool has_moved = serves != p.primary;
+        if (has_moved == (kill > kRestartsInPlace)) continue;
+        if (!has_moved || !recovered_too_slowly(p, killed, mark))
+            throw LabError(fmt::format("node{} is the primary after {} kills", serves, kill));
+        return p.note(fmt::format("recovery {} takes too long", kill));
     }
-    if ((serves == p.primary) != (kills <= kRestartsInPlace))
-        throw LabError(fmt::format("node{} is the primary after {} kills", serves, kills));
 }
 
 void replication_blocked(FaultPlay& p) {

@@ -2,6 +2,7 @@
 // cluster that has a fault those of the fault are raised, and none with those of a healthy one.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <fstream>
 #include <iterator>
 #include <sstream>
@@ -38,16 +39,17 @@ class Alerts : public ClusterTest {
         }
         return text;
     }
-    // After so many minutes of that, these are raised, and no others.
+    // After so many minutes of that, these are raised, and no others. A longer time than half an
+    // hour is a multiple of it, and gets 30 evaluations too, because promtool is slow.
     std::string judge(const std::string& series, unsigned minutes, const Argv& raised) {
         std::ifstream rules(source_path(kRules));
         node(2).write_file("/tmp/rules.yml", {std::istreambuf_iterator<char>(rules), {}});
         std::string test = fmt::format(
-            "rule_files: [/tmp/rules.yml]\nevaluation_interval: 1m\ntests:\n"
+            "rule_files: [/tmp/rules.yml]\nevaluation_interval: {}m\ntests:\n"
             "  - interval: 1m\n    input_series:\n{}    promql_expr_test:\n"
             "      - expr: count by (alertname) (ALERTS{{alertstate=\"firing\"}}) > bool 0\n"
             "        eval_time: {}m\n        exp_samples:{}\n",
-            series, minutes, raised.empty() ? " []" : "");
+            std::max(1U, minutes / 30), series, minutes, raised.empty() ? " []" : "");
         for (const std::string& alert : raised)
             test += fmt::format(
                 "          - labels: '{{alertname=\"{}\"}}'\n            value: 1\n", alert);
@@ -70,7 +72,7 @@ TEST_F(Alerts, none_of_a_healthy_cluster) {
         said = series(2);
         return said.contains("ha_suite_group_served{") && !said.contains("ha_suite_problems{");
     });
-    EXPECT_EQ(judge(said, 779, {}), "");
+    EXPECT_EQ(judge(said, 780, {}), "");
 }
 
 TEST_F(Alerts, of_a_node_that_is_lost) {
@@ -81,7 +83,7 @@ TEST_F(Alerts, of_a_node_that_is_lost) {
     cluster().wait("the group runs", [&] { return !series(2).contains("group-down"); });
     const std::string said = series(2);
     EXPECT_EQ(judge(said, 0, {}), "") << "not for a moment";
-    EXPECT_EQ(judge(said, 779, {"HaSuiteNoReserve"}), "");
+    EXPECT_EQ(judge(said, 780, {"HaSuiteNoReserve"}), "");
     EXPECT_EQ(judge("      - series: 'up{job=\"ha-suite\",instance=\"node1:9694\"}'\n"
                     "        values: '0x780'\n",
                     5, {"HaSuiteNoAnswer", "HaSuiteSilent"}),
@@ -102,7 +104,7 @@ TEST_F(Alerts, of_an_outage_and_of_what_was_forgotten) {
             "        values: '1x780'\n",
             severity);
     };
-    EXPECT_EQ(judge(problem("by-admin"), 779, {"HaSuiteForgotten"}), "");
+    EXPECT_EQ(judge(problem("by-admin"), 780, {"HaSuiteForgotten"}), "");
     EXPECT_EQ(judge(problem("weakened"), 30, {"HaSuiteWeakened"}), "");
     EXPECT_EQ(judge(problem("two-owners"), 2, {"HaSuiteTwoOwners"}), "");
     EXPECT_EQ(judge("      - series: 'ha_suite_group_starts_total{group=\"web\"}'\n"

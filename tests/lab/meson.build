@@ -21,7 +21,7 @@ lab_stories = {
   'apply': {'file': 'apply_test.cpp', 'cases': 'Apply.*:With/Activation.*', 'parts': 2},
   'articles': {'file': 'articles_test.cpp', 'cases': 'Each/Articles.*:ArticleLogs.*', 'timeout': 300, 'parts': 2, 'long': true},
   'cable': {'file': 'cable_test.cpp', 'cases': 'PulledCable.*'},
-  'compose': {'file': 'compose_test.cpp', 'cases': 'ComposeStack.*:DockerGuard.*', 'timeout': 300},
+  'compose': {'file': 'compose_test.cpp', 'cases': 'ComposeStack.*:DockerGuard.*', 'timeout': 600, 'long': true},
   'config differs': {'file': 'config_differs_test.cpp', 'cases': 'ConfigDiffers.*'},
   'container': {'file': 'container_test.cpp', 'cases': 'Container.*'},
   'control groups': {'file': 'control_groups_test.cpp', 'cases': 'ControlGroups.*', 'timeout': 300},

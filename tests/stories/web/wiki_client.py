@@ -12,6 +12,9 @@ from hosts.waiting import wait
 
 SITE, PASSWORD = 'wiki.example.org', 'a-password-of-the-test'
 BOUNDARY = 'next-field-of-the-form'
+# The client declines this cookie. If a request with it cannot read its session while the database moves, MediaWiki
+# begins a new session, and deletes the real one if the database is back by then.
+REMEMBER_ME = 'Token'
 FAILURES = (OSError, ValueError, KeyError, http.client.HTTPException)
 
 
@@ -42,7 +45,8 @@ class WikiClient:
                 'Cookie': '; '.join(self.cookies.copy().values())})
             answer = connection.getresponse()
             for cookie in answer.headers.get_all('Set-Cookie', []) if not self.token else []:
-                self.cookies[cookie.split('=')[0]] = cookie.split(';')[0]
+                if not (name := cookie.split('=')[0]).endswith(REMEMBER_ME):
+                    self.cookies[name] = cookie.split(';')[0]
             return answer.read()
         finally:
             connection.close()

@@ -9,7 +9,7 @@ import pytest
 from hosts.qemu import CLIENT, LONG_PATIENCE, PATIENCE, SERVICE, DebianPair, ip
 from hosts.qemu_images import DebianImage
 from stories.web import web_app, web_clients
-from stories.web.web_moves import Drains, DrainsToTheDeadline
+from stories.web.web_moves import Drains, DrainsToTheDeadline, Moves, other, wait_drained
 
 ADDRESSES = ('10.0.0.5', 'fd00::5')
 CLIENTS = {'crowd': {'new': 2, 'busy': 4, 'http2': 4, 'pausing': 16}, 'patience': 60}
@@ -54,6 +54,23 @@ def test_both_hosts_run_nginx(pair):
     pair.on_both(PREPARE)
     for node in pair.both:
         node.wait_well(PATIENCE // 2)
+
+
+def test_the_first_drain_of_each_host_loads_its_modules(pair):
+    """In an emulator that can take longer than the suite waits for a drain, so these moves may reset clients."""
+    def modules(name):
+        return set(pair.nodes[name].run('cut -d" " -f1 /proc/modules').split())
+
+    def move(old):
+        pair.nodes[old].run(f'hactl move nginx {other(old)}')
+        pair.wait(lambda: modules(old) > at_first[old], f'{old} loads modules')
+        print(f'       {old} has loaded', *sorted(modules(old) - at_first[old]))
+
+    at_first = {name: modules(name) for name in pair.nodes}
+    with Moves(pair, ADDRESSES[0], **CLIENTS) as moves:
+        for _ in pair.both:
+            moves.play(move)
+            wait_drained(pair)
 
 
 @pytest.mark.parametrize('address', ADDRESSES)

@@ -15,6 +15,9 @@ ADDRESSES = ('10.0.0.5', 'fd00::5')
 CLIENTS = {'crowd': {'new': 2, 'busy': 4, 'http2': 4, 'pausing': 16}, 'patience': 60}
 DOWNLOAD_SECONDS = 60
 SHORT_DRAIN = 10
+# A reload of nginx closes the connections whose request is not at the application just then. The emulator stretches
+# the rest of a request's way, so the page is slower too.
+PAGE_SECONDS = 2
 FILES = {
     '/etc/ha.d/ha.cf': 'node node1 node2\nkeepalive 2\ndeadtime 30\ninitdead 60\nbcast eth0\nauto_failback off\n'
                        'drain 300s\ndrain_reload on\n'
@@ -39,7 +42,8 @@ def pair(build, scratch):
     with DrainingPair(image, FILES | site) as pair:
         ip(f'address add fd00::9/64 dev {pair.interface} nodad')
         # The application runs here, because the emulated hosts are too slow for it.
-        pair.start('application', sys.executable, web_app.__file__, CLIENT, str(web_clients.APP_PORT))
+        pair.start('application', sys.executable, web_app.__file__, CLIENT, str(web_clients.APP_PORT),
+                   str(PAGE_SECONDS))
         yield pair
 
 

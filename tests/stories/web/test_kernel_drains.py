@@ -62,15 +62,14 @@ def test_both_hosts_run_nginx(pair):
 
 def test_the_first_drain_of_each_host_loads_its_modules(pair):
     """In an emulator that can take longer than the suite waits for a drain, so these moves may reset clients."""
-    def modules(name):
-        return set(pair.nodes[name].run('cut -d" " -f1 /proc/modules').split())
+    def can_forward(name):
+        return 'nft_fwd_netdev' in pair.nodes[name].run('cat /proc/modules').split()
 
     def move(old):
         pair.nodes[old].run(f'hactl move nginx {other(old)}')
-        pair.wait(lambda: modules(old) > at_first[old], f'{old} loads modules')
-        print(f'       {old} has loaded', *sorted(modules(old) - at_first[old]))
+        pair.wait(lambda: can_forward(old), f'{old} loads the module that forwards packets')
 
-    at_first = {name: modules(name) for name in pair.nodes}
+    assert not any(map(can_forward, pair.nodes))
     with Moves(pair, ADDRESSES[0], **CLIENTS) as moves:
         for _ in pair.both:
             moves.play(move)

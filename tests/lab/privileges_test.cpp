@@ -109,6 +109,8 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     ClusterConfig config;
     config.groups = {{.resources = "10.77.0.100/24/eth0 Lingering RoutedAddress::192.0.2.10"},
                      {.resources = "10.77.0.101/24/eth0"}};
+    // The second health check first runs after a twentieth of its interval, and of-test must not
+    // have ended by then.
     config.more = {fmt::format("ping {}", kRouter),
                    "respawn hacluster /usr/lib/heartbeat/ipfail",
                    "stonith_host * /run/bin/fence nodes=node2",
@@ -117,7 +119,7 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                    "agent_timeout status 5min",  // of-driver must stay until it has been examined
                    "files 10.77.0.100/24/eth0 /etc/web test='! ls /etc/web || /run/bin/of-test 29'",
                    "health all interval=600s script /run/bin/of-check 500",
-                   "health all interval=600s user=daemon script /run/bin/of-user-check 500",
+                   "health all interval=100s user=daemon script /run/bin/of-user-check 500",
                    "notify /run/bin/of-notify 600",
                    "notify /media/libexec/hb-message webhook http://127.0.0.1:1/",
                    "notify /media/libexec/hb-message mail ops@example.org"};

@@ -86,7 +86,8 @@ class BareHost(Host):
         self.holder = int(holder.stdout.readline())
         self.root = pathlib.Path(f'/proc/{holder.pid}/root')  # unlike path(), it has what the host has mounted
         self.network = f'/proc/{holder.pid}/ns/net'
-        self.enter = ['nsenter', '--target', str(holder.pid), '--mount', '--net']
+        # Debian 13's nsenter looks for a --target in its own PID namespace, where the number is another process's.
+        self.enter = ['nsenter', f'--mount=/proc/{holder.pid}/ns/mnt', f'--net={self.network}']
 
     def path(self, place):
         """The name by which a story reaches a file in the host's own places."""

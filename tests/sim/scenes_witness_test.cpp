@@ -78,6 +78,31 @@ TEST_F(WitnessScene, TheNodesLoseEachOther) {
     EXPECT_EQ(owner(), "b") << "an admin knows";
 }
 
+// The witness's word that it hears both outlasts the first reload by a deadtime.
+class WitnessRemoval : public WitnessScene,
+                       public testing::WithParamInterface<std::tuple<char, char, int>> {};
+
+TEST_P(WitnessRemoval, EitherNodeServesAloneAfterwards) {
+    const auto [first, dead, milliseconds_between] = GetParam();
+    const auto other = [](char name) { return name == 'a' ? 'b' : 'a'; };
+    run_for(10s);
+    for (const char name : {first, other(first)}) {
+        node(name).write_witness_line(false);
+        node(name).reload();
+        run_for(1ms * milliseconds_between);
+    }
+    run_for(2s);
+    witness().power_off();
+    nothing_moved();
+    node(dead).power_off();
+    run_for(5s);
+    EXPECT_EQ(owner(), std::string(1, other(dead)));
+}
+
+INSTANTIATE_TEST_SUITE_P(OneAfterTheOther, WitnessRemoval,
+                         testing::Combine(testing::Values('a', 'b'), testing::Values('a', 'b'),
+                                          testing::Values(0, 100, 300, 5000)));
+
 class SlowStopsWithAWitness : public Scene {};
 
 TEST_F(SlowStopsWithAWitness, ARemovedGroupIsHeldUntilItHasStopped) {

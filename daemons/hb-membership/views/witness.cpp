@@ -35,15 +35,15 @@ Witness::Witness(const MembershipSettings& settings, const Peers& peers)
       word_(settings.witness_word),
       hold_(2 * settings.deadtime) {}
 
-// Also without a line in ha.cf: until both nodes have set the witness aside.
+// Also without a line in ha.cf: until both nodes have set the witness aside. The other node can
+// leave a round only when this one has followed it there.
 bool Witness::matters() const {
     const auto is_asked = [](WitnessWord word) {
         return word.step() == Step::kWith || word.step() == Step::kParting;
     };
     if (peers_.size() != 2) return false;
     return settings_.witness || is_asked(word_) ||
-           (word_.step() == Step::kNone && other().published.view &&
-            is_asked(other().published.view->value.witness));
+           (word_of_other() > word_ && is_asked(word_of_other()));
 }
 
 void Witness::heard(const ipc::WitnessSeen& seen) {
@@ -56,7 +56,7 @@ void Witness::heard(const ipc::WitnessSeen& seen) {
     const bool was_away = !seen_ || seen.received - seen_->received >= settings_.deadtime;
     if (!frame.hears_both || !is_in_time)
         whole_since_.reset();
-    else if (!whole_since_ || was_away || other_doubts())
+    else if (!whole_since_ || was_away || is_heard_by_other() != true)
         whole_since_ = seen.received;
     if (is_in_time) in_time_at_ = seen.received;
     if (is_in_time && frame.word == word_ && !frame.vote) silence_.restart(seen.received);
@@ -92,13 +92,15 @@ std::optional<bool> Witness::is_heard_in_time() const {
     return in_time_at_ != kNever && judged_at_ - in_time_at_ < settings_.deadtime;
 }
 
-bool Witness::other_doubts() const {
-    return !settings_.dropped.q12_in_time && other().connected() && other().published.view &&
-           other().published.view->value.hears_witness == false;
+// None: the other node's ha.cf names no witness. A node that is away raises no objection.
+std::optional<bool> Witness::is_heard_by_other() const {
+    if (settings_.dropped.q12_in_time || !other().connected() || !other().published.view)
+        return true;
+    return other().published.view->value.hears_witness;
 }
 
 bool Witness::is_whole_for(Duration time, MonoTime now) const {
-    return settings_.witness && whole_since_ && is_heard(now) && !other_doubts() &&
+    return settings_.witness && whole_since_ && is_heard(now) && is_heard_by_other() == true &&
            now >= *whole_since_ + time;
 }
 
@@ -108,7 +110,8 @@ WitnessDoubt Witness::doubt() const {
     if (seen_->is_by_group) return WitnessDoubt::kByGroup;
     // A node that has just started has not heard it yet.
     const bool has_had_time = judged_at_ - other().met >= settings_.deadtime;
-    return other_doubts() && has_had_time ? WitnessDoubt::kOtherNode : WitnessDoubt::kNone;
+    return is_heard_by_other() == false && has_had_time ? WitnessDoubt::kOtherNode
+                                                        : WitnessDoubt::kNone;
 }
 
 bool Witness::is_heard(MonoTime now) const {

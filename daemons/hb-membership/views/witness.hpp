@@ -59,7 +59,7 @@ class Witness {
     [[nodiscard]] bool has_vote(const std::optional<View>& view) const;
     [[nodiscard]] WitnessWord next_word(const std::optional<View>& view, MonoTime now);
     [[nodiscard]] WitnessWord word_of_other() const;
-    [[nodiscard]] bool other_doubts() const;
+    [[nodiscard]] std::optional<bool> is_heard_by_other() const;
     [[nodiscard]] bool is_whole_for(Duration time, MonoTime now) const;
     [[nodiscard]] bool has_voted_in_this_round() const;
     [[nodiscard]] bool waits_for_next_round(WitnessWord theirs, MonoTime now);

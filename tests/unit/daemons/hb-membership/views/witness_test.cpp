@@ -33,7 +33,7 @@ struct Node {
     explicit Node(WitnessWord word = {}) : settings(with(word)) {}
     Node(const Node&) = delete;
 
-    void other_says(WitnessWord word, std::optional<bool> hears_witness = {}) {
+    void other_says(WitnessWord word, std::optional<bool> hears_witness = true) {
         Peer& b = peers[1];
         b.hearing = ipc::Hearing::kHeard;
         b.head.hears_us = true;
@@ -131,6 +131,26 @@ TEST(Witness, DoesNotCountIfTheOtherNodeDoesNotHearIt) {
     a.hears_witness_for_a_while();
     EXPECT_EQ(a.witness.word(), kWithout0);
     EXPECT_EQ(a.doubt(), WitnessDoubt::kOtherNode);
+}
+
+TEST(Witness, DoesNotCountIfTheOtherNodeHasNoLineForIt) {
+    Node a(kWithout0);
+    a.other_says(kWithout0, std::nullopt);
+    a.hears_witness_for_a_while();
+    EXPECT_EQ(a.witness.word(), kWithout0);
+}
+
+// The other node has begun a round just as this one lost its line, and cannot leave it alone.
+TEST(Witness, ANodeWithoutTheLineGoesThroughTheRoundOfTheOtherNode) {
+    Node a(kWithout0);
+    a.settings.witness = false;
+    a.other_says(kWith1, std::nullopt);
+    a.looks(10);
+    EXPECT_EQ(a.witness.word(), kParting1);
+    a.other_says(kParting1, std::nullopt);
+    a.looks(10);
+    EXPECT_EQ(a.witness.word(), kWithout1);
+    EXPECT_FALSE(a.witness.matters());
 }
 
 TEST(Witness, BehindAGroupItCountsWithAWarning) {

@@ -103,6 +103,28 @@ INSTANTIATE_TEST_SUITE_P(OneAfterTheOther, WitnessRemoval,
                          testing::Combine(testing::Values('a', 'b'), testing::Values('a', 'b'),
                                           testing::Values(0, 100, 300, 5000)));
 
+class HastyRounds : public Scene {};
+
+// Without Q12, b begins a round although a has no line, as release 0.5.0 does.
+TEST_F(HastyRounds, ANodeWithoutTheLineLetsItsPeerLeaveThem) {
+    settled(2, [](ClusterConfig& c) {
+        c.witness = true;
+        c.keepalive = 150ms;
+        c.drop_membership.q12_in_time = true;
+    });
+    run_for(14s);
+    const std::uint64_t round = node('b').witness_word().round();
+    for (const char name : {'a', 'b'}) {
+        node(name).write_witness_line(false);
+        node(name).reload();
+        run_for(5s);
+    }
+    ASSERT_GT(node('b').witness_word().round(), round);
+    node('a').power_off();
+    run_for(5s);
+    EXPECT_EQ(owner(), "b");
+}
+
 class SlowStopsWithAWitness : public Scene {};
 
 TEST_F(SlowStopsWithAWitness, ARemovedGroupIsHeldUntilItHasStopped) {

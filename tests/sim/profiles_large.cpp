@@ -40,9 +40,15 @@ void ask_for_group(Cluster& cluster, NodeId node, ipc::RequestKind kind,
 void take_move_back(Cluster& cluster) {
     const SimData& data = cluster.data().front();
     const std::string token = data.copy(kPrimaryNode).token;
-    ask_for_group(cluster, kPrimaryNode, ipc::RequestKind::kMove, kReplicaNode);
-    pass(cluster, 2);
-    ask_for_group(cluster, kPrimaryNode, ipc::RequestKind::kMove, kPrimaryNode);
+    if (cluster.world().prng().chance(500)) {
+        ask_for_group(cluster, kPrimaryNode, ipc::RequestKind::kMove, kReplicaNode);
+        pass(cluster, 2);
+        ask_for_group(cluster, kPrimaryNode, ipc::RequestKind::kMove, kPrimaryNode);
+    } else {
+        ask_for_group(cluster, kPrimaryNode, ipc::RequestKind::kStandby);
+        pass(cluster, 2);
+        cluster.ask(kReplicaNode, {.kind = ipc::RequestKind::kActive, .node = kPrimaryNode});
+    }
     pass(cluster, 4);
     if (data.copy(kPrimaryNode).token != token || data.killed_work() == 0)
         cluster.violated("D29 slow work lies outside the outage", "the move was not taken back");

@@ -111,6 +111,17 @@ bool lacks_data(const GroupName& group, const DataName& name, NodeId node, const
     }
     return newest.exists() && !newest.names(node);
 }
+
+bool answers_active(const Report& own, NodeId self, NodeId peer, const Report& theirs) {
+    const std::optional<PassedRequest>& asked = theirs.asks;
+    if (!asked || asked->to != self ||
+        static_cast<ipc::RequestKind>(asked->kind) != ipc::RequestKind::kActive)
+        return false;
+    return std::ranges::any_of(own.answers, [&](const PassedAnswer& answer) {
+        return answer.ok && answer.to == peer && answer.incarnation == theirs.incarnation &&
+               answer.serial == asked->serial;
+    });
+}
 }  // namespace
 
 std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self,
@@ -175,9 +186,17 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
         any([&](NodeId, const Word& w) { return w.group->move_to == row.owner; }) ||
         std::ranges::any_of(prior_, [&](const auto& p) { return moves_there(p.second.groups); }) ||
         author.seen().move_asked == cluster_.world().now();
+    // O4: the command may have been given on a peer. It is carried out with its first answer.
+    const auto before_step = prior_.find(self);
+    const bool is_active_asked =
+        author.seen().active_asked == cluster_.world().now() ||
+        (before_step != prior_.end() && any([&](NodeId peer, const Word& w) {
+             return answers_active(*author.published(), self, peer, *w.report) &&
+                    !answers_active(before_step->second, self, peer, *w.report);
+         }));
     // D29: the end of a standby takes back a move whose stop has not begun.
-    const bool is_taken_back = row.owner == self && owner.group->state == GroupState::kRunning &&
-                               author.seen().active_asked == cluster_.world().now();
+    const bool is_taken_back =
+        row.owner == self && owner.group->state == GroupState::kRunning && is_active_asked;
     const bool asked =
         owner.group->wanted || had_asked || move_asked || is_taken_back ||
         (row.owner == self && author.seen().takeover_asked == cluster_.world().now());

@@ -2,6 +2,7 @@
 // so only the vote keeps it from running twice.
 #include <gtest/gtest.h>
 
+#include "tests/sim/checkers/rest_checker.hpp"
 #include "tests/sim/scene.hpp"
 
 namespace hb::sim {
@@ -202,6 +203,21 @@ TEST_F(LostWithTheVote, TheLostNodeWaitsBehindACutAndCanTakeOverAfterIt) {
     run_for(4s);
     EXPECT_EQ(owner(), "b");
     EXPECT_TRUE(node('b').has_vote());
+}
+
+TEST_F(LostWithTheVote, AClaimThatIsSavedAfterTheNodesHaveMetOnlyCostsThemRounds) {
+    both_are_off();
+    SimWitness& witness = *cluster_->witness();
+    witness.fill_disk(true);
+    goes_on_alone('a');
+    boots('b');
+    witness.fill_disk(false);
+    EXPECT_TRUE(not_at_rest(*cluster_).value_or("").starts_with("Q4"));
+    run_for(60s);
+    EXPECT_EQ(not_at_rest(*cluster_), std::nullopt);
+    node('a').power_off();
+    run_for(4s);
+    EXPECT_EQ(owner(), "b");
 }
 
 TEST_F(LostWithTheVote, OnlyTheSurvivorStartsAloneAfterAnotherPowerCut) {

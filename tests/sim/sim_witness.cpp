@@ -132,10 +132,12 @@ void SimWitness::carry_out() {
         if (const auto* event = std::get_if<Event>(&action))
             world.say("witness", "[{}] {}", event->id, event->text);
         if (const auto* keep = std::get_if<witness::KeepBallot>(&action)) {
+            unsaved_in_ = generation_;
             world.after(
                 world.prng().between(50us, 2ms), [this, ballot = keep->ballot, run = generation_] {
                     if (run != generation_ || !core_ || disk_is_full_) return;
                     disk_ = ballot;
+                    unsaved_in_.reset();
                     cluster_.world().say("witness", "is {}, vote: {}", to_string(ballot.round),
                                          ballot.vote ? rank(*ballot.vote) + 1 : 0);
                     core_->kept(ballot, now(), actions_);

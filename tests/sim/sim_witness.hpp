@@ -45,6 +45,7 @@ class SimWitness {
     [[nodiscard]] std::uint64_t boots() const { return generation_; }
     [[nodiscard]] bool is_disk_full() const { return disk_is_full_; }
     [[nodiscard]] const witness::Ballot& ballot() const { return disk_; }
+    [[nodiscard]] bool has_unsaved_ballot() const { return core_ && unsaved_in_ == generation_; }
     // A machine has forgotten its word or vote, which matters until both nodes have reached
     // `round`.
     void promise_nothing_before(WitnessWord round) {
@@ -75,7 +76,8 @@ class SimWitness {
     Duration extra_delay_{};
     bool frozen_ = false;
     bool disk_is_full_ = false;
-    std::uint64_t generation_ = 0;  // counts its runs
+    std::uint64_t generation_ = 0;             // counts its runs
+    std::optional<std::uint64_t> unsaved_in_;  // the run that waits for its disk
 };
 
 }  // namespace hb::sim

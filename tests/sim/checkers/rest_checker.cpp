@@ -54,6 +54,8 @@ bool is_assigned_elsewhere(const Standing& standing, const GroupName& group, Nod
 // The vote for an old claim may arrive after the nodes have met. They then need further rounds.
 std::optional<std::string> witness_at_rest(Cluster& cluster, const Standing& standing) {
     if (cluster.witness() == nullptr || standing.somebody_down) return std::nullopt;
+    if (cluster.witness()->has_unsaved_ballot() && !cluster.witness()->is_disk_full())
+        return "Q4: the witness has not saved its ballot";
     const witness::Ballot& ballot = cluster.witness()->ballot();
     for (const Node* n : standing.up)
         if (n->timings().witness_line && cluster.witness()->serves(n->id()) && ballot.vote &&

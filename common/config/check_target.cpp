@@ -122,15 +122,6 @@ bool needs_probes(const HealthCheck& check) {
     return check.probe != PortProbe::kConnect || !checked_socket(check).empty();
 }
 
-bool asks_front_page(const HealthCheck& check) {
-    const auto server = check.kind == CheckKind::kService ? server_of(check) : std::nullopt;
-    if (!server || check.probe == PortProbe::kDns) return false;
-    const KnownProgram& program = known_program(checked_unit(check));
-    return server->port == 80 ||
-           (check.probe == PortProbe::kConnect && !is_http_port(server->port) &&
-            program.test != nullptr && !program.minds_empty_connections);
-}
-
 // A proxy may pass the connection on to a backend, and MariaDB blocks a host after a few of those.
 // An unknown program may be such a proxy.
 bool visits_idle_server(const HealthCheck& check) {

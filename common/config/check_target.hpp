@@ -38,8 +38,6 @@ struct CheckedServer {
 [[nodiscard]] std::optional<PortProbe> probe_named(std::string_view word);
 // Whether the line has probe=, or names a Unix socket.
 [[nodiscard]] bool needs_probes(const HealthCheck& check);
-// Whether the owner also asks the check's server for its front page, by plain HTTP.
-[[nodiscard]] bool asks_front_page(const HealthCheck& check);
 // Whether a check with probe=queue connects now and then although no client waits.
 [[nodiscard]] bool visits_idle_server(const HealthCheck& check);
 // 80 or 443.

@@ -111,7 +111,6 @@ Coverage coverage_of(const Settings& settings, const Group& group, const Service
     if (coverage.how == CheckedBy::kDriver) return coverage;
     const HealthCheck* request = nullptr;
     bool has_other_checks = false;
-    bool has_page = false;
     for (const HealthCheck& check : settings.health) {
         if (!is_check_of(check, group)) continue;
         has_other_checks = has_other_checks || makes_request(check) || check.runs_program();
@@ -119,7 +118,6 @@ Coverage coverage_of(const Settings& settings, const Group& group, const Service
         if (check.kind != CheckKind::kService || checked_unit(check) != service.unit ||
             check.target == service.unit)
             continue;
-        has_page = has_page || asks_front_page(check);
         if (Coverage other = coverage_by_port(check, service.name); other.how > coverage.how)
             coverage = std::move(other);
     }
@@ -132,10 +130,8 @@ Coverage coverage_of(const Settings& settings, const Group& group, const Service
                               std::ranges::any_of(service.ports, is_http_port);
     coverage.blind_spots.push_back(BlindSpot::kRefusal);
     if (has_backends) coverage.blind_spots.push_back(BlindSpot::kBackends);
-    coverage.text +=
-        has_page ? " A 5xx answer to plain HTTP for its front page is reported, but moves nothing."
-        : has_backends ? " Its answers and its backends are not checked."
-                       : " The content of its answers is not checked.";
+    coverage.text += has_backends ? " Its answers and its backends are not checked."
+                                  : " The content of its answers is not checked.";
     if (coverage.how == CheckedBy::kConnection &&
         known_program(service.unit).minds_empty_connections)
         coverage.text += " With the option probe=queue, it would not count each check as a client.";

@@ -33,12 +33,11 @@ struct CheckMemory {
     bool is_timeout = false;       // the newest failure is that a server took no connection
     std::uint32_t full = 0;        // results that found the server full, counted up to `fall`
     std::uint32_t with_room = 0;   // passes in a row since then
-    bool had_good_page = false;    // its front page has answered without an error
     HB_FIELDS(CheckMemory, HB_F(line), HB_F(question), HB_F(answered), HB_F(fails), HB_F(against),
               HB_F(counted_at, OrNever{}), HB_F(not_made), HB_F(is_awaited), HB_F(since, OrNever{}),
               HB_F(took), HB_F(problem), HB_F(said), HB_F(stale), HB_F(waits_since, OrNever{}),
               HB_F(idle), HB_F(run, OrNever{}), HB_F(delay_from, OrNever{}), HB_F(is_timeout),
-              HB_F(full), HB_F(with_room), HB_F(had_good_page))
+              HB_F(full), HB_F(with_room))
 };
 
 }  // namespace hb::ipc

@@ -50,8 +50,7 @@ struct GroupRun {
     HB_FIELDS(GroupRun, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(run), HB_F(is_found))
 };
 
-// The groups that have a check with `on=owner`, and one for each front page that is asked here. One
-// that is in neither list is not to be checked.
+// The groups that have a check with `on=owner`. One that is in neither list is not to be checked.
 struct GroupRuns {
     std::vector<GroupRun> running;   // and not in maintenance
     std::vector<GroupName> unknown;  // hb-resource is finding out

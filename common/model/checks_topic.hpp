@@ -28,10 +28,9 @@ struct CheckState {
     // the check fails, and since the first of the passes otherwise. An idle check keeps a
     // failure's.
     Duration decided_in = {};
-    std::uint32_t page_error = 0;  // the 5xx status that the server's front page keeps answering
     HB_FIELDS(CheckState, HB_F(check), HB_F(answered), HB_F(fails), HB_F(since), HB_F(took),
               HB_F(said), HB_F(stale), HB_F(idle), HB_F(is_untried), HB_F(is_full),
-              HB_F(decided_in), HB_F(page_error))
+              HB_F(decided_in))
 };
 
 // Topic `checks`, by hb-health.

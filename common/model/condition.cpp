@@ -61,7 +61,6 @@ constexpr auto kConditionTable = [] {
         {kFailed,        {kWorks, kDown}},
         {kCheckFails,    {kWorks, kInterrupted}},
         {kFull,          {kWorks, kInterrupted}},
-        {kErrorPages,    {kWorks, kInterrupted}},
         {kLacksUnit,     {kWorks, kPartial}},
         {kProviderFails, {kWorks}},
         {kPortClosed,    {kWorks, kPartial}},
@@ -82,6 +81,7 @@ constexpr auto kConditionTable = [] {
         {kDraining,      {kWorks}},
         {kLettingGo,     {kWorks}},
         {kNotDrained,    {kWorks}},
+        {kRetired,       {kWorks}},
     });
 }();
 // clang-format on
@@ -119,6 +119,7 @@ Conditions::Conditions(std::initializer_list<Condition> all) {
 }
 
 void Conditions::add(Condition condition) {
+    if (condition.kind == ConditionKind::kRetired) return;
     // Unknown kinds can be told apart only by their effects, and each of those has to count.
     const auto place = [](const Condition& c) {
         return std::pair(&condition_row(c.kind), c.effect);

@@ -75,7 +75,7 @@ enum class ConditionKind : std::uint8_t {
     kCheckFails,     // a check with on=owner fails, and neither a restart nor a move is possible
     kUnanswered,     // a spare node gets no ARP or NDP answer for an address of the group (H7)
     kFull,           // a server takes no new client; the status takes this from the node's checks
-    kErrorPages,     // a web server answers with 5xx; likewise
+    kRetired,        // 0.6.0 had error-pages here, and `Conditions` drops it
     kPortNarrow,     // a spare node's service would not listen at the group's addresses (H7)
 };
 HB_VALUES(ConditionKind, kUnknown, kPortNarrow)

@@ -30,9 +30,6 @@ constexpr ConditionWording kConditionWordings[] = {
      "raise the server's limit of connections or workers, or find out what keeps them busy. A move "
      "or a restart would disconnect its clients",
      "a server of {group} on {node} is full: {detail}"},
-    {ConditionKind::kErrorPages, "error-pages",
-     "repair the application on {node}, or run 'hactl move {word} {spare}'. To make such errors a "
-     "failure, add 'health {group} {check}' to ha.cf"},
     {ConditionKind::kUnanswered, "address-unanswered",
      "allow the address on the network ports of all nodes. Port security is a likely cause; in "
      "OpenStack, add an allowed address pair",
@@ -163,18 +160,12 @@ void add_condition(const ClusterStatus& status, const GroupSummary& group, NodeI
     if (one.kind == ConditionKind::kFailed && group.cause.kind == CauseKind::kOwnerSilent) return;
     const auto name = [&](NodeId id) { return status.nodes.at(rank(id)).name; };
     const std::vector<NodeId> away = unheard_nodes(status);
-    // The detail of error pages begins with their URL.
-    const bool moves = !std::ranges::all_of(group.services, &ServiceSummary::runs_on_all_hosts);
-    const std::string check =
-        fmt::format("{}interval=5s status=200-499 http {}", moves ? "on=owner delay=10s " : "",
-                    one.detail.substr(0, one.detail.find(' ')));
     const auto filled = [&](const char* text) {
         return fmt::format(
             fmt::runtime(text), fmt::arg("group", group.shown()), fmt::arg("node", name(node)),
             fmt::arg("word", shell_word(group.shown())),
             fmt::arg("detail", one.detail.empty() ? "it " + in_words(one) : one.detail),
-            fmt::arg("words", to_string(one.kind)), fmt::arg("check", check),
-            fmt::arg("spare", name(node_id((rank(node) + 1) % status.nodes.size()))),
+            fmt::arg("words", to_string(one.kind)),
             fmt::arg("owner", group.owner ? name(*group.owner) : "the affected node"),
             fmt::arg("away", away.empty() ? "" : name(away.front())),
             fmt::arg("cleanup", command_for(status, node, "cleanup " + shell_word(group.shown()))));

@@ -57,19 +57,14 @@ void blame_check(ClusterStatus& status, const config::Settings& settings,
                                             static_cast<std::uint32_t>(line.position.line)});
 }
 
-// Neither finding moves anything, so hb-resource does not report them.
-void note_server(ClusterStatus& status, const config::Settings& settings,
-                 const config::HealthCheck& line, const CheckState& check, NodeId node) {
+// A full server moves nothing, so hb-resource does not report it.
+void note_full_server(ClusterStatus& status, const config::Settings& settings,
+                      const config::HealthCheck& line, const CheckState& check, NodeId node) {
+    if (!check.is_full) return;
     const std::vector<GroupName> groups = settings.groups_of(line);
-    const std::string server = config::server_of(line).value_or(config::CheckedServer{}).endpoint();
-    for (GroupSummary& group : status.groups) {
-        if (!std::ranges::contains(groups, group.name)) continue;
-        if (check.is_full) group.conditions[node].add({ConditionKind::kFull, check.said});
-        if (check.page_error != 0 && node == group.owner && !group.maintenance)
-            group.conditions[node].add(
-                {ConditionKind::kErrorPages,
-                 fmt::format("http://{}/ answers with the status {}", server, check.page_error)});
-    }
+    for (GroupSummary& group : status.groups)
+        if (std::ranges::contains(groups, group.name))
+            group.conditions[node].add({ConditionKind::kFull, check.said});
 }
 
 }  // namespace
@@ -91,8 +86,7 @@ std::vector<std::string> names_of_checks(const std::vector<config::HealthCheck>&
 
 void note_failing_checks(ClusterStatus& status, const config::Settings& settings) {
     const auto has_news = [](const CheckState& check) {
-        return check.fails || check.is_full || check.page_error != 0 ||
-               (check.idle && !check.said.empty());
+        return check.fails || check.is_full || (check.idle && !check.said.empty());
     };
     const auto has_any = [&](const NodeSummary& node) {
         return std::ranges::any_of(node.checks, has_news);
@@ -104,7 +98,7 @@ void note_failing_checks(ClusterStatus& status, const config::Settings& settings
         for (std::size_t i = 0; i < names.size(); ++i) {
             const auto check = std::ranges::find(checks, names[i], &CheckState::check);
             if (check == checks.end() || !has_news(*check)) continue;
-            note_server(status, settings, settings.health[i], *check, node_id(r));
+            note_full_server(status, settings, settings.health[i], *check, node_id(r));
             blame_check(status, settings, settings.health[i], *check, node_id(r));
         }
     }

@@ -48,7 +48,6 @@ inline constexpr auto kProblemTable = [] {
         {"health-fails", kOutage, "A health check fails.", "no-carrier"},
         {"not-routed", kOutage, "The provider's address does not point to the owner."},
         {"service-full", kOutage, "A server takes no new connection, but keeps its clients."},
-        {"error-pages", kOutage, "A web server answers with 5xx for its front page."},
         {"provider-fails", kWeakened, "The provider's API fails."},
         {"resource-failed", kWeakened, "A resource has failed, and is left alone in maintenance."},
         {"not-monitored", kWeakened, "The state of a resource cannot be found out."},

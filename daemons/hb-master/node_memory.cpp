@@ -9,8 +9,6 @@
 
 #include "common/base/overloaded.hpp"
 #include "common/base/text.hpp"
-#include "common/config/check_target.hpp"
-#include "common/config/page_question.hpp"
 #include "daemons/lib/shared/data/data_file.hpp"
 
 namespace hb::master {
@@ -117,11 +115,6 @@ void NodeMemory::fill(ipc::Setup& setup, ipc::Program program) const {
         for (const config::HealthCheck& check : settings.health)
             if (check.on_owner && !std::ranges::contains(passed_checks_, question_of(check)))
                 setup.untried_checks.push_back(question_of(check));
-        for (const config::HealthCheck& check : settings.health)
-            if (config::asks_front_page(check) &&
-                setup.untried_checks.size() < limits::kHealthChecks &&
-                !std::ranges::contains(passed_checks_, page_question_of(check)))
-                setup.untried_checks.push_back(page_question_of(check));
     }
     if (program == ipc::Program::kResource) setup.route_serial = generations_.route_serial();
     if (program != ipc::Program::kComm && program != ipc::Program::kResource) return;

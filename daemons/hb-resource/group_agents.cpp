@@ -10,7 +10,6 @@
 #include "common/base/assert.hpp"
 #include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
-#include "common/config/check_target.hpp"
 #include "common/config/data_spec.hpp"
 
 namespace hb::resource {
@@ -193,12 +192,9 @@ void GroupAgents::look(const GroupName& group, std::size_t resource) {
 
 void GroupAgents::note_checks(const config::Settings& settings) {
     const std::set<GroupName> before = std::exchange(checked_, {});
-    with_pages_.clear();
     for (const config::HealthCheck& check : settings.health)
         if (check.on_owner)
             std::ranges::move(settings.groups_of(check), std::inserter(checked_, checked_.end()));
-        else if (config::asks_front_page(check))
-            with_pages_.push_back(settings.groups_of(check));
     for (const GroupName& name : before)
         if (!checked_.contains(name)) checks_fail(name, {});
 }
@@ -214,16 +210,6 @@ ipc::GroupRuns GroupAgents::runs() const {
         else if (runner.is_undecided() || runner.has_failed_start())
             runs.unknown.push_back(name);
     }
-    // One group is enough for a front page, and a check may cover a thousand.
-    for (const std::vector<GroupName>& names : with_pages_)
-        for (const GroupName& name : names) {
-            const auto group = groups_.find(name);
-            const auto run =
-                group == groups_.end() ? std::nullopt : group->second.runner->checked_run();
-            if (!run) continue;
-            if (!checked_.contains(name)) runs.running.push_back({name, run->began, run->is_found});
-            break;
-        }
     return runs;
 }
 

@@ -189,8 +189,6 @@ class GroupAgents {
     std::deque<News> results_;            // not told yet
     MonoTime told_at_ = kNever;
     std::set<GroupName> checked_;  // by a health check with `on=owner`
-    std::vector<std::vector<GroupName>>
-        with_pages_;  // the groups of each other check that asks one
     ipc::GroupRuns told_runs_;
     std::string kept_restarts_;
     runtime::Timer work_;

@@ -25,7 +25,6 @@ int fuzz_health_answers(const std::uint8_t* data, std::size_t size) {
     HB_ASSERT(search.is_found() == text.contains("ready"));
 
     HB_ASSERT(text.starts_with(plugin_text(text)) && !plugin_text(text).contains('|'));
-    HB_ASSERT(status_in(text) == 0 || (text.starts_with("HTTP/1.") && status_in(text) < 1000));
     HB_ASSERT(!is_alive(text) || text.contains(')'));
     HB_ASSERT(!names_program(text, "ready") || text.contains("ready"));
     return 0;

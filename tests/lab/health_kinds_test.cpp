@@ -121,39 +121,25 @@ ip address del 10.77.0.99/32 dev lo)");
                                   has_failed_check("local")));
 }
 
-constexpr const char* kSiteWithBackend = R"py(import http.server, os
+constexpr const char* kWatchfulSite = R"py(import http.server
 class Site(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        self.send_response(502 if os.path.exists("/run/broken") else 200)
-        self.end_headers()
         open("/run/asked", "w")
+        self.send_error(503)
 server = http.server.ThreadingHTTPServer(("127.0.0.1", 80), Site)
 open("/run/listens", "w")
 server.serve_forever()
 )py";
 
-TEST_F(HealthKinds, error_pages_are_reported_and_dropped_connections_are_no_full_server) {
+TEST_F(HealthKinds, a_web_server_gets_no_request_and_dropped_connections_are_no_full_server) {
     prepare({"health all interval=500ms timeout=2s fall=4 service site 127.0.0.1:80"});
     std::vector<std::shared_ptr<Process>> servers;
     for (const unsigned n : {1U, 2U}) {
-        node(n).write_file("/tmp/site.py", kSiteWithBackend);
+        node(n).write_file("/tmp/site.py", kWatchfulSite);
         servers.push_back(node(n).spawn({"python3", "/tmp/site.py"}, "site"));
         cluster().wait("the server listens", [&] { return node(n).has_file("/run/listens"); });
     }
     start_cluster();
-    cluster().wait("the owner asks for the page", [&] { return node(1).has_file("/run/asked"); });
-    node(1).write_file("/run/broken", "");
-    cluster().wait("the errors are reported", [&] { return has_problem(2, "error-pages"); }, 100s);
-    node(1).remove_file("/run/broken");
-    cluster().wait("the report ends", [&] { return lacks_problem(2, "error-pages"); });
-    EXPECT_FALSE(node(2).has_file("/run/asked"));
-    nothing_moved();
-
-    // The good answer of one node counts for the other.
-    node(2).write_file("/run/broken", "");
-    hactl(1, {"move", kVip, "node2"});
-    wait_problem(1, "error-pages");
-    hactl(1, {"move", kVip, "node1"});
 
     const auto idle = node(1).spawn({"python3", "-c", R"(import socket, time
 kept = socket.create_connection(("127.0.0.1", 80))
@@ -165,6 +151,8 @@ time.sleep(1000))"},
         1,
         "nft 'table ip t { chain c { type filter hook input priority 0; tcp dport 80 drop; }; }'");
     cluster().wait_owner(2);
+    for (const unsigned n : {1U, 2U})
+        EXPECT_FALSE(node(n).has_file("/run/asked"));
 }
 
 // node3 is on a port that is isolated from the owner's.

@@ -139,7 +139,7 @@ slow_cases = ':'.join(
   'Each/NodeChangeDeath.*', 'NodeChange.two_become_three_*', 'Edits.every_command_*', 'StoredState.every_file_*',
   'EveryAgent.*', 'OcfAgents.of_debian_*', 'Scripts.come_to_the_end_*', 'Fencing.levels_*', 'Fencing.the_second_node_*',
   'Draining.ends_when_*', 'FilesOfGroup.the_largest_tree_*', 'LoadBalancer.leaves_*', 'Rehearsal.finds_*', 'Rehearsal.measures_*',
-  'HealthKinds.error_pages_*', 'HealthKinds.a_standby_*', 'SickHosts.the_hanging_volume_*',
+  'HealthKinds.a_web_server_*', 'HealthKinds.a_standby_*', 'SickHosts.the_hanging_volume_*',
   'SickHosts.all_well_*', 'SickHosts.learned_*', 'SickHosts.a_standby_that_*',
   'StatusPage.is_read_in_a_browser_*', 'Troubles.a_daemon_or_*',
   'Troubles.a_key_rotation_*', 'With/Routed.*/frr',

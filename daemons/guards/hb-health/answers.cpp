@@ -20,11 +20,6 @@ bool is_accepted(long status, const std::vector<config::StatusRange>& accepted) 
     return accepted.empty() ? has_it({200, 399}) : std::ranges::any_of(accepted, has_it);
 }
 
-std::uint32_t status_in(std::string_view answer) {
-    if (!take_until(answer, ' ').starts_with("HTTP/1.")) return 0;
-    return whole_number<std::uint32_t>(answer.substr(0, 3)).value_or(0);
-}
-
 std::string_view plugin_text(std::string_view line) {
     line = line.substr(0, line.find('|'));
     return line.substr(0, line.find_last_not_of(" \t\r") + 1);

@@ -28,9 +28,6 @@ class WordSearch {
 // `accepted`: empty for the default, 200 to 399.
 [[nodiscard]] bool is_accepted(long status, const std::vector<config::StatusRange>& accepted);
 
-// Takes the beginning of an HTTP answer, and returns 0 if that has no status.
-[[nodiscard]] std::uint32_t status_in(std::string_view answer);
-
 // The text in the first line of a plugin's output, without the performance data.
 [[nodiscard]] std::string_view plugin_text(std::string_view line);
 

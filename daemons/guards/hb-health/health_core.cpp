@@ -10,7 +10,6 @@
 #include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
 #include "common/config/check_target.hpp"
-#include "common/config/page_question.hpp"
 
 namespace hb::health {
 
@@ -33,8 +32,7 @@ ipc::CheckMemory begun_anew(const ipc::CheckMemory& m) {
             .question = m.question,
             .idle = m.idle,
             .run = m.run,
-            .delay_from = m.delay_from,
-            .had_good_page = m.had_good_page};
+            .delay_from = m.delay_from};
 }
 
 }  // namespace
@@ -88,23 +86,10 @@ void HealthCore::handle(const HealthInput& input, MonoTime now, std::vector<Heal
         if (std::erase(settings_.untried, passed->question) > 0) tell_all(now, out);
         return;
     }
-    if (const auto* answer = std::get_if<PageAnswered>(&input)) {
-        State& state = states_.at(answer->check);
-        const std::pair before(state.page.error(), state.kept.had_good_page);
-        const std::uint64_t question = page_question_of(settings_.checks[answer->check].line);
-        state.kept.had_good_page = state.kept.had_good_page || FrontPage::is_good(answer->status);
-        state.page.answered(
-            answer->status,
-            state.kept.had_good_page || !std::ranges::contains(settings_.untried, question), now);
-        if (before != std::pair(state.page.error(), state.kept.had_good_page)) tell_all(now, out);
-        return;
-    }
     if (const auto* runs = std::get_if<ipc::GroupRuns>(&input)) {
         bool has_news = false;
-        for (std::size_t i = 0; i < states_.size(); ++i) {
+        for (std::size_t i = 0; i < states_.size(); ++i)
             has_news = follow(i, *runs, now) || has_news;
-            has_news = follow_page(i, *runs, now) || has_news;
-        }
         if (has_news) tell_all(now, out);
         return;
     }
@@ -150,16 +135,6 @@ bool HealthCore::follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime 
     kept.against = 0;
     kept.waits_since = state.heard = state.due = now;
     return true;
-}
-
-bool HealthCore::follow_page(std::size_t check, const ipc::GroupRuns& runs, MonoTime now) {
-    if (!config::asks_front_page(settings_.checks[check].line)) return false;
-    const auto run = std::ranges::find_first_of(runs.running, settings_.checks[check].groups, {},
-                                                &ipc::GroupRun::group);
-    FrontPage& page = states_[check].page;
-    const std::uint32_t before = page.error();
-    page.follow(run == runs.running.end() ? kNever : run->run, now);
-    return page.error() != before;
 }
 
 void HealthCore::done(CheckDone m, MonoTime now, std::vector<HealthAction>& out) {
@@ -358,8 +333,6 @@ void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
                                                         .said = kept.said,
                                                         .stale = kept.stale});
         say.checks.back().is_untried = is_untried(kept);
-        say.checks.back().page_error = states_[i].page.error();
-        say.checks.back().had_good_page = kept.had_good_page;
         say.checks.back().is_full = is_full(i);
         if (is_full(i)) say.checks.back().said = kept.problem;
         // The status explains by this why the group no longer runs here.
@@ -421,7 +394,6 @@ void HealthCore::on_deadline(MonoTime now, std::vector<HealthAction>& out) {
                 state.hindrance.empty() ? "the check did not finish on schedule" : state.hindrance;
             has_news = true;
         }
-        if (state.page.take_due(now)) out.emplace_back(AskPage{i});
         if (state.running || state.kept.idle || state.due > now) continue;
         state.running = true;
         state.began = now;
@@ -436,7 +408,7 @@ void HealthCore::on_deadline(MonoTime now, std::vector<HealthAction>& out) {
 MonoTime HealthCore::next_deadline() const {
     MonoTime next = kForever;
     for (std::size_t i = 0; i < states_.size(); ++i) {
-        next = std::min({next, stale_at(i), states_[i].page.due()});
+        next = std::min(next, stale_at(i));
         if (!states_[i].running && !states_[i].kept.idle) next = std::min(next, states_[i].due);
     }
     return next;

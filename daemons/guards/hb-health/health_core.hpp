@@ -28,7 +28,6 @@
 #include "common/ipc/health_resource.hpp"
 #include "common/ipc/master.hpp"
 #include "common/model/check_result.hpp"
-#include "daemons/guards/hb-health/front_page.hpp"
 
 namespace hb::health {
 
@@ -51,21 +50,14 @@ struct CheckDone {         // once for each RunCheck
     std::size_t check = 0;
     CheckResult result;
 };
-struct PageAnswered {
-    std::size_t check = 0;
-    std::uint32_t status = 0;
-};
 struct GroupsChange {   // by a reload; the checks are the same
     HealthSettings to;  // only its checks count
 };
-using HealthInput = std::variant<ResourceHere, MembershipHere, CheckDone, PageAnswered,
-                                 GroupsChange, ipc::GroupRuns, ipc::CheckPassed>;
+using HealthInput = std::variant<ResourceHere, MembershipHere, CheckDone, GroupsChange,
+                                 ipc::GroupRuns, ipc::CheckPassed>;
 
 // ---- actions
 struct RunCheck {
-    std::size_t check = 0;
-};
-struct AskPage {
     std::size_t check = 0;
 };
 // The result of each check, for people. It is sent when a verdict changes or goes stale. Durations
@@ -82,13 +74,11 @@ struct ChecksSay {
         bool is_untried = false;
         bool is_full = false;
         Duration decided_in{};
-        std::uint32_t page_error = 0;
-        bool had_good_page = false;  // on this host
     };
     std::vector<One> checks;
 };
 using HealthAction =
-    std::variant<RunCheck, AskPage, ipc::GroupsHealth, ChecksSay, Event, ipc::RememberChecks>;
+    std::variant<RunCheck, ipc::GroupsHealth, ChecksSay, Event, ipc::RememberChecks>;
 
 class HealthCore {
   public:
@@ -115,13 +105,11 @@ class HealthCore {
         bool running = false;
         bool is_outdated = false;  // the running check was begun in an earlier run of its group
         std::string hindrance;     // why the newest check could not be made
-        FrontPage page;
     };
     void recall(std::vector<ipc::CheckMemory> memory);
     void done(CheckDone m, MonoTime now, std::vector<HealthAction>& out);
     // These return whether people are to hear of it at once.
     [[nodiscard]] bool judge(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out);
-    [[nodiscard]] bool follow_page(std::size_t check, const ipc::GroupRuns& runs, MonoTime now);
     [[nodiscard]] bool note_stall(CheckDone& m, std::vector<HealthAction>& out);
     [[nodiscard]] bool follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime now);
     void note_time(const CheckDone& m, MonoTime now);

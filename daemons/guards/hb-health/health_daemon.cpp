@@ -6,7 +6,6 @@
 
 #include "common/base/overloaded.hpp"
 #include "common/config/check_health.hpp"
-#include "common/config/page_question.hpp"
 #include "common/status/failing_checks.hpp"
 
 namespace hb::health {
@@ -65,14 +64,10 @@ ChecksTopic HealthDaemon::topic_of(const ChecksSay& say) const {
                                 .is_untried = one.is_untried,
                                 .is_full = one.is_full});
         topic.checks.back().decided_in = one.decided_in;
-        topic.checks.back().page_error = one.page_error;
         if (const config::HealthCheck& line = setup_.settings.health.at(i);
             line.on_owner && one.answered && !one.fails)
             topic.passed.push_back(question_of(line));
     }
-    for (std::size_t i = 0; i < say.checks.size(); ++i)
-        if (say.checks[i].had_good_page && topic.passed.size() < limits::kHealthChecks)
-            topic.passed.push_back(page_question_of(setup_.settings.health.at(i)));
     return topic;
 }
 
@@ -84,12 +79,6 @@ void HealthDaemon::carry_out(HealthAction& action) {
                                [this, check = run.check](const CheckResult& result) {
                                    handle(CheckDone{check, result});
                                });
-            },
-            [this](const AskPage& ask) {
-                checks_->ask_front_page(setup_.settings.health.at(ask.check),
-                                        [this, check = ask.check](const CheckResult& result) {
-                                            handle(PageAnswered{check, result.http_status});
-                                        });
             },
             [this](ipc::GroupsHealth& health) {
                 host_.send(ipc::Program::kResource, ipc::HealthToResource(std::move(health)));

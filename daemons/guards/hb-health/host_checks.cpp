@@ -10,7 +10,6 @@
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/guards/hb-health/dns_check.hpp"
-#include "daemons/guards/hb-health/page_request.hpp"
 #include "daemons/guards/hb-health/unit_check.hpp"
 
 namespace hb::health {
@@ -59,26 +58,14 @@ void HostChecks::prepare(const config::HealthCheck& check) {
     if (check.runs_program()) children_.prepare();
 }
 
-std::uint64_t HostChecks::begin(Duration timeout, Done done) {
+void HostChecks::start(const config::HealthCheck& check, Done done) {
     const std::uint64_t id = next_id_++;
     Call& call = calls_[id];
     call.done = std::move(done);
     call.timeout = std::make_unique<runtime::Timer>(
         loop_, [this, id, &call]() noexcept { ended(id, call.running->overdue()); });
-    call.timeout->arm(runtime::now() + timeout);
-    return id;
-}
-
-void HostChecks::start(const config::HealthCheck& check, Done done) {
-    const std::uint64_t id = begin(check.timeout, std::move(done));
-    calls_[id].running = make(check, id);
-}
-
-void HostChecks::ask_front_page(const config::HealthCheck& check, const Done& done) {
-    const std::uint64_t id = begin(FrontPage::kInterval / 2, done);
-    calls_[id].running =
-        start_page_request(loop_, config::server_of(check).value_or(config::CheckedServer{}),
-                           [this, id](CheckResult result) { ended(id, std::move(result)); });
+    call.timeout->arm(runtime::now() + check.timeout);
+    call.running = make(check, id);
 }
 
 std::unique_ptr<RunningCheck> HostChecks::make(const config::HealthCheck& check, std::uint64_t id) {

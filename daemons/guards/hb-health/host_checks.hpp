@@ -28,10 +28,7 @@ class HostChecks final : public Checks {
     void prepare(const config::HealthCheck& check);
     void start(const config::HealthCheck& check, Done done) override;
 
-    void ask_front_page(const config::HealthCheck& check, const Done& done) override;
-
   private:
-    [[nodiscard]] std::uint64_t begin(Duration timeout, Done done);
     [[nodiscard]] std::unique_ptr<RunningCheck> make(const config::HealthCheck& check,
                                                      std::uint64_t id);
     void ended(std::uint64_t id, CheckResult result);

@@ -28,9 +28,6 @@ class AllChecks final : public Checks {
         Checks& made_by = check.user.empty() ? static_cast<Checks&>(own_) : link(check.user);
         made_by.start(check, std::move(done));
     }
-    void ask_front_page(const config::HealthCheck& check, const Done& done) override {
-        own_.ask_front_page(check, done);
-    }
     void connect(const std::string& user, runtime::UniqueFd channel) override {
         link(user).use(std::move(channel));
     }

@@ -16,8 +16,6 @@ class Checks {
     virtual ~Checks() = default;
     // `done` is called once, soon after the check's timeout at the latest, never inside this.
     virtual void start(const config::HealthCheck& check, Done done) = 0;
-    // Likewise for the front page of the check's server. Only `http_status` tells the result.
-    virtual void ask_front_page(const config::HealthCheck& /*check*/, const Done& /*done*/) {}
     // The channel to the process that makes the checks of this user.
     virtual void connect(const std::string& /*user*/, runtime::UniqueFd /*channel*/) {}
 };

@@ -56,6 +56,15 @@ TEST(ConditionFields, KindsOfALaterVersionArriveWithTheirEffects) {
     EXPECT_EQ(got.first_repelling()->kind, ConditionKind::kUnknown);
 }
 
+// 0.6.0 sends error-pages as 59, and the kind after it as 60.
+TEST(ConditionFields, ARetiredKindIsDroppedAndKeepsItsNumber) {
+    const Effect outage{Outlook::kWorks, Impact::kInterrupted};
+    const NodeId node = node_id(0);
+    const SummaryFields sent{.obstacles = {{node, static_cast<ConditionKind>(59), "503", outage},
+                                           {node, static_cast<ConditionKind>(60), "x", outage}}};
+    EXPECT_TRUE(from_fields(sent).at(node) == Conditions({{ConditionKind::kPortNarrow, "x"}}));
+}
+
 TEST(ConditionFields, TheStatusOfTheReleasedDaemonsIsRead) {
     using enum ConditionKind;
     const NodeId a = node_id(0), b = node_id(1);

@@ -188,7 +188,6 @@ std::map<std::string, Scene> all_scenes() {
     s["health-port-gone"].peer().checks = {
         {.check = "web", .stale = "web does not listen on 127.0.0.1:80"}};
     s["service-full"].has(kA, Kind::kFull);
-    s["error-pages"].has(kA, Kind::kErrorPages);
     s["address-unanswered"].has(kB, Kind::kUnanswered);
     s["health-never-passed"].peer().checks = {{.check = "web", .fails = true, .is_untried = true}};
     s["fence-false"].peer().fence_trouble = "it has lied";

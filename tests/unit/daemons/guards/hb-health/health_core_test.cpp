@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <optional>
 
-#include "common/config/page_question.hpp"
-
 namespace hb::health {
 namespace {
 
@@ -407,81 +405,6 @@ TEST_F(CheckLives, AHangIsATimeoutUntilThePortClosesAndIdleClientsDoNotEndIt) {
     EXPECT_FALSE(groups_.ill.at(0).is_timeout);
     results(2, {.problem = "full", .stall = Stall::kServes});
     EXPECT_TRUE(groups_.ill.empty());
-}
-
-class Pages : public testing::Test {
-  protected:
-    // Lets that time pass, and returns how often the front page was asked.
-    int serve(std::uint32_t status, Duration time) {
-        int asked = 0;
-        const MonoTime end = now_ + time;
-        while (core_.next_deadline() <= end) {
-            now_ = std::max(now_, core_.next_deadline());
-            std::vector<HealthAction> due;
-            core_.on_deadline(now_, due);
-            for (const HealthAction& action : due) {
-                if (std::holds_alternative<RunCheck>(action)) tell(CheckDone{});
-                if (!std::holds_alternative<AskPage>(action)) continue;
-                ++asked;
-                tell(PageAnswered{0, status});
-            }
-        }
-        now_ = end;
-        return asked;
-    }
-    void tell(const HealthInput& input) {
-        std::vector<HealthAction> out;
-        core_.handle(input, now_, out);
-        for (const HealthAction& action : out) {
-            if (const auto* say = std::get_if<ChecksSay>(&action))
-                error_ = say->checks.at(0).page_error;
-            if (const auto* health = std::get_if<ipc::GroupsHealth>(&action)) {
-                EXPECT_EQ(*health, kWell) << "a page moves nothing";
-            }
-        }
-    }
-    void group_starts() { tell(ipc::GroupRuns{.running = {{"web", now_}}}); }
-
-    MonoTime now_ = kBegin;
-    config::HealthCheck line_{.kind = config::CheckKind::kService,
-                              .target = "nginx.service 127.0.0.1:80"};
-    HealthCore core_{{.checks = {{line_, {"web"}}}, .untried = {page_question_of(line_)}}, kBegin};
-    std::uint32_t error_ = 0;
-};
-
-TEST_F(Pages, OnlyTheOwnerAsksAtTheStartAndOnceAMinute) {
-    EXPECT_EQ(serve(200, 5min), 0);
-    group_starts();
-    EXPECT_EQ(serve(200, 1s), 1);
-    EXPECT_EQ(serve(200, 5min), 5);
-    tell(ipc::GroupRuns{});
-    EXPECT_EQ(serve(200, 5min), 0);
-}
-
-TEST_F(Pages, AGoodAnswerOnAnotherNodeCounts) {
-    tell(ipc::CheckPassed{page_question_of(line_)});
-    group_starts();
-    serve(503, 6s);
-    EXPECT_EQ(error_, 503U);
-}
-
-TEST_F(Pages, AnErrorCountsAfterAGoodAnswerAndIfItLasts) {
-    serve(0, 1s);
-    group_starts();
-    serve(503, 119s);
-    EXPECT_EQ(error_, 0U) << "it has never been good";
-    serve(404, 60s);
-    serve(502, 2s);
-    EXPECT_EQ(error_, 0U);
-    serve(200, 5s);
-    EXPECT_EQ(error_, 0U) << "it was gone at the second look";
-    serve(502, 65s);
-    EXPECT_EQ(error_, 502U);
-    serve(200, 5s);
-    EXPECT_EQ(error_, 0U);
-    serve(500, 65s);
-    tell(ipc::GroupRuns{});
-    EXPECT_EQ(error_, 0U) << "the group has left";
 }
 
 }  // namespace

@@ -96,7 +96,10 @@ std::vector<std::vector<std::string>> access_rules(std::string_view text) {
 std::string trusted_strangers(const std::vector<std::string>& rule) {
     constexpr std::ptrdiff_t kFirstMethod = 4;
     if (std::ssize(rule) <= kFirstMethod || !rule.front().starts_with("host")) return "";
-    const auto method = std::find(rule.begin() + kFirstMethod, rule.end(), "trust");
+    // With `ident`, the server believes the client's own host, which can give any name.
+    const auto method =
+        std::find_if(rule.begin() + kFirstMethod, rule.end(),
+                     [](const std::string& word) { return word == "trust" || word == "ident"; });
     if (method == rule.end()) return "";
     const std::string& last = *(method - 1);
     const bool has_mask =

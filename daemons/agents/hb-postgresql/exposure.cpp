@@ -15,7 +15,7 @@ std::string trust_line_in(const Path& file, int depth) {
     if (depth > 10) return "";  // PostgreSQL has the same limit
     for (const auto& rule : access_rules(text_for_server(file))) {
         if (const auto from = trusted_strangers(rule); !from.empty())
-            return fmt::format("{} has a 'trust' line for {}", file.string(), from);
+            return fmt::format("{} has a 'trust' or 'ident' line for {}", file.string(), from);
         if (rule.size() != 2 || !rule[0].starts_with("include")) continue;
         const Path path = file.parent_path() / rule[1];
         std::vector<Path> included;

@@ -10,7 +10,8 @@
 
 namespace hb::postgresql {
 
-// Says which `trust` line that would open to other hosts, and what to do; empty if there is none.
+// Says which `trust` or `ident` line that would open to other hosts, and what to do; empty if there
+// is none.
 [[nodiscard]] std::string open_trust(const Instance& instance, const Settings& admin);
 // The driver has opened the server before. It goes on doing so, because clients may rely on that.
 [[nodiscard]] bool was_opened(const Instance& instance);

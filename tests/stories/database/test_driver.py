@@ -4,6 +4,8 @@ import subprocess
 import sys
 import time
 
+import pytest
+
 from hosts.bare_pair import SHARED
 from hosts.host import TREE
 from stories.database.driver import (AS_POSTGRES, INITDB, PASSWORD, ROWS, SOCKETS, VERSIONS, add, diverge,
@@ -834,10 +836,11 @@ def test_tls_is_turned_on_once_and_goes_with_the_copy(a, b):
     b.shows(tls='yes')
 
 
-def test_a_trust_line_is_not_opened_and_an_open_database_is_not_closed(a):
+@pytest.mark.parametrize('method', ['trust', 'ident'])
+def test_a_line_without_a_password_is_not_opened_and_an_open_database_is_not_closed(a, method):
     give_database(a)
     rules = a.file('pg_hba.conf').read_text()
-    a.append(a.file('pg_hba.conf'), 'host all all 0.0.0.0/0 trust')
+    a.append(a.file('pg_hba.conf'), f'host all all 0.0.0.0/0 {method}')
     assert '0.0.0.0/0' in a.status()['opens']
     a.do('promote', 't1', 'none')
     assert a.sql('show listen_addresses') == 'localhost'
@@ -847,7 +850,7 @@ def test_a_trust_line_is_not_opened_and_an_open_database_is_not_closed(a):
     a.file('pg_hba.conf').write_text(rules)
     a.do('promote', 't2', 'none')
     a.shows(opens=None)
-    a.append(a.file('pg_hba.conf'), 'host all all 0.0.0.0/0 trust')
+    a.append(a.file('pg_hba.conf'), f'host all all 0.0.0.0/0 {method}')
     a.do('stop')
     a.do('promote', 't3', 'none')
     assert a.sql('show listen_addresses') == '*'

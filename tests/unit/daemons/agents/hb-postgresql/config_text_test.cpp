@@ -14,7 +14,7 @@ TEST(PostgresqlConfig, SettingsAreReadAsTheServerReadsThem) {
               (std::vector<Setting>{{"a", "x='\\' y"}}));
 }
 
-TEST(PostgresqlConfig, ATrustLineCountsIfItReachesBeyondThisHost) {
+TEST(PostgresqlConfig, ATrustOrIdentLineCountsIfItReachesBeyondThisHost) {
     const auto trusted = [](const char* text) {
         return trusted_strangers(access_rules(text).at(0));
     };
@@ -22,10 +22,12 @@ TEST(PostgresqlConfig, ATrustLineCountsIfItReachesBeyondThisHost) {
     EXPECT_EQ(trusted("hostssl a, b \"c d\" \\\n samenet trust"), "samenet");
     EXPECT_EQ(trusted("host all all 10.0.0.0 255.0.0.0 trust"), "10.0.0.0 255.0.0.0");
     EXPECT_EQ(trusted("host all all 127.0.0.1/0 trust"), "127.0.0.1/0");
+    EXPECT_EQ(trusted("host all all 10.0.0.0/8 ident map=staff"), "10.0.0.0/8");
     for (const char* text :
          {"local all all trust", "host all all 127.0.0.1/32 trust", "host all all ::1/128 trust",
           "host all all 127.0.0.1 255.255.255.255 trust", "host all all localhost trust",
-          "host trust trust all md5", "host all all all md5 # trust"})
+          "host all all 127.0.0.1/32 ident", "host all all ::1/128 ident", "local all all ident",
+          "host ident ident all md5", "host trust trust all md5", "host all all all md5 # trust"})
         EXPECT_EQ(trusted(text), "") << text;
 }
 

@@ -20,7 +20,6 @@ class Fault:
     clue = ''
     blind_spot = ''  # the word by which `hactl check` says that this fault goes unnoticed
     may_hit_standby = True
-    seen_within = 0  # seconds that the manual allows before a record begins
     cut_off_since = None
 
     def __init__(self, pair, host):
@@ -192,7 +191,6 @@ class FullConntrack(FirewallFault):
 
 class DeadBackend(FirewallFault):
     clue, blind_spot, may_hit_standby = 'repair', 'backends', False
-    seen_within = 65  # the front page is requested once a minute
 
     @classmethod
     def fits(cls, service):

@@ -43,7 +43,6 @@ class Draw:
     records: list[tuple[str, Span]] = dataclasses.field(default_factory=list)  # the outages that each node has
     cut_off: dict[str, Span] = dataclasses.field(default_factory=dict)  # when a node had no network at all
     is_named_blind_spot: bool = False
-    seen_within: float = 0  # a named blind spot may be found so much later by a slow probe
     oracle_answers: list[float] | None = None  # when keepalived's client got one, if there is one
 
 
@@ -113,10 +112,7 @@ def judge_records(draw, gaps, verdict):
                        default=0))
         if abs(record.length - real) > SLACK and not real / FACTOR <= record.length <= real * FACTOR:
             text = f'{node} recorded {record.length:.1f} s, and the client had no answer for {real:.1f} s'
-            if draw.is_named_blind_spot and 0 < real - record.length <= draw.seen_within:
-                verdict.excuses.append(('seen-late', text))
-            else:
-                verdict.lies.append(('wrong-length', text))
+            verdict.lies.append(('wrong-length', text))
 
 
 def judge_end(draw, gaps, verdict):

@@ -49,12 +49,6 @@ class Judge(unittest.TestCase):
                                    ('node2', 50, (['false-outage'], []))):
             self.assertEqual(judged(messages=[alarm(at), ALL_CLEAR], cut_off={node: Span(0, 30)}), expected)
 
-    def test_a_slow_probe_excuses_only_a_record_that_is_short_by_its_interval(self):
-        for down, record, is_excused in (((10, 60), (55, 60), True), ((10, 60), (56, 60), False),
-                                         ((50, 60), (20, 60), False)):
-            self.assertEqual(judged(down, records=[('node2', Span(*record))], is_named_blind_spot=True, seen_within=45),
-                             ([], ['seen-late']) if is_excused else (['wrong-length'], []), (down, record))
-
     def test_a_record_is_within_a_factor_of_two_or_two_seconds(self):
         for down, record, is_true in (((10, 18), (17.997, 18), False), ((10, 18), (14, 18), True),
                                       ((10, 18), (10, 26), True), ((10, 18), (10, 27), False),

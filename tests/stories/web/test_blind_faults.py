@@ -136,7 +136,7 @@ class Play:
         self.follow_remedies()
         span = Span(self.began, time.time())
         draw = Draw(span, list(self.world.answers), self.messages(), self.statuses, self.pair.records(self.began),
-                    is_named_blind_spot=self.is_named_blind_spot, seen_within=self.fault.seen_within,
+                    is_named_blind_spot=self.is_named_blind_spot,
                     oracle_answers=list(self.world.oracle_answers) if self.pair.service.on_both else None)
         if self.fault.cut_off_since:
             draw.cut_off[self.fault.host.name] = Span(self.fault.cut_off_since, self.admin.repaired_at or span.end)

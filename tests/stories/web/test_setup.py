@@ -219,17 +219,40 @@ def test_init_and_join_prepare_the_server_on_both_hosts(pair):
         node.run('sh', '-c', ': >/var/log/nginx/access.log; : >/var/log/nginx/error.log')
     said = recipes.init_and_join(pair, recipe)
     assert 'HTTP status' not in said, said
+    urls = []
     for node in first, second:
         lines = node.run('cat', '/etc/ha.d/ha.cf').splitlines()
         assert all(line in lines for line in recipe.shows('health nginx').splitlines()), lines
         state = [node.show('nginx', name) for name in ('ActiveState', 'UnitFileState', 'Restart')]
         assert state == ['active', 'enabled', 'on-failure'], f'{node.name}: {state}'
-        requests = node.run('cat', '/var/log/nginx/access.log').splitlines()
-        # Beside hactl join, only the owner asks for a page, at the start and once a minute.
-        assert 1 <= len(requests) <= (4 if node is first else 1), requests
+        # Only hactl join asks for a page, and by a URL that a cache would give to no visitor.
+        asked = [line.split()[6] for line in node.run('cat', '/var/log/nginx/access.log').splitlines()]
+        assert len(asked) == 1 and asked[0].startswith('/?') and asked[0] not in urls, asked
+        urls += asked
+    assert ' host=' in said, 'no line against errors is offered'
     first.run(*init, '--peer', second.name)
     assert first.call('hactl', 'init', '--peer', second.name, 'nginx.service')[0] == 6, 'the other form was accepted'
     refuses_binding(pair.owner_and_standby()[0])
+
+
+def test_the_line_that_check_offers_notices_the_errors_of_a_named_site(pair):
+    owner, standby = pair.owner_and_standby()
+    ha_cf = owner.run('cat', '/etc/ha.d/ha.cf')
+    line, = (line for line in owner.run('hactl', 'check').splitlines() if ' host=' in line)
+    owner.write(SITE, 'server { listen 80; server_name shop.example; '
+                'if (-f /run/broken) { return 502; } return 200; }\n')
+    owner.append('/etc/ha.d/ha.cf', line.strip().replace('www.example.org', 'shop.example'))
+    owner.run('hactl', 'apply')
+    owner.wait_well()
+    assert ' host=' not in owner.run('hactl', 'check'), 'the line is offered again'
+    owner.write('/run/broken', '')
+    pair.wait(lambda: ADDRESS in standby.run('ip address'), 'the address leaves the site that fails')
+    owner.run('rm', '/run/broken')
+    standby.wait_well()
+    standby.run('rm', SITE)
+    standby.write('/etc/ha.d/ha.cf', ha_cf)
+    standby.run('hactl', 'apply')
+    standby.wait_well()
 
 
 def test_the_rehearsal_only_names_a_further_port_that_the_firewall_closes(pair):

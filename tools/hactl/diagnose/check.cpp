@@ -41,7 +41,7 @@ class Report {
         if (diagnostic.severity == config::Severity::kWarning) warnings_++;
     }
     void say(const ServiceRemark& remark) {
-        if (to_ != nullptr && said_.insert(remark.text()).second)
+        if (to_ != nullptr && said_.insert(remark.coverage.text + remark.line).second)
             fmt::print(to_, "{}", remark.text());
         std::vector<std::string> blind_spots;
         for (const config::BlindSpot spot : remark.coverage.blind_spots)

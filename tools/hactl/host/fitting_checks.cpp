@@ -7,7 +7,6 @@
 #include <string_view>
 #include <tuple>
 
-#include "common/config/check_target.hpp"
 #include "common/config/web_servers.hpp"
 
 namespace hb::hactl {
@@ -110,10 +109,31 @@ std::string line_against_hang(const std::string& group, const config::Service& s
     const std::string test =
         blocks_hosts(service.unit)
             ? fmt::format("user=mysql script {}", known_program(service.unit).ping)
-        : service.ports.contains(80) ? "status=200-499 http http://127.0.0.1/"
-                                     : "script /PATH/OF/YOUR/TEST";
+            : "script /PATH/OF/YOUR/TEST";
     return fmt::format("health {} {}interval=10s {}", group,
                        service.moves() ? "on=owner delay=10min " : "", test);
+}
+
+std::string line_against_errors(const std::string& group, const config::Service& service,
+                                std::vector<config::CheckedServer> servers) {
+    constexpr std::uint16_t kPlainPort = 80, kTlsPort = 443;
+    // A proxy may carry any protocol on another port.
+    if (const config::KnownProgram* const known = config::web_server_named(service.unit);
+        known == nullptr || known->minds_empty_connections)
+        std::erase_if(servers, [](const auto& one) { return !config::is_http_port(one.port); });
+    else if (servers.empty())
+        servers.push_back({IpAddress::parse("127.0.0.1").value(), kPlainPort});
+    if (servers.empty()) return {};
+    // Beside 443, port 80 usually only redirects, which works without the application.
+    const config::CheckedServer server = std::ranges::min(servers, {}, [](const auto& one) {
+        return std::tuple(one.port != kTlsPort, one.port != kPlainPort, !one.is_loopback());
+    });
+    // A standby would ask the owner at a floating address. No move cures an expired certificate.
+    return fmt::format("health {} {}interval=10s timeout=5s host={} status=200-499 {}://{}/", group,
+                       service.moves() || !server.is_loopback() ? "on=owner delay=10min " : "",
+                       kExampleSite,
+                       server.port == kTlsPort ? "verify=no https https" : "http http",
+                       config::is_http_port(server.port) ? server.host() : server.endpoint());
 }
 
 }  // namespace hb::hactl

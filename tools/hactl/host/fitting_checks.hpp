@@ -5,9 +5,11 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/base/tcp_connection.hpp"
+#include "common/config/check_target.hpp"
 #include "common/config/services.hpp"
 
 namespace hb::hactl {
@@ -41,5 +43,14 @@ struct UnitSockets {
 // A line that would notice a hang where no `service` check can. The admin may have to complete it.
 [[nodiscard]] std::string line_against_hang(const std::string& group,
                                             const config::Service& service);
+
+// The admin has to replace this name. Only the application knows which one its clients use.
+inline constexpr std::string_view kExampleSite = "www.example.org";
+
+// A line that would notice a web server's errors, or the empty text if none of the service's
+// `servers` is likely to speak HTTP.
+[[nodiscard]] std::string line_against_errors(const std::string& group,
+                                              const config::Service& service,
+                                              std::vector<config::CheckedServer> servers);
 
 }  // namespace hb::hactl

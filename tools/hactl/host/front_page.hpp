@@ -13,8 +13,13 @@ namespace hb::hactl {
 inline constexpr std::uint16_t kHttpsPort = 443;
 inline constexpr std::array<std::uint16_t, 3> kWebPorts = {80, kHttpsPort, 8080};
 
-// Returns the HTTP status for "/", or 0 if there is no answer. Other ports than those above are not
-// asked.
+// The front page, with a query that no other request has. The suite asks by address, and a cache
+// that ignores the host name would otherwise give visitors that answer, with its wrong links. HEAD
+// would not help, because nginx turns it into GET.
+[[nodiscard]] std::string uncached_front_page();
+
+// Returns the HTTP status for that page, or 0 if there is no answer. Other ports than those above
+// are not asked.
 [[nodiscard]] unsigned front_page_status(const std::string& libexec_dir, const IpAddress& address,
                                          std::uint16_t port);
 

@@ -15,6 +15,7 @@ struct ServiceRemark {
     config::Service service;
     config::Coverage coverage;
     std::string line = {};  // of ha.cf, which would notice a hang; empty: none is needed or known
+    std::string request = {};  // likewise, which would notice a web server's errors
 
     [[nodiscard]] std::string text() const;  // with its line ends
 };

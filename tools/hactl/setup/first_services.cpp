@@ -16,6 +16,7 @@
 #include "tools/hactl/frame/session.hpp"
 #include "tools/hactl/frame/terminal.hpp"
 #include "tools/hactl/host/check_trial.hpp"
+#include "tools/hactl/host/front_page.hpp"
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/unit_sockets.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
@@ -92,8 +93,8 @@ std::optional<FirstCheck> check_that_passes(const std::string& unit, const IpAdd
         // A TLS port that expects the PROXY protocol logs each connection, and answers no request.
         const bool is_silent =
             may_take_empty_connections(unit, check) &&
-            (server->port == 80 ||
-             check_passes(fmt::format("status=200-599 http http://{}/", check.at)));
+            (server->port == 80 || check_passes(fmt::format("status=200-599 http http://{}{}",
+                                                            check.at, uncached_front_page())));
         return is_silent ? connecting : check;
     }
     return std::nullopt;

@@ -85,5 +85,38 @@ TEST(FirstChecks, TheLineAgainstAHangSuitsTheFormOfTheService) {
     EXPECT_TRUE(checks_in(line_against_hang("g", service)).at(0).on_owner);
 }
 
+std::vector<config::HealthCheck> request_to(const config::Service& service,
+                                            const std::vector<std::string>& endpoints) {
+    std::vector<config::CheckedServer> servers;
+    servers.reserve(endpoints.size());
+    for (const std::string& endpoint : endpoints)
+        servers.push_back(config::parse_server(endpoint).value());
+    return checks_in(line_against_errors("g", service, servers));
+}
+
+TEST(FirstChecks, TheLineAgainstErrorsNamesASiteAndAsksWhereTheApplicationAnswers) {
+    const config::Service nginx{.name = "nginx.service", .unit = "nginx.service"};
+    const config::HealthCheck plain = request_to(nginx, {"127.0.0.1:81", "127.0.0.1:80"}).at(0);
+    EXPECT_EQ(plain.target, "http://127.0.0.1/");
+    EXPECT_EQ(plain.host, kExampleSite);
+    EXPECT_FALSE(plain.on_owner);
+    EXPECT_EQ(request_to(nginx, {"127.0.0.1:80", "[::1]:443"}).at(0).target, "https://[::1]/");
+    EXPECT_EQ(request_to(nginx, {"127.0.0.1:81"}).at(0).target, "http://127.0.0.1:81/");
+    EXPECT_EQ(request_to(nginx, {}).at(0).target, plain.target);
+}
+
+TEST(FirstChecks, OnlyTheOwnerAsksAMovingServerOrAFloatingAddress) {
+    config::Service proxy{.name = "haproxy.service", .unit = "haproxy.service"};
+    EXPECT_TRUE(request_to(proxy, {"10.0.0.5:80"}).at(0).on_owner);
+    proxy.resource = 1;
+    EXPECT_TRUE(request_to(proxy, {"127.0.0.1:80"}).at(0).on_owner);
+}
+
+TEST(FirstChecks, AProxyOfAnotherProtocolGetsNoRequest) {
+    const config::Service proxy{.name = "haproxy.service", .unit = "haproxy.service"};
+    EXPECT_THAT(request_to(proxy, {"127.0.0.1:3306"}), testing::IsEmpty());
+    EXPECT_THAT(request_to(proxy, {}), testing::IsEmpty());
+}
+
 }  // namespace
 }  // namespace hb::hactl

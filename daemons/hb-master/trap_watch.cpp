@@ -7,15 +7,12 @@
 #include <cstdio>
 #include <iostream>
 #include <iterator>
-#include <ranges>
 #include <utility>
 
 #include "common/base/doubling.hpp"
 #include "common/base/text.hpp"
-#include "common/config/host/fstab.hpp"
 #include "common/config/resolved.hpp"
 #include "common/config/secrets.hpp"
-#include "common/runtime/state_file.hpp"
 #include "daemons/hb-master/files_watch.hpp"
 #include "daemons/lib/shared/local_data.hpp"
 
@@ -28,9 +25,7 @@ constexpr Doubling kBetweenTrapLooks{1s, 1min};
 constexpr Duration kTrapLookWithin = 5min;
 constexpr std::size_t kMostTrapsOfAKind = 4;  // the host's other troubles need room too
 
-// Each line of the child has one of these words and two texts, with tabs between them.
-constexpr std::string_view kFstabEdited = "edited";
-constexpr std::string_view kFstabMounts = "mounts";
+// Each line of the child has this word and two texts, with tabs between them.
 constexpr std::string_view kDataStays = "stays";
 
 void tell_trap(std::string_view kind, const std::string& about, const std::string& text) {
@@ -38,38 +33,8 @@ void tell_trap(std::string_view kind, const std::string& about, const std::strin
     std::fflush(stdout);
 }
 
-std::string text_of_fstab() {
-    return runtime::read_state_file(config::kFstab).value_or(std::nullopt).value_or("");
-}
-
-void guard_fstab(const config::Settings& settings) {
-    using enum config::BootMount::Cure;
-    constexpr const char* kOldFile = ".before-ha-suite";
-    const std::string before = text_of_fstab();
-    const std::vector<config::BootMount> mounts = config::boot_mounts(settings, before);
-    std::string edited = before;
-    for (const config::BootMount& mount : std::views::reverse(mounts))  // each edit adds a line
-        if (mount.cure == kNoauto) edited = config::with_noauto(edited, mount.line);
-    const Result<void> done =
-        edited == before ? Result<void>()
-                         : runtime::replace_keeping(config::kFstab, edited, kOldFile, ACCESSPERMS);
-    for (const config::BootMount& mount : mounts)
-        if (done && mount.cure == kNoauto)
-            tell_trap(kFstabEdited, "",
-                      fmt::format("line {1} of {0} has got the option noauto, because {2}, even "
-                                  "while another node runs that group. The old file is {0}{3}",
-                                  config::kFstab, mount.line, mount.why, kOldFile));
-    for (const config::BootMount& mount : config::boot_mounts(settings, text_of_fstab()))
-        if (mount.cure != kOptional)
-            tell_trap(kFstabMounts, fmt::format("{}:{}", config::kFstab, mount.line),
-                      done ? mount.why : fmt::format("{} ({})", mount.why, done.error().text));
-}
-
 bool can_have_traps(const config::Group& group) {
-    return std::ranges::any_of(group.resources, [](const config::Resource& resource) {
-        return config::runs_processes(resource) ||
-               config::role_of(resource) == config::ResourceRole::kFileSystem;
-    });
+    return std::ranges::any_of(group.resources, config::runs_processes);
 }
 
 void add_trap(std::vector<HostTrouble>& all, const HostTrouble& trap) {
@@ -89,7 +54,6 @@ int find_traps(const Options& options, const std::string& cgroup_tree) {
     if (!texts) return kExitUsage;
     const config::Settings settings =
         config::load_directory(options.config_dir, options.node, {&*texts}).settings;
-    guard_fstab(settings);
     for (const LocalData& data : find_local_data(settings, {}, options.config_dir, cgroup_tree))
         tell_trap(kDataStays, data.word, data.text);
     return 0;
@@ -138,8 +102,6 @@ void TrapWatch::take_line(std::string_view line) {
     using enum HostTrouble::Kind;
     const std::string_view kind = take_until(line, '\t');
     const std::string about(take_until(line, '\t'));
-    if (kind == kFstabEdited) suite_.log.log(Level::kNotice, "fstab-edited", std::string(line));
-    if (kind == kFstabMounts) add_trap(found_, {kMountsAtBoot, about, std::string(line)});
     if (kind == kDataStays) add_trap(found_, {kLocalData, about, std::string(line)});
 }
 

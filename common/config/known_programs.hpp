@@ -43,6 +43,9 @@ struct KnownProgram {
     const char* ping = nullptr;
     bool logs_refused_queries = false;  // of DNS
     const char* own_file = nullptr;  // in its directory, which each installation makes for itself
+    // What it writes and can make again, with blanks between them: patterns for the names of files,
+    // and whole directories. A lone * says that the program keeps no data at all.
+    const char* remakes = "";
 
     // ---- for a web server whose process and whose directory in /etc have its name too
     const char* test = nullptr;  // of its files
@@ -55,43 +58,51 @@ struct KnownProgram {
 // clang-format off
 inline constexpr auto kKnownPrograms = std::to_array<KnownProgram>({
     {.name = "nginx", .usual_ports = {80, 443}, .suits_a_drain = true, .accepts_at_once = true,
-     .test = "nginx -t", .test_binds = true, .reload = &kNginxReload},
+     .remakes = "*", .test = "nginx -t", .test_binds = true, .reload = &kNginxReload},
     {.name = "haproxy", .usual_ports = {80, 443}, .suits_a_drain = true, .accepts_at_once = true,
-     .minds_empty_connections = true, .test = "haproxy -c -f /etc/haproxy/haproxy.cfg",
-     .ending = ".cfg", .reload = &kHaproxyReload},
+     .minds_empty_connections = true, .remakes = "*",
+     .test = "haproxy -c -f /etc/haproxy/haproxy.cfg", .ending = ".cfg", .reload = &kHaproxyReload},
     {.name = "apache2", .usual_ports = {80, 443}, .suits_a_drain = true, .accepts_at_once = true,
-     .test = "apache2ctl configtest", .ending = ".conf"},
+     .remakes = "/var/lib/apache2 /var/lib/php", .test = "apache2ctl configtest", .ending = ".conf"},
     {.name = "httpd", .usual_ports = {80, 443}, .suits_a_drain = true, .accepts_at_once = true,
-     .test = "httpd -t", .ending = ".conf"},
+     .remakes = "/var/lib/php", .test = "httpd -t", .ending = ".conf"},
 
     {.name = "angie", .suits_a_drain = true},
     {.name = "apache", .usual_ports = {80, 443}},
-    {.name = "bind9", .usual_ports = {53}, .logs_refused_queries = true, .own_file = "rndc.key"},
+    {.name = "bind9", .usual_ports = {53}, .logs_refused_queries = true, .own_file = "rndc.key",
+     .remakes = "managed-keys.bind* *.mkeys* named.stats named_dump.db"},
     {.name = "caddy", .usual_ports = {80, 443}, .suits_a_drain = true},
+    {.name = "chrony*", .remakes = "*"},
+    {.name = "conmon", .remakes = "*"},
     {.name = "dnsmasq*", .usual_ports = {53}, .accepts_at_once = true},
     {.name = "dovecot", .usual_ports = {143}},
     {.name = "envoy", .suits_a_drain = true},
     {.name = "exim*", .usual_ports = {25}, .listens_when_ready = true},
     {.name = "h2o", .suits_a_drain = true},
-    {.name = "haproxy*", .minds_empty_connections = true},
+    {.name = "haproxy*", .minds_empty_connections = true, .remakes = "*"},
     {.name = "hitch", .suits_a_drain = true},
     {.name = "knot", .usual_ports = {53}},
     {.name = "lighttpd", .usual_ports = {80, 443}, .suits_a_drain = true},
     {.name = "mariadb*", .usual_ports = {3306}, .ping = "/usr/bin/mariadb-admin ping"},
     {.name = "mosquitto*", .listens_when_ready = true},
     {.name = "mysql*", .usual_ports = {3306}, .ping = "/usr/bin/mysqladmin ping"},
-    {.name = "named*", .usual_ports = {53}, .logs_refused_queries = true, .own_file = "rndc.key"},
+    {.name = "named*", .usual_ports = {53}, .logs_refused_queries = true, .own_file = "rndc.key",
+     .remakes = "managed-keys.bind* *.mkeys* named.stats named_dump.db"},
     {.name = "nfs-kernel-server", .usual_ports = {2049}},
     {.name = "nfs-server", .usual_ports = {2049}},
     {.name = "nfsserver", .usual_ports = {2049}},
     {.name = "nsd", .usual_ports = {53}},
+    {.name = "ntp*", .remakes = "*"},
     {.name = "openresty", .suits_a_drain = true},
     {.name = "pdns", .usual_ports = {53}},
     {.name = "pgsql", .usual_ports = {5432}},
-    {.name = "php*", .listens_when_ready = true},
-    {.name = "postfix*", .usual_ports = {25}, .listens_when_ready = true},
+    {.name = "php*", .listens_when_ready = true, .remakes = "/var/lib/php"},
+    {.name = "podman", .remakes = "*"},
+    {.name = "postfix*", .usual_ports = {25}, .listens_when_ready = true,
+     .remakes = "/var/lib/postfix"},
     {.name = "postgresql*", .usual_ports = {5432}, .listens_when_ready = true},
     {.name = "pound", .suits_a_drain = true},
+    {.name = "python*", .remakes = "__pycache__"},
     {.name = "redis", .usual_ports = {6379}},
     {.name = "redis-server", .usual_ports = {6379}},
     {.name = "samba", .usual_ports = {445}},
@@ -99,11 +110,11 @@ inline constexpr auto kKnownPrograms = std::to_array<KnownProgram>({
     {.name = "slapd", .usual_ports = {389}},
     {.name = "smbd", .usual_ports = {445}},
     {.name = "Squid", .usual_ports = {3128}},
-    {.name = "squid", .usual_ports = {3128}, .suits_a_drain = true},
+    {.name = "squid", .usual_ports = {3128}, .suits_a_drain = true, .remakes = "*"},
     {.name = "traefik", .suits_a_drain = true},
     {.name = "trafficserver", .suits_a_drain = true},
-    {.name = "unbound", .usual_ports = {53}},
-    {.name = "varnish", .usual_ports = {80, 443}, .suits_a_drain = true},
+    {.name = "unbound", .usual_ports = {53}, .remakes = "*"},
+    {.name = "varnish", .usual_ports = {80, 443}, .suits_a_drain = true, .remakes = "*"},
 });
 // clang-format on
 

@@ -227,6 +227,12 @@ struct RememberRouteSerial {
     std::uint64_t serial = 0;
     HB_MESSAGE(RememberRouteSerial, remember_route_serial, HB_F(serial, Given{}))
 };
+// hb-resource: an admin has run `hactl cleanup` for these groups.
+struct CleanedUp {
+    std::vector<GroupName> groups;
+    HB_MESSAGE(CleanedUp, cleaned_up,
+               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
+};
 // hb-membership: keep this on disk (Q2). Answered by WitnessKept.
 struct RememberWitness {
     WitnessWord word;
@@ -310,6 +316,6 @@ using DaemonToMaster =
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberChecks,
                  CheckerSilent, StillHere, RememberData, RememberRouteSerial, NextPhase,
-                 CheckPassed, Parcel, PeersFiles, FilesUse, Store>;
+                 CheckPassed, Parcel, PeersFiles, FilesUse, Store, CleanedUp>;
 
 }  // namespace hb::ipc

@@ -35,6 +35,7 @@ struct HostTrouble {
         kWeakKey,
         kMountsAtBoot,  // about: a line of /etc/fstab
         kLocalData,     // about: the word for a `local_data` line
+        kWrittenMount,  // the same for a bind mount of a container
     };
 
     Kind kind = Kind::kUnknown;
@@ -42,6 +43,6 @@ struct HostTrouble {
     std::string detail;  // for people; may be empty
     HB_FIELDS(HostTrouble, HB_F(kind, OrUnknown{}), HB_F(about), HB_F(detail))
 };
-HB_VALUES(HostTrouble::Kind, kUnknown, kLocalData)
+HB_VALUES(HostTrouble::Kind, kUnknown, kWrittenMount)
 
 }  // namespace hb

@@ -46,8 +46,9 @@ enum class StateFile : std::uint8_t {
     kLastOwner,
     kReservations,
     kPeerAddresses,
+    kLocalData,
 };
-HB_VALUES(StateFile, kGenerations, kPeerAddresses)
+HB_VALUES(StateFile, kGenerations, kLocalData)
 
 // Each value includes those before it. Only the last one is kept in the state directory.
 enum class Survives : std::uint8_t {
@@ -120,6 +121,7 @@ inline constexpr auto kStateTable = [] {
         {kLastOwner, "last-owner", "hb-resource", kRestart},
         {kReservations, "reservations", "hb-resource", kPowerLoss, 256 * kKiB},
         {kPeerAddresses, "peer-addresses", "hb-resource", kPowerLoss, 256 * kKiB},
+        {kLocalData, "local-data", "hb-master", kPowerLoss},
     });
 }();
 

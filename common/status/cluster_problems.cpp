@@ -11,6 +11,7 @@
 #include "common/status/data_problems.hpp"
 #include "common/status/files_problems.hpp"
 #include "common/status/group_problems.hpp"
+#include "common/status/host_problems.hpp"
 #include "common/status/node_problems.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
@@ -47,6 +48,7 @@ class Search {
         look_at_maintenance();
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
             add_node_problems(status_, node_id(r), found_);
+        add_local_data_problems(status_, found_);
         for (const GroupSummary& group : status_.groups)
             add_spare_problems(status_, group, found_);
         look_at_size();

@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
+#include "common/config/command_words.hpp"
+#include "common/config/files_lines.hpp"
 #include "common/model/docker_guard.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
@@ -76,8 +79,13 @@ constexpr HostWording kHostWordings[] = {
      "remove the line {about}, or give it the option noauto and no x-systemd option that mounts "
      "it"},
     {HostTrouble::Kind::kLocalData, "local-data", "data on {node} would stay behind in a move",
-     "put that data on a disk of the group, as guide/drbd.md shows, and run 'hactl reload'. If it "
-     "may be lost, add the line 'local_data {about}' with 'hactl edit ha.cf'"},
+     "put that data on a disk of the group, as guide/drbd.md shows, and run 'hactl cleanup'. If it "
+     "may be lost, or each host has its own copy, add the line 'local_data {about}' with 'hactl "
+     "edit ha.cf'"},
+    {HostTrouble::Kind::kWrittenMount, "local-data", "data on {node} would stay behind in a move",
+     "add ':ro' to the mount if the container only reads it, and otherwise put the data on a disk "
+     "of the group, as guide/drbd.md shows. Then run 'hactl cleanup'. If the data may be lost, add "
+     "the line 'local_data {about}' with 'hactl edit ha.cf'"},
     {HostTrouble::Kind::kUnknown, "host-trouble",
      "{node} reports a problem that this version of ha-suite does not recognise{aside}",
      "run 'hactl status'"},
@@ -109,6 +117,39 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
         wording.id, node, trouble.detail.empty() ? text : text + ": " + trouble.detail,
         fmt::format("on {}, {}", node,
                     fmt::format(fmt::runtime(wording.remedy), fmt::arg("about", about))));
+}
+
+bool is_local_data(const HostTrouble& trouble) {
+    return trouble.kind == HostTrouble::Kind::kLocalData ||
+           trouble.kind == HostTrouble::Kind::kWrittenMount;
+}
+
+void add_local_data_problems(const ClusterStatus& status, Problems& out) {
+    struct Place {
+        HostTrouble trouble;
+        std::set<NodeId> nodes;
+    };
+    std::vector<Place> reported;
+    for (std::size_t r = 0; r < status.nodes.size(); ++r)
+        for (const HostTrouble& trouble : status.nodes[r].troubles)
+            if (is_local_data(trouble) && status.nodes[r].status != NodeStatus::kDead)
+                reported.push_back({trouble, {node_id(r)}});
+    const auto path_of = [](const Place& place) { return config::unquoted(place.trouble.about); };
+    std::ranges::stable_sort(reported, {}, path_of);
+    std::vector<Place> places;
+    for (Place& place : reported) {
+        const auto above = std::ranges::find_if(places, [&](const Place& other) {
+            return config::is_below(path_of(place), path_of(other));
+        });
+        if (above == places.end())
+            places.push_back(std::move(place));
+        else
+            above->nodes.merge(place.nodes);
+    }
+    for (const auto& [trouble, nodes] : places) {
+        out.push_back(problem_of(trouble, listed_nodes(status, {nodes.begin(), nodes.end()})));
+        out.back().about = status.nodes.at(rank(*nodes.begin())).name;
+    }
 }
 
 Problem open_change_on(const ClusterStatus& status, const std::string& node) {

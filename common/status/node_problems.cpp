@@ -36,7 +36,7 @@ class NodeSearch {
         look_at_files();
         look_at_checks();
         for (const HostTrouble& trouble : node_.troubles)
-            out_.all.push_back(problem_of(trouble, n));
+            if (!is_local_data(trouble)) out_.all.push_back(problem_of(trouble, n));
         if (is_open(node_.record.change_phase)) out_.all.push_back(open_change_on(status_, n));
         if (!is_self_ && status_.view)
             for (const LinkStatus& link : node_.links)

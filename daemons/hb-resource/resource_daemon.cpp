@@ -363,6 +363,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](RouteAgain& m) { agents_->route_again(m.group); },
             [&](ipc::RememberRouteSerial& m) { host_.tell_master(m); },
             [&](ipc::Store& m) { store(m); },
+            [&](ipc::CleanedUp& m) { host_.tell_master(m); },
             [&](ipc::FilesUse& m) { host_.tell_master(m); },
             [&](LeaveDone& m) {
                 forget_groups(m);

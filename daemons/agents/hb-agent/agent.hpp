@@ -70,8 +70,9 @@ struct Agent {
     Answer (*monitor)(const Call&);
     // What validate-all looks at besides the parameters; null: nothing.
     Answer (*validate)(const Call&) = nullptr;
-    // The action list-data, for hactl (container_data.hpp); null: it has none.
+    // The actions list-data and list-processes (container_data.hpp); null: it has neither.
     Answer (*list_data)(const Call&) = nullptr;
+    Answer (*list_processes)(const Call&) = nullptr;
 };
 
 #define HB_BUILT_IN(type, file) extern const Agent k##type##Actions;

@@ -46,6 +46,7 @@ struct EngineContainer {
     // An image that compose has built passes the project and the service on to any container.
     bool is_of_compose = false;
     std::set<unsigned> tcp_ports = {};  // of the host, which it publishes by their numbers
+    int process = 0;                    // its first one, while it runs
 
     // A backup may pause a container for a moment.
     [[nodiscard]] bool is_alive() const { return state == "running" || state == "paused"; }

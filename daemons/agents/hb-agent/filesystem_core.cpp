@@ -6,18 +6,14 @@
 #include <array>
 #include <ranges>
 
+#include "common/config/file_system_types.hpp"
 #include "common/config/resolved.hpp"
 
 namespace hb::agent::filesystem {
 namespace {
 
-constexpr auto kNetworkTypes = std::to_array<std::string_view>(
-    {"nfs", "nfs4", "efs", "cifs", "smb3", "smbfs", "ncpfs", "glusterfs", "fuse.glusterfs", "ceph",
-     "lustre", "cvfs", "rozofs", "beegfs", "9p", "afs", "coda", "fuse.sshfs"});
 constexpr auto kVirtualTypes = std::to_array<std::string_view>(
     {"tmpfs", "ramfs", "overlay", "overlayfs", "zfs", "proc", "sysfs", "cgroup2", "virtiofs"});
-// Made for several hosts at once.
-constexpr auto kClusterTypes = std::to_array<std::string_view>({"gfs2", "ocfs2", "lustre", "cvfs"});
 constexpr auto kReadOnlyTypes =
     std::to_array<std::string_view>({"iso9660", "squashfs", "erofs", "cramfs", "romfs"});
 // Their journals are replayed by the mount; the others are looked at by fsck before.
@@ -133,7 +129,7 @@ bool is_bind(const Request& request) {
 
 bool is_network(const Request& request) {
     if (is_bind(request)) return false;
-    if (is_one_of(kNetworkTypes, request.fstype)) return true;
+    if (config::is_network_type(request.fstype)) return true;
     const std::string& device = request.device;
     if (device.starts_with("//")) return true;
     return !device.starts_with('/') && device.find(":/") != std::string::npos;
@@ -148,11 +144,11 @@ bool is_virtual(const Request& request) {
 }
 
 bool may_hang(std::string_view fstype) {
-    return is_one_of(kNetworkTypes, fstype) || fstype.starts_with("fuse");
+    return config::is_network_type(fstype) || fstype.starts_with("fuse");
 }
 
 bool is_exclusive(const Device& device, std::string_view fstype) {
-    return is_local_disk(device) && !is_one_of(kClusterTypes, fstype);
+    return is_local_disk(device) && !config::is_cluster_type(fstype);
 }
 
 bool may_be(const MountEntry& entry, const Device& device) {

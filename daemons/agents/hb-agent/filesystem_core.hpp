@@ -13,8 +13,8 @@
 #include <utility>
 
 #include "daemons/agents/hb-agent/agent.hpp"
-#include "daemons/agents/hb-agent/mount_table.hpp"
 #include "daemons/agents/hb-agent/mount_tree.hpp"
+#include "daemons/lib/shared/mount_table.hpp"
 
 namespace hb::agent::filesystem {
 

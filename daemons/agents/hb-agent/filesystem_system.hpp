@@ -6,7 +6,7 @@
 #include "common/base/result.hpp"
 #include "daemons/agents/hb-agent/agent.hpp"
 #include "daemons/agents/hb-agent/filesystem_core.hpp"
-#include "daemons/agents/hb-agent/mount_table.hpp"
+#include "daemons/lib/shared/mount_table.hpp"
 
 namespace hb::agent::filesystem {
 

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "common/base/time.hpp"
-#include "daemons/agents/hb-agent/mount_table.hpp"
+#include "daemons/lib/shared/mount_table.hpp"
 
 namespace hb::agent {
 

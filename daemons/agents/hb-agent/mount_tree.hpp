@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemons/agents/hb-agent/mount_table.hpp"
+#include "daemons/lib/shared/mount_table.hpp"
 
 namespace hb::agent {
 

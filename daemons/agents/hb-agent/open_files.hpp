@@ -14,7 +14,7 @@
 #include <set>
 #include <string>
 
-#include "daemons/agents/hb-agent/mount_table.hpp"
+#include "daemons/lib/shared/mount_table.hpp"
 
 namespace hb::agent {
 

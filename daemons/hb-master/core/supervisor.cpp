@@ -46,6 +46,7 @@ bool may_say(Program from, const ipc::DaemonToMaster& message) {
         bool operator()(const Parcel&) const { return from == Program::kComm; }
         bool operator()(const ipc::PeersFiles&) const { return from == Program::kMembership; }
         bool operator()(const ipc::FilesUse&) const { return from == Program::kResource; }
+        bool operator()(const ipc::CleanedUp&) const { return from == Program::kResource; }
     } allowed{from};
     return std::visit(allowed, message);
 }

@@ -306,7 +306,7 @@ using OwnershipAction =
                  PrimaryChanged, UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses,
                  KillGroup, ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
                  HasFitPeer, ipc::Store, TestPlan, PrepareUnits, StartDrain, ReloadServers,
-                 EndDrain, OrderDisk, Event>;
+                 EndDrain, OrderDisk, ipc::CleanedUp, Event>;
 
 class OwnershipCore {
   public:

@@ -178,14 +178,17 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
     if (r.scope != ipc::Scope::kGroup && routes.forget(r.dry_run))
         forgotten.emplace_back("the default route that this node had");
     std::size_t cleared = 0;
+    ipc::CleanedUp news;
     for (const auto& [name, g] : known.groups) {
         if (!known.in_scope(g, r)) continue;
+        news.groups.push_back(name);
         if (clean_up_group(g, r.dry_run)) cleared++;
         if (latch.forget(g, r.dry_run))
             forgotten.push_back("the timeout that has moved " + g.settings.shown());
         if (ports.clean_up(g, r.dry_run))
             forgotten.push_back("the TCP ports of " + g.settings.shown());
     }
+    if (!r.dry_run) outbox.after_publish(std::move(news));
     for (const auto& [name, old] : known.retired) {
         const Group* const whole = known.whole_of(name);
         const bool is_meant =
@@ -201,7 +204,7 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
     if (!forgotten.empty())
         text +=
             fmt::format("{}forgot {}", text.empty() ? "" : ", and ", fmt::join(forgotten, " and "));
-    outbox.answer(r, true, text.empty() ? "nothing to clean up" : text);
+    outbox.answer(r, true, text.empty() ? "no failure to clean up" : text);
 }
 
 void Impl::ignore_quorum(const ipc::AdminRequest& r) {

@@ -1,4 +1,4 @@
-#include "daemons/agents/hb-agent/mount_table.hpp"
+#include "daemons/lib/shared/mount_table.hpp"
 
 #include <fmt/format.h>
 #include <libmount.h>
@@ -12,7 +12,7 @@
 #include <memory>
 #include <string_view>
 
-namespace hb::agent {
+namespace hb {
 namespace {
 
 struct ReleaseTable {
@@ -92,4 +92,4 @@ std::string uuid_of_member(std::uint64_t device) {
     return {};
 }
 
-}  // namespace hb::agent
+}  // namespace hb

@@ -8,7 +8,7 @@
 
 #include "common/base/result.hpp"
 
-namespace hb::agent {
+namespace hb {
 
 struct MountEntry {
     int id = 0;  // of one mount, on the whole host; fdinfo and statx name it too
@@ -35,4 +35,4 @@ using MountTable = std::vector<MountEntry>;  // in the order in which they were 
 // The UUID of the mounted file system that has the block device as one of several. Empty: none.
 [[nodiscard]] std::string uuid_of_member(std::uint64_t device);
 
-}  // namespace hb::agent
+}  // namespace hb

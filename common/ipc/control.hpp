@@ -86,8 +86,9 @@ struct ApplyWanted {
     bool dry_run = false;
     std::vector<std::string> names;  // none: all three
     std::uint64_t proposal = 0;      // of root (common/config/file_set.hpp); 0: none
+    bool is_local = false;           // the proposal names a group, whose files are only reloaded
     HB_MESSAGE(ApplyWanted, apply_wanted, HB_F(id, Given{}), HB_F(dry_run), HB_F(names, Most{3}),
-               HB_F(proposal))
+               HB_F(proposal), HB_F(is_local))
 };
 struct FilesWanted {
     std::uint64_t id = 0;

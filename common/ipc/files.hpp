@@ -19,8 +19,9 @@ enum class FilesTask : std::uint8_t {
     kTake,       // run with these from now on
     kShow,       // the files of this node as they are
     kGive,       // the files in force, for nodes that have older ones
+    kLoad,       // test the files of a group, and reload its service on this node alone
 };
-HB_VALUES(FilesTask, kOffer, kGive)
+HB_VALUES(FilesTask, kOffer, kLoad)
 
 // One at a time; the answer is FilesDone.
 struct FilesOrder {
@@ -33,7 +34,7 @@ struct FilesOrder {
     std::string who;             // asked for it: "root (pid 812)"
     std::uint32_t life = 0;      // of hb-membership, as in Incarnation
     ReaderKeys readers = {};     // kOffer, kShow, kGive: those to seal the files for
-    std::uint64_t proposal = 0;  // kOffer: of root (common/config/file_set.hpp); 0: none
+    std::uint64_t proposal = 0;  // kOffer, kLoad: of root (common/config/file_set.hpp); 0: none
     bool is_wished = false;      // kOffer: no admin has asked, but hb-master itself (`auto=on`)
     HB_MESSAGE(FilesOrder, files_order, HB_F(task), HB_F(number, OrNone{}),
                HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(names, Most{3}), HB_F(may_restart),

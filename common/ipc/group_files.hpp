@@ -52,8 +52,9 @@ struct GroupUse {
     bool is_starting = false;
     bool is_running = false;
     bool is_in_maintenance = false;
+    bool is_active = false;  // from the beginning of a start to the end of the stop
     HB_FIELDS(GroupUse, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(is_starting),
-              HB_F(is_running), HB_F(is_in_maintenance))
+              HB_F(is_running), HB_F(is_in_maintenance), HB_F(is_active))
 };
 
 // hb-resource to hb-master.

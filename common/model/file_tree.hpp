@@ -83,10 +83,13 @@ struct TreeRecord {
     std::uint64_t history_from = 0;  // the first serial that `history` covers; 0: none
     // While `is_new`: the fingerprint64() of each path that `hactl join` has promised to keep.
     std::vector<std::uint64_t> own_paths = {};
+    // S8: the group has not run on this node since its files were last the agreed ones. Only a
+    // group with `auto=on` says so.
+    bool has_stood_by = false;
     HB_FIELDS(TreeRecord, HB_F(versions, Most{kMostVersions}), HB_F(agreed_at), HB_F(is_new),
               HB_F(roots, Most{limits::kTreeEntries}), HB_F(is_by_file),
               HB_F(history, Most{3 * limits::kTreeEntries}), HB_F(history_from),
-              HB_F(own_paths, Most{limits::kTreeEntries}))
+              HB_F(own_paths, Most{limits::kTreeEntries}), HB_F(has_stood_by))
 
     [[nodiscard]] TreeVersion agreed() const {
         return versions.empty() ? TreeVersion{} : versions.back();
@@ -166,13 +169,16 @@ struct TreeResult {
     std::uint32_t own_changes = 0;
     std::vector<PathState> states = {};  // of all entries, without serials
     std::vector<std::string> missing = {};
+    bool would_mix = false;  // the problem is that of S8
+    bool is_stale = false;   // a file was not as listed, so the last look is out of date
     HB_FIELDS(TreeResult, HB_F(problem, Sentence{limits::kTreeTextBytes}), HB_F(digest),
               HB_F(newest), HB_F(roots, Most{limits::kTreeEntries}),
               HB_F(test_failure, Sentence{limits::kTreeTextBytes}), HB_F(record, OrNone{}),
               HB_F(letter, Bytes{limits::kLetterBytes}), HB_F(count),
               HB_F(path, Sentence{limits::kTreeTextBytes}), HB_F(conflicts), HB_F(own_changes),
               HB_F(states, Most{limits::kTreeEntries}),
-              HB_F(missing, Most{GroupFilesState::kMostMissing}, Sentence{limits::kTreeTextBytes}))
+              HB_F(missing, Most{GroupFilesState::kMostMissing}, Sentence{limits::kTreeTextBytes}),
+              HB_F(would_mix), HB_F(is_stale))
 };
 
 [[nodiscard]] inline std::string parent_of(const std::string& path) {

@@ -50,13 +50,15 @@ struct GroupFilesState {
     bool can_go_by_file = false;            // only 0.5.0 reads it
     bool is_by_file = false;                // S7: false until the stored record has been converted
     std::vector<std::string> missing = {};  // paths of the lines that do not exist on this node
+    bool is_all_or_none = false;            // S8: the group may have changed them on this node
     HB_FIELDS(GroupFilesState, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(digest),
               HB_F(agreed, OrNone{}), HB_F(is_new), HB_F(is_busy), HB_F(is_on_trial),
               HB_F(unusable, Sentence{limits::kTreeTextBytes}),
               HB_F(test_failure, Sentence{limits::kTreeTextBytes}),
               HB_F(not_copied, Sentence{limits::kTreeTextBytes}),
               HB_F(differences, Most{limits::kNodes}), HB_F(can_go_by_file), HB_F(is_by_file),
-              HB_F(missing, Most{kMostMissing}, Sentence{limits::kTreeTextBytes}))
+              HB_F(missing, Most{kMostMissing}, Sentence{limits::kTreeTextBytes}),
+              HB_F(is_all_or_none))
 };
 
 // It is empty on a node without a `files` line.

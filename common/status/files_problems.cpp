@@ -133,12 +133,26 @@ class FilesSearch {
                 "{}. With --force, it also replaces the files that 'hactl join' has kept",
                 run_on(second.state.is_new ? first : second));
         const std::optional<TreeDifference> found = comparison(first, second);
-        if (!found) return "run 'hactl diff'";
+        if (!found) {
+            // `hactl diff` would only say the same, or be refused.
+            const auto failed =
+                std::ranges::find(first.state.differences, second.node, &TreeDifference::node);
+            if (failed == first.state.differences.end() || failed->digest != second.state.digest)
+                return "run 'hactl diff'";
+            return "copy the files with another tool, or repair this first: " + failed->text;
+        }
+        const bool is_mutual = found->own_changes > 0 && found->own_changes < found->count;
+        if (first.state.is_all_or_none && second.state.is_all_or_none &&
+            (is_mutual || found->conflicts > 0))
+            return fmt::format(
+                "run 'hactl diff', then '{} --force' on the node whose files should stay. The "
+                "other "
+                "node loses its changes",
+                apply);
         if (found->conflicts > 0)
             return fmt::format(
                 "run 'hactl diff', then '{} --resolve' on the node whose change should stay",
                 apply);
-        const bool is_mutual = found->own_changes > 0 && found->own_changes < found->count;
         return fmt::format("{}{}, or leave out what belongs to one host with except= in ha.cf",
                            run_on(found->own_changes > 0 ? first : second),
                            is_mutual ? " and on " + second.name : "");

@@ -297,13 +297,103 @@ TEST_F(FilesOfGroup, a_node_with_accept_files_off_is_compared_but_not_written) {
     wait_well();
 }
 
-TEST_F(FilesOfGroup, nothing_travels_under_an_insecure_key) {
+TEST_F(FilesOfGroup, under_an_insecure_key_the_owner_reloads_and_nothing_travels) {
     run_web("auto=on", {.authkeys = "auth 1\n1 crc\n"});
     sh(1, "echo two >/etc/web/site");
-    EXPECT_NE(cluster().hactl(1, {"apply", "--files", "web", "--force"}).exit_code, 0);
+    EXPECT_THAT(hactl(1, {"apply", "--files", "web", "--force"}, 4), HasSubstr("half done"));
+    EXPECT_EQ(node(1).read_file("/run/loaded"), "two\n");
+    sh(1, "echo broken >/etc/web/site");
+    hactl(1, {"apply", "--files", "web"}, 3);
+    sh(1, "echo three >/etc/web/site");
+    hactl(1, {"apply", "--files", "web", "--dry-run"}, 3);
+    wait_file(1, "/run/loaded", "three\n");
     cluster().wait("the status sees the difference",
                    [&] { return !cluster().hactl(2, {"status"}).out.starts_with("All well"); });
     EXPECT_EQ(node(2).read_file(kSite), "one\n");
+}
+
+TEST_F(FilesOfGroup, the_owner_reloads_whatever_keeps_its_files_from_travelling) {
+    run_web();
+    const auto is_loaded = [this](const std::string& text, int exit_code) {
+        node(1).write_file(kSite, text);
+        hactl(1, {"apply", "--files", "web"}, exit_code);
+        return node(1).read_file("/run/loaded") == text;
+    };
+    sh(1, "mkfifo /etc/web/pipe");
+    EXPECT_TRUE(is_loaded("beside a pipe\n", 4));
+    EXPECT_FALSE(is_loaded("broken\n", 3));
+    sh(1, "chown daemon /etc/web/site");
+    EXPECT_FALSE(is_loaded("of another user\n", 3));
+    sh(1, "rm /etc/web/pipe; chown root /etc/web/site");
+
+    sh(2, "sed -i '/^files/d' /etc/ha.d/ha.cf");
+    hactl(2, {"reload"});
+    wait_problem(1, "group-files-unchecked");
+    EXPECT_TRUE(is_loaded("beside a node without the line\n", 4));
+    EXPECT_EQ(node(2).read_file(kSite), "one\n");
+    node(2).power_off();
+    cluster().wait("node2 is dead", [&] { return cluster().node_status(1, 2) == "dead"; });
+    EXPECT_TRUE(is_loaded("alone\n", 0));
+}
+
+TEST_F(FilesOfGroup, a_former_owner_with_unsent_changes_takes_nothing_until_an_admin_decides) {
+    run_web("auto=on", {.nodes = 3, .keepalive = "200ms"});
+    sh(3, "echo of-a-standby >/etc/web/note");
+    node(1).power_off();
+    cluster().wait_owner(2);
+    sh(2, "echo two >/etc/web/site");
+    wait_file(3, kSite, "two\n");
+    cluster().boot(1);
+    wait_file(1, kSite, "two\n");
+
+    // The test fails, so these changes stay unsent.
+    sh(2, "echo unsent >/etc/web/log; echo node2 >/etc/web/site");
+    node(2).power_off();
+    cluster().wait_owner(1);
+    sh(1, "echo first >/etc/web/data");
+    wait_file(3, "/etc/web/data", "first\n");
+    cluster().boot(2);
+    says(2, "keeps its files");
+    sh(1, "echo second >/etc/web/data");
+    wait_file(3, "/etc/web/data", "second\n");
+    EXPECT_EQ(sh(2, "ls /etc/web"), "local\nlog\nsite\n");
+    cluster().wait("the admin's choice is accepted", [&] {
+        return cluster().hactl(1, {"apply", "--files", "web", "--force"}).exit_code == 0;
+    });
+    EXPECT_EQ(sh(2, "ls /etc/web"), "data\nlocal\nsite\n");
+    wait_well();
+}
+
+// Only the first write to a page of a mapping changes the file's time.
+TEST_F(FilesOfGroup, a_file_that_is_written_through_a_mapping_travels) {
+    run_web();
+    node(1).spawn({"python3", "-c", R"(
+import mmap, os, time
+with open('/etc/web/index', 'w+b') as file:
+    file.truncate(1)
+    index = mmap.mmap(file.fileno(), 1)
+    for text in 'abc':
+        index[0] = ord(text)
+        open('/run/wrote-' + text, 'w').close()
+        while not os.path.exists('/run/after-' + text):
+            time.sleep(0.05)
+)"},
+                  "writer");
+    const auto apply = [this](const std::string& text) {
+        cluster().wait("it has written", [&] { return node(1).has_file("/run/wrote-" + text); });
+        hactl(1, {"apply", "--files", "web"});
+    };
+    apply("a");
+    sh(1, "touch /run/after-a");
+    apply("b");
+    EXPECT_EQ(node(2).read_file("/etc/web/index"), "b");
+
+    // A comparison meets the wrong hash too.
+    sh(1, "touch /run/after-b");
+    wait_file(1, "/etc/web/index", "c");
+    sh(2, "rm /etc/web/index");
+    cluster().wait("hactl diff sees the write",
+                   [&] { return cluster().hactl(2, {"diff"}).out.contains("is in conflict"); });
 }
 
 TEST_F(FilesOfGroup, the_files_of_another_user_are_written_and_tested_as_that_user) {

@@ -70,6 +70,7 @@ void FileOrders::begin() {
     is_busy_ = true;
     group_.reset();
     done_ = {.task = order_.task, .number = order_.number, .life = order_.life};
+    if (order_.task == FilesTask::kLoad) return load_group();
     // A new life of hb-membership may ask for what the last one had asked.
     if (order_.task == FilesTask::kTake && order_.number == stored_.in_force)
         return answer({.ok = true});
@@ -337,11 +338,29 @@ void FileOrders::offer_group() {
         done_.group = groups_->name_of(*offer);
         done_.version = offer->version;
         done_.outcome.ok = true;
-        if (groups_->has_reloaded(*offer))
-            done_.outcome.changes = {
-                {.what = "reload", .wording = "this node has reloaded the service"}};
+        note_reload(*offer);
         remember_number(std::max(stored_.seen, order_.number));
     });
+}
+
+// S9: nothing leaves this node, so neither its key nor a change of the cluster matters.
+void FileOrders::load_group() {
+    const Result<FileSet> proposal = files_.take_proposal(order_.proposal);
+    if (!proposal) return refuse(proposal.error().text);
+    group_ = proposal->group;
+    if (!group_ || groups_ == nullptr) return refuse("the order names no group with files");
+    groups_->load(*group_, [this](const Result<void>& done) {
+        if (!done) return refuse(done.error().text);
+        note_reload(*group_);
+        answer({.ok = true});
+    });
+}
+
+void FileOrders::note_reload(const config::GroupOffer& offer) {
+    if (groups_->has_reloaded(offer))
+        done_.outcome.changes = {
+            {.what = "reload",
+             .wording = "this node has tested the files, and has reloaded the service"}};
 }
 
 // Only the node that has made the offer is told to take it.

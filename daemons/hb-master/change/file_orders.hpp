@@ -54,6 +54,8 @@ class FileOrders {
     void remember_number(FilesNumber seen);
     void take();
     void offer_group();
+    void load_group();
+    void note_reload(const config::GroupOffer& offer);
     void follow_group_offer();
     void write(FilesHost::Write how, const config::FileSet& set, Step then);
     void when_possible(Step what);

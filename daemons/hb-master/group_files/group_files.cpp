@@ -166,6 +166,13 @@ void GroupFiles::offer(std::optional<config::GroupOffer> proposal, FilesNumber n
                   });
 }
 
+void GroupFiles::load(const config::GroupOffer& proposal, Then then) {
+    withdraw();
+    TreeKeeper* const keeper = find(proposal.key);
+    if (keeper == nullptr) return then(failure(kNoSuchLine));
+    keeper->load(proposal.urge, std::move(then));
+}
+
 void GroupFiles::withdraw() {
     if (TreeKeeper* const keeper = std::exchange(offering_, nullptr)) keeper->withdraw();
     update();

@@ -35,6 +35,7 @@ class GroupFiles final : public GroupOrders {
 
     void offer(std::optional<config::GroupOffer> proposal, FilesNumber number,
                std::function<void(Result<config::GroupOffer>)> then) override;
+    void load(const config::GroupOffer& proposal, Then then) override;
     void check(const config::GroupOffer& offer, FilesNumber number, Then then) override;
     void commit(FilesNumber number, Then then) override;
     [[nodiscard]] GroupName name_of(const config::GroupOffer& offer) const override;

@@ -18,6 +18,8 @@ class GroupOrders {
     // group for which `auto=on` has asked, if there is one.
     virtual void offer(std::optional<config::GroupOffer> proposal, FilesNumber number,
                        std::function<void(Result<config::GroupOffer>)> then) = 0;
+    // Tests the files and reloads the service, without a word to other nodes (S9).
+    virtual void load(const config::GroupOffer& proposal, Then then) = 0;
     // Puts the files of another node in place, and tests them.
     virtual void check(const config::GroupOffer& offer, FilesNumber number, Then then) = 0;
     // All nodes that are heard have accepted the offer of this node.

@@ -18,6 +18,7 @@ struct TreeJob {
     enum class Kind : std::uint8_t {
         kRecover,  // undoes a switch that was not kept, and returns the record
         kLook,     // lists the files, and tests them unless their digest is `tested`
+        kTest,     // tests files that cannot be listed, unless root must not obey them
         kAsk,      // returns a question for `reader`
         kAnswer,   // returns the answer to `letter`
         kCompare,  // saves what the answer `letter` differs in, and adds to `record` what is equal
@@ -29,7 +30,8 @@ struct TreeJob {
 
     Kind kind{};
     std::uint64_t tested = 0;
-    Letter letter = {};  // kAsk: it has no text yet
+    bool reads_all = false;  // kLook: it trusts no remembered hash
+    Letter letter = {};      // kAsk: it has no text yet
     std::string reader = {};
     bool is_to_compare = false;
     Taking taking = {};

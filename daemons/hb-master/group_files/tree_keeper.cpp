@@ -69,6 +69,10 @@ void TreeKeeper::touched() {
 void TreeKeeper::wake() {
     if (trial_ && !use().is_running) trial_->was_running = false;
     timer_.arm(world_.clock.now());
+    const bool was_active = std::exchange(is_active_, use().is_active);
+    has_run_ |= is_active_;
+    // A service writes its files as it stops, and no look has seen that yet.
+    if (was_active && !is_active_ && is_automatic()) touched();
 }
 
 // ---- what it says
@@ -79,6 +83,7 @@ GroupFilesState TreeKeeper::state() const {
     state.is_new = is_new();
     state.is_busy = is_touched_;
     state.is_on_trial = trial_.has_value();
+    state.is_all_or_none = is_automatic() && !record_.versions.empty() && !has_stood_by();
     if (!not_recovered_.empty()) state.unusable = not_recovered_;
     if (job_since_ && world_.clock.now() >= *job_since_ + kTreeJobWithin)
         state.unusable = fmt::format("there has been no answer for {} s; a disk may be hung",
@@ -178,6 +183,7 @@ void TreeKeeper::choose(MonoTime now) {
     if (!is_recovered_ && now >= recovering_.at) return recover();
     if (order_) return std::exchange(order_, nullptr)();
     if (is_recovered_ && !lines_.empty() && !offered_) {
+        if (note_standing_by(now)) return;
         if (now >= look_at_) return look(false, [this] { finish(); });
         if (owes_reload_ && world_.is_obeyed && !use().is_starting) {
             owes_reload_ = false;
@@ -185,7 +191,8 @@ void TreeKeeper::choose(MonoTime now) {
         }
         if (!is_touched_ && convert_record()) return;
         if (state_.digest != 0 && !is_touched_ &&
-            (agree(now) || complete_history(now) || catch_up(now) || compare(now)))
+            (agree(now) || complete_history(now) || load_unasked(now) || catch_up(now) ||
+             compare(now)))
             return;
     }
     is_working_ = false;
@@ -266,12 +273,12 @@ void TreeKeeper::recover() {
     });
 }
 
-void TreeKeeper::look(bool must_test, Step then) {
+void TreeKeeper::look(bool must_test, Step then, bool reads_all) {
     const MonoTime now = world_.clock.now();
     const bool is_due = must_test || now >= test_at_;
     looked_at_ = now;
     look_at_ = kForever;
-    run({.kind = JobKind::kLook, .tested = is_due ? 0 : state_.digest},
+    run({.kind = JobKind::kLook, .tested = is_due ? 0 : state_.digest, .reads_all = reads_all},
         [this, then = std::move(then)](TreeResult found) {
             note(found);
             found_ = std::move(found);
@@ -289,6 +296,7 @@ void TreeKeeper::note(const TreeResult& found) {
     look_at_ = std::min(look_at_, is_wrong ? now + kLookOften : std::max(test_at_, now + 1s));
     if (std::exchange(state_.digest, found.digest) != found.digest) {
         changed_at_ = now;
+        is_load_tried_ = false;
         state_.differences.clear();
         comparing_ = agreeing_ = {};
         if (!trial_) {
@@ -331,6 +339,25 @@ void TreeKeeper::keep(const TreeRecord& record, Then then) {
                 end(read.record == record ? "" : problem);
             });
     });
+}
+
+// S8. After a power failure, only the record can tell a service's writes from an admin's edit.
+bool TreeKeeper::note_standing_by(MonoTime now) {
+    const auto has_same_files = [this](const ipc::PeerFiles& peer) {
+        const GroupFilesState* const there = settled_state(peer);
+        return there != nullptr && there->digest == state_.digest;
+    };
+    const bool has_sent_all = world_.is_obeyed && !is_active_ && !use().is_starting &&
+                              !is_touched_ && state_.digest == record_.agreed().digest &&
+                              std::ranges::any_of(world_.peers, has_same_files);
+    if (has_sent_all) has_run_ = false;
+    const bool stands_by = is_automatic() && (has_sent_all || has_stood_by());
+    if (stands_by == record_.has_stood_by || now < agreeing_.at) return false;
+    agreeing_.attempt(now);
+    TreeRecord record = record_;
+    record.has_stood_by = stands_by;
+    keep(record, [this](const Result<void>&) { finish(); });
+    return true;
 }
 
 // S7. The digest in a stored record of 0.3.0 includes backups, so the files are looked at both
@@ -427,6 +454,7 @@ bool TreeKeeper::compare(MonoTime now) {
             continue;
         const auto end = [this, node = peer.node, digest = there->digest](const TreeResult& found) {
             const bool is_good = found.problem.empty() && found.digest == digest;
+            if (found.is_stale) touched();
             if (!is_good) comparing_.attempt(world_.clock.now());
             std::erase_if(state_.differences, [&](const auto& one) { return one.node == node; });
             state_.differences.push_back({node, digest, is_good ? found.count : 0,
@@ -483,6 +511,7 @@ void TreeKeeper::answer_next() {
                   .record = record_}),
         [this, head](TreeResult made) {
             is_answering_ = false;
+            if (made.is_stale) touched();
             Letter answer = head;
             answer.sealed = std::move(made.letter);
             if (!answer.sealed.empty())

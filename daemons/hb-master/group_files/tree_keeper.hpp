@@ -55,6 +55,8 @@ class TreeKeeper {
     void offer(Urge urge, bool is_dry_run, std::function<void(Result<TreeVersion>)> then);
     void commit(Then then);
     void withdraw();
+    // The half of an apply that needs no other node.
+    void load(Urge urge, Then then);
     [[nodiscard]] bool reloads_here() const;
     [[nodiscard]] std::vector<std::string> units_to_restart() const;
     // A receiver's part. It keeps the files, or takes them back, as the sender's report says.
@@ -107,9 +109,10 @@ class TreeKeeper {
     void run(TreeJob job, TreeHost::Done done);
     [[nodiscard]] TreeJob complete(TreeJob job) const;
     void recover();
-    void look(bool must_test, Step then);
+    void look(bool must_test, Step then, bool reads_all = false);
     void note(const TreeResult& found);
     void keep(const TreeRecord& record, Then then);
+    [[nodiscard]] bool note_standing_by(MonoTime now);
     [[nodiscard]] bool convert_record();
     [[nodiscard]] bool agree(MonoTime now);
     [[nodiscard]] bool complete_history(MonoTime now);
@@ -119,11 +122,15 @@ class TreeKeeper {
     [[nodiscard]] ipc::GroupUse use() const;
     [[nodiscard]] const GroupFilesState* settled_state(const ipc::PeerFiles& peer) const;
     [[nodiscard]] bool is_new() const { return record_.is_new && world_.accepts_files; }
+    [[nodiscard]] bool is_automatic() const { return !lines_.empty() && lines_[0].is_automatic; }
+    [[nodiscard]] bool has_stood_by() const { return record_.has_stood_by && !has_run_; }
     [[nodiscard]] TreeRecord agreeing(TreeVersion version) const;
     [[nodiscard]] std::uint64_t highest_serial() const;
     void say(const char* id, Level level, const std::string& text);
 
     // tree_keeper_copy.cpp: sending and taking
+    [[nodiscard]] bool has_change_at_rest(MonoTime now) const;
+    [[nodiscard]] bool load_unasked(MonoTime now);
     [[nodiscard]] Result<void> may_offer(Urge urge) const;
     void reload(bool is_needed, Then then);
     [[nodiscard]] bool catch_up(MonoTime now);
@@ -154,6 +161,11 @@ class TreeKeeper {
     std::optional<std::uint64_t> loaded_;  // the digest of the first look, or of the last reload
     bool owes_reload_ = false;             // the service may have read files that are gone
     MonoTime changed_at_{};
+    bool is_load_tried_ = false;  // by `auto=on`, with the present files
+    // S8
+    bool is_active_ = false;
+    bool has_run_ = false;    // since the files were last the agreed ones; the record follows
+    bool would_mix_ = false;  // that is why the last files that it has fetched were refused
 
     bool is_working_ = false;
     Step order_;  // it waits for the present work

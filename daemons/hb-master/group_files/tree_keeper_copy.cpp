@@ -23,13 +23,26 @@ std::string why_unfit(const TreeResult& look) {
 
 // ---- the sender
 
+bool TreeKeeper::has_change_at_rest(MonoTime now) const {
+    return is_automatic() && !is_touched_ && use().is_running && !use().is_in_maintenance &&
+           state_.digest != 0 && state_.digest != record_.agreed().digest &&
+           state_.test_failure.empty() && now >= changed_at_ + kAtRestFor;
+}
+
+// S9. If the reload fails, each offer tries it again.
+bool TreeKeeper::load_unasked(MonoTime now) {
+    if (!has_change_at_rest(now) || loaded_ == state_.digest || !may_offer(Urge::kUnasked) ||
+        std::exchange(is_load_tried_, true))
+        return false;
+    reload(true, [this](const Result<void>&) { finish(); });
+    return true;
+}
+
 bool TreeKeeper::take_wish() {
     const MonoTime now = world_.clock.now();
     const TreeVersion agreed = record_.agreed();
-    if (lines_.empty() || !lines_.front().is_automatic || is_working_ || is_touched_ || offered_ ||
-        !use().is_running || use().is_in_maintenance || agreed.serial == 0 ||
-        agreed.serial < highest_serial() || state_.digest == 0 || state_.digest == agreed.digest ||
-        !state_.test_failure.empty() || now < std::max(changed_at_ + kAtRestFor, copying_.at))
+    if (!has_change_at_rest(now) || is_working_ || offered_ || agreed.serial == 0 ||
+        agreed.serial < highest_serial() || now < copying_.at)
         return false;
     copying_.attempt(now);
     wake();
@@ -66,7 +79,11 @@ void TreeKeeper::offer(Urge urge, bool is_dry_run, std::function<void(Result<Tre
     };
     order_ = [this, urge, is_dry_run, end] {
         if (!is_recovered_) return end(failure(not_recovered_));
-        look(true, [this, urge, is_dry_run, end] {
+        const auto after_look = [this, urge, is_dry_run, end, was_touched = is_touched_,
+                                 changed_at = changed_at_] {
+            // A write through a mapping need not change a file's time, and causes no event. That
+            // this look has found one only now is no sign that the files are still changing.
+            if (!was_touched && !is_touched_) changed_at_ = changed_at;
             if (const Result<void> allowed = may_offer(urge); !allowed) return end(allowed);
             TreeVersion version = record_.agreed();
             const bool has_changed = version.digest != found_.digest;
@@ -79,6 +96,29 @@ void TreeKeeper::offer(Urge urge, bool is_dry_run, std::function<void(Result<Tre
             const bool is_urgent = urge != Urge::kAmongAll && !is_dry_run;
             offered_ = Offered{version, needs_reload && !is_urgent};
             reload(is_urgent && (urge != Urge::kUnasked || loaded_ != found_.digest), end);
+        };
+        look(true, after_look, /*reads_all=*/true);
+    };
+    wake();
+}
+
+// S9
+void TreeKeeper::load(Urge urge, Then then) {
+    const auto end = [this, then = std::move(then)](const Result<void>& done) {
+        finish();
+        then(done);
+    };
+    const auto reload_if = [this, end](const Result<void>& allowed) {
+        allowed ? reload(true, end) : end(allowed);
+    };
+    order_ = [this, urge, end, reload_if] {
+        if (!is_recovered_) return end(failure(not_recovered_));
+        look(true, [this, urge, reload_if] {
+            if (found_.problem.empty()) return reload_if(may_offer(urge));
+            run({.kind = TreeJob::Kind::kTest}, [reload_if](const TreeResult& tested) {
+                const std::string why = why_unfit(tested);
+                reload_if(why.empty() ? Result<void>() : failure(why));
+            });
         });
     };
     wake();
@@ -149,6 +189,12 @@ void TreeKeeper::check(const config::GroupOffer& offer, FilesNumber number, Then
             finish();
             return then(failure(not_recovered_));
         }
+        // S8. A further refusal would keep the files from a third node too, and would hide that
+        // this one is outdated. It tries to catch up afterwards.
+        if (offer.urge == Urge::kUnasked && would_mix_ && !state_.not_copied.empty()) {
+            finish();
+            return then({});
+        }
         trial_ = Trial{.from = number.by,
                        .taking = {offer.urge, offer.version, true, offer.is_dry_run},
                        .offer = number.count,
@@ -208,11 +254,14 @@ void TreeKeeper::fetch() {
     ask(trial_->from, false, [this](Result<Letter> answer) {
         if (!answer) return fail(answer.error().text);
         trial_->is_staged = true;  // the job may be killed at any point
+        TreeRecord record = record_;
+        record.has_stood_by = has_stood_by();
         run({.kind = TreeJob::Kind::kStage,
              .letter = std::move(*answer),
              .taking = trial_->taking,
-             .record = record_},
+             .record = std::move(record)},
             [this](TreeResult staged) {
+                would_mix_ = staged.would_mix;
                 if (!staged.problem.empty()) return fail(staged.problem);
                 trial_->record = std::move(staged.record);
                 trial_->digest = staged.digest;

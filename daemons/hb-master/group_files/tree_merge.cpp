@@ -309,6 +309,18 @@ TreeResult summary_of(const TreeChange& comparison) {
     return summary;
 }
 
+// A database with the log of another version is damaged. Only an edit on a standby is known not to
+// be a service's. A standby whose version the sender has never had holds those of a former owner.
+bool would_mix(const TwoTrees& both, Urge urge, const FilesLines& lines) {
+    const TreeRecord& record = both.record;
+    if (!lines.at(0).is_automatic || urge == Urge::kForced || record.is_new ||
+        record.versions.empty() || (record.has_stood_by && is_known_to(record, both.answer.record)))
+        return false;
+    const auto is_own = [](const auto& one) { return one.second.changed == Changed::kHere; };
+    return !std::ranges::all_of(judged_paths(both), is_own) &&
+           tree_digest(merged_tree(both, urge)) != both.answer.digest;
+}
+
 Result<TreeChange> merge_trees(const TwoTrees& both, const Taking& taking, const FilesLines& lines,
                                std::uint64_t unix_ns) {
     const TreeRecord& theirs = both.answer.record;
@@ -318,6 +330,12 @@ Result<TreeChange> merge_trees(const TwoTrees& both, const Taking& taking, const
                       .to = {taking.version.serial, tree_digest(merged)},
                       .steps = steps_between(both.own, merged)};
     const std::string apply = "hactl apply --files " + shell_word(lines.at(0).group);
+    if (would_mix(both, taking.urge, lines))
+        return failure(
+            fmt::format("both nodes have changed these files, which may belong together, so this "
+                        "node takes all "
+                        "or none. Run '{} --force' on the node whose files should stay",
+                        apply));
     if (change.from != both.answer.digest) {
         std::string why = why_not_replaced(both.record, change.from, both.answer, taking);
         if (why.empty()) why = why_not_a_tree(merged, lines);
@@ -338,6 +356,9 @@ Result<TreeChange> merge_trees(const TwoTrees& both, const Taking& taking, const
     change.record = with_version(theirs, version, std::move(roots), unix_ns);
     const std::uint64_t serial = change.record.agreed().serial;
     change.record.is_by_file = both.answer.is_by_file;
+    // What a host keeps beside its first files is its admin's.
+    change.record.has_stood_by =
+        both.record.has_stood_by || (lines.at(0).is_automatic && both.record.versions.empty());
     change.record.history = shared_history(both, merged, serial);
     change.record.history_from = both.record.history_from != 0 ? both.record.history_from : serial;
     return change;

@@ -20,6 +20,9 @@ struct TwoTrees {
 // What the status needs of such a comparison.
 [[nodiscard]] TreeResult summary_of(const TreeChange& comparison);
 
+// S8: whether this node takes nothing, because it would get a mixture of files that belong
+// together.
+[[nodiscard]] bool would_mix(const TwoTrees& both, Urge urge, const FilesLines& lines);
 // What this node takes, or why it takes nothing. `to` has the digest of its files afterwards.
 [[nodiscard]] Result<TreeChange> merge_trees(const TwoTrees& both, const Taking& taking,
                                              const FilesLines& lines, std::uint64_t unix_ns);

@@ -48,7 +48,9 @@ std::string path_of_fd(int fd) {
 
 class TreeScan {
   public:
-    TreeScan(const Tree& earlier, int watches) : earlier_(earlier), watches_(watches) {}
+    // Unless the files are to be copied, it only looks who can write them, and lists none.
+    TreeScan(const Tree& earlier, int watches, bool is_to_copy = true)
+        : earlier_(earlier), watches_(watches), is_to_copy_(is_to_copy) {}
 
     [[nodiscard]] Result<Tree> run(const FilesLines& lines) {
         for (const config::FilesLine& line : lines) {
@@ -110,14 +112,21 @@ class TreeScan {
         if (!entry) return std::unexpected(entry.error());
         entry->is_private =
             is_hidden || (found.st_mode & (S_ISDIR(found.st_mode) ? S_IXOTH : S_IROTH)) == 0;
-        files_ += S_ISDIR(found.st_mode) ? 0U : 1U;
-        bytes_ += entry->size;
+        if (is_to_copy_) {
+            files_ += S_ISDIR(found.st_mode) ? 0U : 1U;
+            bytes_ += entry->size;
+        } else {
+            entry->mode &= ACCESSPERMS;
+        }
         for (std::string why : {why_too_large(files_, tree_.entries.size() + 1, bytes_),
                                 why_not_allowed(*entry, *line_), why_unsafe_link(*entry)})
             if (!why.empty()) return failure(std::move(why));
         tree_.entries.push_back(std::move(*entry));
-        return S_ISDIR(found.st_mode) ? list_directory(directory, tree_.entries.size() - 1)
-                                      : Result<void>();
+        Result<void> done = S_ISDIR(found.st_mode)
+                                ? list_directory(directory, tree_.entries.size() - 1)
+                                : Result<void>();
+        if (done && !is_to_copy_) tree_.entries.pop_back();
+        return done;
     }
 
     [[nodiscard]] Result<void> list_directory(int parent, std::size_t place) {
@@ -161,7 +170,7 @@ class TreeScan {
             entry.mark = std::move(*target);
             return entry;
         }
-        if (!S_ISDIR(found.st_mode) && !S_ISREG(found.st_mode))
+        if (is_to_copy_ && !S_ISDIR(found.st_mode) && !S_ISREG(found.st_mode))
             return failure(path + " is a device or a pipe. Leave it out with except=");
         entry.kind = S_ISDIR(found.st_mode) ? kDirectory : kFile;
         note_needed_owners(entry, found);
@@ -173,6 +182,8 @@ class TreeScan {
             entry.size = known->size;
             return entry;
         }
+        // An access control list lets nobody write unless the group's bits do.
+        if (!is_to_copy_ && ((found.st_mode & S_IWGRP) == 0 || !line_->user.empty())) return entry;
         // A copy without the list would give its rights to the file's group.
         const std::string own_path = path_of_fd(directory) + "/" + last_name_of(path);
         if (::lgetxattr(own_path.c_str(), "system.posix_acl_access", nullptr, 0) > 0)
@@ -246,6 +257,7 @@ class TreeScan {
 
     const Tree& earlier_;
     const int watches_;
+    const bool is_to_copy_;
     const std::uint64_t now_ = [] {
         const runtime::WallTime now = runtime::wall_time();
         return unix_ns(now.seconds, now.nanoseconds);
@@ -267,6 +279,11 @@ Result<Tree> scan_tree(const FilesLines& lines, const Tree& earlier, int watches
     for (int attempt = 1; !tree && attempt < kScanAttempts; ++attempt)
         tree = TreeScan(earlier, watches).run(lines);
     return tree;
+}
+
+Result<void> check_writers(const FilesLines& lines) {
+    const Tree none;
+    return TreeScan(none, -1, /*is_to_copy=*/false).run(lines).transform([](const Tree&) {});
 }
 
 Result<void> read_contents(const FilesLines& lines, const std::vector<TreeEntry*>& entries) {

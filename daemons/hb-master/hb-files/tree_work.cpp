@@ -78,7 +78,10 @@ class TreeWork {
         : job_(job), bench_(bench), store_(bench.state_dir, job.key) {}
 
     [[nodiscard]] TreeResult run() {
-        if (const Result<void> done = work(); !done) result_ = {.problem = done.error().text};
+        if (const Result<void> done = work(); !done)
+            result_ = {.problem = done.error().text,
+                       .would_mix = result_.would_mix,
+                       .is_stale = result_.is_stale};
         return std::move(result_);
     }
 
@@ -90,6 +93,10 @@ class TreeWork {
                 return recover();
             case kLook:
                 return look();
+            case kTest:
+                return check_writers(job_.lines).transform([this] {
+                    result_.test_failure = run_tests(job_);
+                });
             case kAsk:
                 return ask();
             case kAnswer:
@@ -136,15 +143,27 @@ class TreeWork {
         return {};
     }
 
+    [[nodiscard]] std::string listing_path() const {
+        return config::files_directory(bench_.run_dir, job_.key) + "/listing";
+    }
+
+    // A write through a mapping need not change a file's time, so its remembered hash would stay
+    // wrong for ever.
+    void forget_listing() {
+        std::error_code ignored;
+        std::filesystem::remove(listing_path(), ignored);
+        result_.is_stale = true;
+    }
+
     // The listing is only a cache, so a failure to save it is none.
     [[nodiscard]] Result<Tree> scan() const {
-        const std::string directory = config::files_directory(bench_.run_dir, job_.key);
-        const std::string path = directory + "/listing";
+        const std::string path = listing_path();
         const std::string text = read_own_file(path).value_or(std::nullopt).value_or("");
         const Tree earlier = proto::decode<Tree>(text).value_or(Tree{});
         const bool is_look = job_.kind == TreeJob::Kind::kLook;
-        Result<Tree> tree = scan_tree(job_.lines, earlier, is_look ? bench_.watches : -1);
-        if (is_look && tree && *tree != earlier && make_own_directories(directory))
+        Result<Tree> tree =
+            scan_tree(job_.lines, job_.reads_all ? Tree{} : earlier, is_look ? bench_.watches : -1);
+        if (is_look && tree && *tree != earlier && make_own_directories(parent_of(path)))
             std::ignore = runtime::replace_state_file(path, proto::encode(*tree));
         return tree;
     }
@@ -204,7 +223,7 @@ class TreeWork {
         return seal(question, job_.reader);
     }
 
-    [[nodiscard]] Result<TreeLetter> files_for(const TreeLetter& question) const {
+    [[nodiscard]] Result<TreeLetter> files_for(const TreeLetter& question) {
         if (question.is_by_file != job_.is_by_file) return failure(kOtherRules);
         const Result<Tree> own = job_.refusal.empty() ? scan() : failure(job_.refusal);
         if (!own) return std::unexpected(own.error());
@@ -216,8 +235,9 @@ class TreeWork {
             all.push_back(&entry);
         const Result<void> read =
             question.is_to_compare ? read_public(job_.lines, all) : read_contents(job_.lines, all);
-        if (!read) return std::unexpected(read.error());
-        return letter;
+        if (read) return letter;
+        forget_listing();
+        return std::unexpected(read.error());
     }
 
     [[nodiscard]] Result<void> answer() {
@@ -261,6 +281,7 @@ class TreeWork {
         const std::string path =
             config::comparison_path(bench_.run_dir, job_.key, job_.letter.node);
         Result<void> done = read_public(job_.lines, own);
+        if (!done) forget_listing();
         if (done) done = make_own_directories(parent_of(path));
         if (done) done = runtime::replace_state_file(path, proto::encode(change));
         return done;
@@ -273,7 +294,10 @@ class TreeWork {
         Result<TreeChange> change = merge_trees(
             *both, job_.taking, job_.lines,
             static_cast<std::uint64_t>((now.seconds * 1'000'000'000) + now.nanoseconds));
-        if (!change) return std::unexpected(change.error());
+        if (!change) {
+            result_.would_mix = would_mix(*both, job_.taking.urge, job_.lines);
+            return std::unexpected(change.error());
+        }
         result_ = summary_of(*change);
         change->steps = with_writable_directories(std::move(change->steps), both->own);
         lock(job_.key);

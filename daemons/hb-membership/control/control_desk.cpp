@@ -98,12 +98,13 @@ void ControlDesk::said(ClientId id, const ipc::ToolToMembership& message, MonoTi
                 .id = ours, .dry_run = wanted->dry_run, .who = describe(client.caller)});
     } else if (const auto* apply = std::get_if<ipc::ApplyWanted>(&message)) {
         if (const std::uint64_t ours = admit(id, client, apply->id, Of::kFiles, out); ours != 0)
-            out.emplace_back(FilesRequest{
-                .kind = apply->dry_run ? FilesRequest::Kind::kDryRun : FilesRequest::Kind::kApply,
-                .id = ours,
-                .names = apply->names,
-                .who = describe(client.caller),
-                .proposal = apply->proposal});
+            out.emplace_back(FilesRequest{.kind = apply->dry_run    ? FilesRequest::Kind::kDryRun
+                                                  : apply->is_local ? FilesRequest::Kind::kLoad
+                                                                    : FilesRequest::Kind::kApply,
+                                          .id = ours,
+                                          .names = apply->names,
+                                          .who = describe(client.caller),
+                                          .proposal = apply->proposal});
     } else if (const auto* files = std::get_if<ipc::FilesWanted>(&message)) {
         if (const std::uint64_t ours = admit(id, client, files->id, Of::kFiles, out); ours != 0)
             out.emplace_back(FilesRequest{.kind = FilesRequest::Kind::kShow,

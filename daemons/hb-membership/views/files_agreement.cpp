@@ -105,6 +105,7 @@ void FilesAgreement::tell_of_peers(std::vector<FilesAction>& out) {
 // ---- an admin
 
 void FilesAgreement::ask(const FilesRequest& request, std::vector<FilesAction>& out) {
+    if (request.kind == Kind::kLoad) return loads_.push_back(request);
     if (request_) {
         out.emplace_back(FilesAnswer{
             request.id,
@@ -131,7 +132,10 @@ void FilesAgreement::answer(ReloadOutcome outcome, std::vector<FilesAction>& out
 }
 
 void FilesAgreement::refuse(std::string why, std::vector<FilesAction>& out) {
-    answer(refusal(std::move(why) + ". " + what_stays(offer_ && offer_->is_of_group())), out);
+    // Before the offer, it is not known whether the files are those of a group, for which a reload
+    // may follow (S9).
+    const char* const result = offer_ ? what_stays(offer_->is_of_group()) : "No file was sent";
+    answer(refusal(std::move(why) + ". " + result), out);
 }
 
 // ---- hb-master
@@ -179,6 +183,11 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
                                            done.outcome.text));
             gift_ = {done.number, order_readers_, done.sealed,
                      done.outcome.ok ? kForever : now + kGiveAgain};
+            return;
+        case FilesTask::kLoad:
+            if (loads_.empty()) return;
+            out.emplace_back(FilesAnswer{loads_.front().id, done.outcome, std::nullopt});
+            loads_.erase(loads_.begin());
             return;
     }
 }
@@ -268,6 +277,7 @@ std::optional<ipc::FilesOrder> FilesAgreement::next_order(MonoTime now) {
     if (auto next = order_to_take(now)) return next;
     if (auto next = order_to_check()) return next;
     if (auto next = order_to_give(now)) return next;
+    if (auto next = order_to_load()) return next;
     if (auto next = order_to_offer()) return next;
     return order_to_show();
 }
@@ -316,6 +326,15 @@ std::optional<ipc::FilesOrder> FilesAgreement::order_to_check() {
                                .who = settings_.node_names.at(rank(p.node))};
     }
     return std::nullopt;
+}
+
+// S9. An open offer stands for the files as they were, so it has to end first.
+std::optional<ipc::FilesOrder> FilesAgreement::order_to_load() const {
+    if (loads_.empty() || offer_) return std::nullopt;
+    return ipc::FilesOrder{.task = FilesTask::kLoad,
+                           .number = {},
+                           .who = loads_.front().who,
+                           .proposal = loads_.front().proposal};
 }
 
 std::optional<ipc::FilesOrder> FilesAgreement::order_to_offer() {
@@ -417,6 +436,11 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     const FilesNumber number = offer_->made.number;
     if (offer_->is_taken) {
         const bool all_have = std::ranges::all_of(peers_, [&](const Peer& p) {
+            // S8: it has let the offer pass, and a wait would hold up the admin's decision.
+            const GroupFilesState* const state = p.group_files().find(offer_->made.group);
+            if (request_->is_wished && state != nullptr && !state->is_on_trial &&
+                !state->not_copied.empty())
+                return true;
             // Its topic, which may come later than its view, says whether its reload has failed.
             return p.node == settings_.self || !p.heard() || (has_offered_files(p) && reader_of(p));
         });

@@ -28,7 +28,7 @@ struct Peer;
 
 // Of an admin.
 struct FilesRequest {
-    enum class Kind : std::uint8_t { kApply, kDryRun, kShow } kind{};
+    enum class Kind : std::uint8_t { kApply, kDryRun, kShow, kLoad } kind{};
     std::uint64_t id = 0;
     std::vector<std::string> names;  // kApply: which files; none: all three
     std::string who;
@@ -101,6 +101,7 @@ class FilesAgreement {
     [[nodiscard]] std::optional<ipc::FilesOrder> next_order(MonoTime now);
     [[nodiscard]] std::optional<ipc::FilesOrder> order_to_take(MonoTime now) const;
     [[nodiscard]] std::optional<ipc::FilesOrder> order_to_check();
+    [[nodiscard]] std::optional<ipc::FilesOrder> order_to_load() const;
     [[nodiscard]] std::optional<ipc::FilesOrder> order_to_offer();
     [[nodiscard]] std::optional<ipc::FilesOrder> order_to_give(MonoTime now) const;
     [[nodiscard]] std::optional<ipc::FilesOrder> order_to_show();
@@ -128,6 +129,7 @@ class FilesAgreement {
     FilesTopic topic_;
     bool is_working_ = false;  // hb-master has an order
     std::optional<FilesRequest> request_;
+    std::vector<FilesRequest> loads_;  // S9: they wait for their turn, and are never refused
     std::optional<MonoTime> requested_at_;
     FilesNumber request_begun_with_;
     std::uint64_t offer_wanted_by_ = 0;  // request

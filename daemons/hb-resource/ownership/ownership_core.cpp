@@ -161,7 +161,9 @@ void Impl::tell_use_of_files() {
                                   .is_starting = at->second.state() == GroupState::kStarting ||
                                                  at->second.state() == GroupState::kUnknown,
                                   .is_running = at->second.state() == GroupState::kRunning,
-                                  .is_in_maintenance = at->second.maintenance.on});
+                                  .is_in_maintenance = at->second.maintenance.on,
+                                  .is_active = at->second.state() != GroupState::kStopped &&
+                                               at->second.state() != GroupState::kUnknown});
     if (use == told_use) return;
     told_use = use;
     outbox.after_publish(std::move(use));

@@ -206,9 +206,9 @@ Outcome<ReloadOutcome> Client::reload(bool dry_run) {
 }
 
 Outcome<ReloadOutcome> Client::apply(bool dry_run, std::vector<std::string> names,
-                                     std::uint64_t proposal) {
+                                     std::uint64_t proposal, bool is_local) {
     auto answer = ask<ipc::ReloadDone>(
-        ipc::ApplyWanted{next_id_++, dry_run, std::move(names), proposal}, kApplyTime);
+        ipc::ApplyWanted{next_id_++, dry_run, std::move(names), proposal, is_local}, kApplyTime);
     if (!answer) return std::unexpected(answer.error());
     return std::move(answer->outcome);
 }

@@ -46,7 +46,7 @@ class Client {
     [[nodiscard]] Outcome<ReloadOutcome> reload(bool dry_run);
     // The files of this node, for all nodes (`names`: of these only).
     [[nodiscard]] Outcome<ReloadOutcome> apply(bool dry_run, std::vector<std::string> names,
-                                               std::uint64_t proposal = 0);
+                                               std::uint64_t proposal = 0, bool is_local = false);
     // The files of the other nodes that answer, sealed for that public key.
     [[nodiscard]] Outcome<std::vector<ipc::FilesShown>> files(const std::string& reader);
     [[nodiscard]] Outcome<void> subscribe(bool status, bool events);

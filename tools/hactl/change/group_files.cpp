@@ -149,8 +149,18 @@ ReloadOutcome send_files(const Session& session, const ClusterStatus& status,
                               : session.resolve     ? kResolving
                                                     : kAsked,
                       .is_dry_run = is_trial};
-    expect_no_old_node(session.status());
-    return must(offer_files(session, proposal, {}, is_trial));
+    ReloadOutcome sent{.text = why_a_node_is_too_old(session.status())};
+    if (sent.text.empty()) sent = must(offer_files(session, proposal, {}, is_trial));
+    if (sent.ok || is_trial || session.group.empty()) return sent;
+    // S9. Whatever has kept the files here, a renewed certificate must take effect.
+    if (sent.changes.empty()) {
+        const ReloadOutcome loaded =
+            must(offer_files(session, proposal, {}, false, /*is_local=*/true));
+        if (!loaded.ok) return loaded;
+        sent.changes = loaded.changes;
+    }
+    if (!sent.changes.empty()) sent.text.insert(0, "they were not copied to the other nodes: ");
+    return sent;
 }
 
 // A node that has accepted the files may have kept some of its own. A conflict counts as a refusal,

@@ -377,14 +377,20 @@ std::string Proposal::consequences(const config::Settings& fresh) const {
     return text + stops_of_running_units(outcome_.changes, fresh, before_);
 }
 
-void expect_no_old_node(const ClusterStatus& status) {
+std::string why_a_node_is_too_old(const ClusterStatus& status) {
     for (const NodeSummary& node : status.nodes)
         if (const std::string why = why_too_old(node); !why.empty())
-            refuse(fmt::format("{}. To upgrade, {}", why, kHowToUpgradeOldNodes));
+            return fmt::format("{}. To upgrade, {}", why, kHowToUpgradeOldNodes);
+    return {};
+}
+
+void expect_no_old_node(const ClusterStatus& status) {
+    refuse_if(why_a_node_is_too_old(status));
 }
 
 control::Outcome<ReloadOutcome> offer_files(const Session& session, const config::FileSet& offer,
-                                            std::vector<std::string> names, bool is_trial) {
+                                            std::vector<std::string> names, bool is_trial,
+                                            bool is_local) {
     expect_root();
     control::Client client = session.suite();
     const std::uint64_t number = random_id();
@@ -393,7 +399,7 @@ control::Outcome<ReloadOutcome> offer_files(const Session& session, const config
     const Result<void> written = runtime::replace_durably(path, text);
     config::wipe(text);
     must(written);
-    auto outcome = client.apply(is_trial, std::move(names), number);
+    auto outcome = client.apply(is_trial, std::move(names), number, is_local);
     ::unlink(path.c_str());
     return outcome;
 }

@@ -67,12 +67,13 @@ class Proposal {
 // ---- single steps, for keys and for the files of groups
 
 // No file, key or node is changed while a node is too old.
+[[nodiscard]] std::string why_a_node_is_too_old(const ClusterStatus& status);
 void expect_no_old_node(const ClusterStatus& status);
 // hb-master reads the offer from a file, which only root can write (common/config/file_set.hpp).
 [[nodiscard]] control::Outcome<ReloadOutcome> offer_files(const Session& session,
                                                           const config::FileSet& offer,
                                                           std::vector<std::string> names,
-                                                          bool is_trial);
+                                                          bool is_trial, bool is_local = false);
 [[nodiscard]] std::string with_errors_and_changes(const ReloadOutcome& outcome);
 void expect_accepted(const ReloadOutcome& outcome, ExitCode if_wrong = ExitCode::kRefused);
 [[nodiscard]] bool has_finding(const ReloadOutcome& outcome, Severity severity);

@@ -77,6 +77,26 @@ TEST_F(FilesProblems, TheRemedyForSingleFilesNeverForces) {
     EXPECT_FALSE(advises("--force"));
 }
 
+TEST_F(FilesProblems, TwoOwnersChangesNeedAChoiceOfOneSide) {
+    of(1).digest = 11;
+    of(1).differences = {{node_id(0), 10, 2, "/etc/web/a", 1}};
+    of(0).is_all_or_none = true;
+    EXPECT_TRUE(advises("--resolve"));
+    of(1).is_all_or_none = true;
+    EXPECT_TRUE(advises("--force"));
+    of(1).differences[0].conflicts = 0;
+    EXPECT_FALSE(advises("--force"));
+    of(1).differences[0].own_changes = 1;
+    EXPECT_TRUE(advises("--force"));
+}
+
+TEST_F(FilesProblems, TheRemedySaysWhyFilesCannotBeCompared) {
+    of(1).digest = 11;
+    of(0).differences = {{node_id(1), 11, 0, "a weak key"}};
+    EXPECT_TRUE(advises("a weak key"));
+    EXPECT_FALSE(advises("hactl diff"));
+}
+
 TEST_F(FilesProblems, APathIsNamedIfNoNodeHasIt) {
     status.groups.emplace_back().name = "web";
     of(0).missing = {"/etc/a", "/etc/b"};

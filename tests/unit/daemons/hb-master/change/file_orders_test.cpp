@@ -412,5 +412,10 @@ TEST_F(FileOrdersTest, OnlyHbMembershipMayGiveOrders) {
     EXPECT_FALSE(supervisor_.hear(Program::kComm, from_peer(FilesTask::kTake)));
 }
 
+TEST_F(FileOrdersTest, AnOrderToLoadAppliesNoConfiguration) {
+    proposal_ = FileSet{};
+    EXPECT_NE(refusal_of({.task = FilesTask::kLoad, .number = {}, .proposal = 1}), "");
+}
+
 }  // namespace
 }  // namespace hb::master

@@ -53,8 +53,10 @@ struct SimNode {
     // Only the checkers know these.
     std::map<std::string, std::set<std::uint64_t>> has_had;  // the fingerprints of each path
     std::optional<Taking> taken;
-    std::uint64_t read = 0;   // by the service
-    bool is_excused = false;  // the suite cannot help it if the service has read other files
+    bool has_unsent = false;        // it has changed the files while it ran the group
+    bool was_told_standby = false;  // by the last record that it has begun to store
+    std::uint64_t read = 0;         // by the service
+    bool is_excused = false;        // the suite cannot help it if the service has read other files
 };
 
 }  // namespace hb::master::files_sim

@@ -34,7 +34,7 @@ using Work = TreeJob::Kind;
 
 constexpr const char* kBrokenText = "broken";
 
-enum class Without : std::uint8_t { kNothing, kS3, kS4, kS5, kS6 };
+enum class Without : std::uint8_t { kNothing, kS3, kS4, kS5, kS6, kS8 };
 
 class FilesHistory {
   public:
@@ -104,6 +104,7 @@ class FilesHistory {
     void pass(Duration length) {
         if (wrong_.empty()) expect(time_.go_on(length), 0, "rest: a timer spins");
     }
+    [[nodiscard]] bool is_automatic() const { return config_.files.front().is_automatic; }
     bool storm(unsigned per_mille) { return is_stormy_ && prng_.chance(per_mille); }
     Duration delay() { return prng_.between(1ms, storm(50) ? 1500ms : 10ms); }
     void at(std::size_t n, MonoTime when, Act act) {
@@ -127,6 +128,9 @@ class FilesHistory {
             expect(node.record.is_new || journal.taking.urge == Urge::kResolving || !step.before ||
                        known[step.path()].contains(fingerprint_of(*step.before)),
                    n, "S3: a file that the sender never had is overwritten");
+        expect(!node.has_unsent || journal.change.steps.empty() ||
+                   journal.change.to.digest == journal.taking.version.digest,
+               n, "S8: a former owner mixes its changes with other files");
         expect(after.entries.size() > 1 || node.files.entries.size() <= 1, n,
                "S6: an emptied tree has travelled");
     }
@@ -171,6 +175,8 @@ class FilesHistory {
             expect(!is_trying(node) && !node.journal && !node.standing.groups.at(0).is_held, n,
                    "rest: it is still held or on trial");
             expect(state.digest == node.digest, n, "rest: it reports other files than it has");
+            expect(!node.use.is_running || !node.record.has_stood_by, n,
+                   "S8: the record of an owner calls it a standby");
             expect(!node.use.is_running || node.is_excused || node.read == node.digest, n,
                    "reload: the service has read other files");
             for (std::size_t p = 0; p < nodes_.size(); ++p) {
@@ -213,7 +219,8 @@ class FilesHistory {
                "rest: there are other jobs than one look on each node");
     }
 
-    // Each node changes "a". That holds up no other file, and only --resolve ends it.
+    // Each node changes "a". That holds up no other file, and only --resolve ends it. With
+    // `auto=on`, that holds for the standbys.
     void check_conflict() {
         const auto change = [this](std::size_t n, const std::string& path) {
             Tree files = nodes_[n].files;
@@ -223,7 +230,7 @@ class FilesHistory {
         for (std::size_t n = 0; n < nodes_.size(); ++n)
             change(n, "/etc/web/a");
         for (const Urge urge : {Urge::kAsked, Urge::kAsked, Urge::kResolving}) {
-            const std::size_t sender = prng_.index(nodes_.size());
+            const std::size_t sender = is_automatic() ? owner_ : prng_.index(nodes_.size());
             change(sender, "/etc/web/b");
             apply(sender, urge, false);
             pass(20s);
@@ -282,6 +289,7 @@ class FilesHistory {
         crash(n);
         node.record = joins ? TreeRecord{.versions = {}, .is_new = true} : node.saved_record;
         node.taken.reset();
+        node.has_unsent = false;
         if (joins || prng_.chance(600)) edit(n, joins ? first_files() : node.saved_files);
         boot(n);
     }
@@ -340,6 +348,9 @@ class FilesHistory {
                 put(files, step.path(),
                     at == node.files.entries.end() ? std::nullopt : std::optional(*at));
             }
+        // A node needs a moment to note that the group has come.
+        node.has_unsent |= is_automatic() && node.use.is_running && !node.record.versions.empty() &&
+                           !node.record.has_stood_by && !node.was_told_standby;
         set_files(n, std::move(files));
         node.is_excused = true;
         tell(n, fmt::format("is edited to {:x}", node.digest));
@@ -349,6 +360,7 @@ class FilesHistory {
         SimNode& node = nodes_[n];
         node.files = std::move(files);
         node.digest = tree_digest(node.files);
+        node.has_unsent &= node.digest != node.record.agreed().digest;
         for (const TreeEntry& entry : node.files.entries)
             node.has_had[entry.path].insert(fingerprint_of(entry));
         if (node.master) node.master->touched(key_, "");
@@ -413,6 +425,7 @@ class FilesHistory {
         SimNode& node = nodes_[n];
         node.master.reset();
         node.use = {.group = kWeb, .is_running = node.use.is_running && prng_.chance(500)};
+        node.use.is_active = node.use.is_running;
         if (!node.journal || !node.journal->is_begun) node.is_excused |= node.read != node.digest;
         tell(n, node.use.is_running ? "loses its suite" : "goes down");
         publish(n);
@@ -540,13 +553,13 @@ class FilesHistory {
         if (n == owner_ && may_start && !node.use.is_starting && !node.use.is_running) {
             tell(n, "starts the group");
             expect(!node.is_mixed, n, "S4: a start sees a mixed tree");
-            node.use.is_starting = true;
+            node.use.is_starting = node.use.is_active = true;
             node.read = node.digest;
             node.is_excused = false;
             at(n, time_.now() + prng_.between(10ms, storm(200) ? 8s : 100ms),
                [this, n, start = ++node.starts] {
                    if (nodes_[n].starts != start) return;
-                   nodes_[n].use = {.group = kWeb, .is_running = true};
+                   nodes_[n].use = {.group = kWeb, .is_running = true, .is_active = true};
                    run_resource(n);
                });
         }
@@ -560,6 +573,7 @@ class FilesHistory {
     void begin_job(std::size_t n, TreeJob job, TreeHost::Done done) {
         SimNode& node = nodes_[n];
         jobs_.push_back(job.kind);
+        if (job.kind == Work::kKeep) node.was_told_standby = job.record.has_stood_by;
         if (job.kind == Work::kSwitch && node.journal && node.digest != node.journal->change.from)
             return at(n, time_.now(), [done] { done({.problem = "a file has changed"}); });
         if (job.kind == Work::kSwitch && node.journal) {
@@ -604,6 +618,7 @@ class FilesHistory {
             case Work::kRecover:
                 return recover(n);
             case Work::kLook:
+            case Work::kTest:
                 return look(node, job);
             case Work::kAsk:
                 return seal(tree_values::question_of(node.files, job.is_by_file));
@@ -627,6 +642,7 @@ class FilesHistory {
                 if (!node.journal)
                     committed_.emplace(job.record.agreed().serial, job.record.agreed().digest);
                 node.record = job.record;
+                node.has_unsent &= node.digest != node.record.agreed().digest;
                 return recover(n);
             case Work::kReload:
                 expect(!node.is_mixed, n, "S4: a reload sees a mixed tree");
@@ -687,7 +703,7 @@ class FilesHistory {
         if (!answer.problem.empty()) return {.problem = answer.problem};
         const Result<Tree> theirs = tree_of_peer(answer, node.files, job.lines);
         if (!theirs) return {.problem = theirs.error().text};
-        const TwoTrees both{node.files, job.record, *theirs, answer};
+        TwoTrees both{node.files, job.record, *theirs, answer};
         const std::size_t sender = rank(job.letter.node);
         if (job.kind == Work::kCompare) {
             inherit(node, sender, steps_between(node.files, *theirs));
@@ -695,8 +711,12 @@ class FilesHistory {
         }
         Taking taking = job.taking;
         if (without_ == Without::kS3 || without_ == Without::kS6) taking.urge = Urge::kForced;
-        const Result<TreeChange> change = merge_trees(both, taking, job.lines, time_.unix_ns());
-        if (!change) return {.problem = change.error().text};
+        if (without_ == Without::kS8) both.record.has_stood_by = true;
+        Result<TreeChange> change = merge_trees(both, taking, job.lines, time_.unix_ns());
+        if (!change)
+            return {.problem = change.error().text,
+                    .would_mix = would_mix(both, taking.urge, job.lines)};
+        if (without_ == Without::kS8) change->record.has_stood_by = job.record.has_stood_by;
         expect(!must_undo(node), n, "S5: a journal is replaced before it was undone");
         node.journal = Journal{*change, job.taking, sender};
         inherit(node, sender, steps_between(walked(node, true), *theirs));
@@ -764,7 +784,8 @@ TEST(GroupFilesHistories, KeepEveryRuleInRareCases) {
 TEST(GroupFilesHistories, ShowWhenARuleIsDropped) {
     using enum Without;
     for (const auto& [without, rule] :
-         {std::pair(kS3, "S3"), std::pair(kS4, "S4"), std::pair(kS5, "S5"), std::pair(kS6, "S6")}) {
+         {std::pair(kS3, "S3"), std::pair(kS4, "S4"), std::pair(kS5, "S5"), std::pair(kS6, "S6"),
+          std::pair(kS8, "S8")}) {
         bool is_found = false;
         for (std::uint64_t seed = 1; seed <= 1000 && !is_found; ++seed)
             is_found = FilesHistory(seed, without).play().starts_with(rule);

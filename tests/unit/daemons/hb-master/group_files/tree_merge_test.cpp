@@ -71,7 +71,7 @@ class TreeMerge : public testing::Test {
     bool send(MergingNode& from, MergingNode& to, Urge urge = Urge::kAsked) {
         const auto change =
             merge_trees(to.beside(from), {urge, {++serial_, tree_digest(from.listed())}, true},
-                        {{.group = "web", .paths = {"/w"}}}, 1);
+                        {{.group = "web", .paths = {"/w"}, .is_automatic = is_automatic_}}, 1);
         if (!change) return false;
         for (const TreeStep& step : change->steps) {
             to.files.erase(step.path());
@@ -94,6 +94,7 @@ class TreeMerge : public testing::Test {
 
     MergingNode owner_, standby_;
     std::uint64_t serial_ = 0;
+    bool is_automatic_ = false;
 };
 
 TEST_F(TreeMerge, ACertificateTravelsBesideOtherChangesAndConflicts) {
@@ -240,6 +241,48 @@ TEST_F(TreeMerge, ANewHostKeepsOnlyWhatJoinHasPromised) {
             standby_.read("/w/a") + standby_.read("/w/default") + standby_.read("/w/mail/key"),
             "s-s");
     }
+}
+
+TEST_F(TreeMerge, AFormerOwnerWithUnsentChangesTakesAllOrNone) {
+    is_automatic_ = true;
+    standby_.write("/w/log", "s");
+    EXPECT_TRUE(send(owner_, standby_)) << "the sender has nothing new";
+    owner_.write("/w/a", "o");
+    for (const Urge urge : {Urge::kUnasked, Urge::kAmongAll, Urge::kAsked, Urge::kResolving}) {
+        EXPECT_FALSE(send(owner_, standby_, urge));
+        EXPECT_FALSE(send(standby_, owner_, urge));
+    }
+    ASSERT_TRUE(send(owner_, standby_, Urge::kForced));
+    EXPECT_EQ(compare().count, 0U);
+
+    standby_.write("/w/a", "s");
+    owner_.write("/w/a", "o2");
+    EXPECT_FALSE(send(owner_, standby_)) << "it would no longer count as outdated";
+    ASSERT_TRUE(send(owner_, standby_, Urge::kResolving));
+    owner_.write("/w/b", "o");
+    ASSERT_TRUE(send(owner_, standby_, Urge::kUnasked));
+    EXPECT_EQ(compare().count, 0U);
+}
+
+TEST_F(TreeMerge, WithAutoOnAnEditOnAStandbyHoldsUpNoOtherFile) {
+    is_automatic_ = standby_.record.has_stood_by = true;
+    standby_.write("/w/b", "s");
+    for (const char* text : {"1", "2"}) {
+        owner_.write("/w/a", text);
+        ASSERT_TRUE(send(owner_, standby_, Urge::kUnasked));
+        EXPECT_EQ(standby_.read("/w/a") + standby_.read("/w/b"), std::string(text) + "s");
+    }
+    ASSERT_TRUE(send(standby_, owner_));
+    EXPECT_FALSE(owner_.record.has_stood_by);
+}
+
+// The standby has got them from a third node while the present owner was away.
+TEST_F(TreeMerge, AppliedChangesThatTheSenderLacksCountAsUnsent) {
+    is_automatic_ = standby_.record.has_stood_by = true;
+    standby_.write("/w/log", "s");
+    standby_.commit(++serial_);
+    owner_.write("/w/a", "o");
+    EXPECT_FALSE(send(owner_, standby_, Urge::kUnasked));
 }
 
 TEST_F(TreeMerge, TheHistoryForgetsOnlyEarlierStates) {

@@ -293,6 +293,15 @@ TEST_F(TreeOnDisk, what_cannot_be_copied_safely_is_refused) {
     }
 }
 
+TEST_F(TreeOnDisk, what_cannot_be_copied_may_be_tested_unless_a_user_can_write_it) {
+    lines_[0].test = "true";
+    make("mkdir site; cd site; mkfifo pipe; truncate -s 1G large; touch setuid; chmod 4755 setuid");
+    EXPECT_FALSE(scan());
+    EXPECT_TRUE(check_writers(lines_));
+    shell("chmod o+w etc/site/setuid");
+    EXPECT_FALSE(check_writers(lines_));
+}
+
 TEST_F(TreeOnDisk, a_line_with_a_user_reaches_only_what_that_user_can) {
     lines_[0].user = "daemon";
     make(

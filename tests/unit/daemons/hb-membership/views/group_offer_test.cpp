@@ -102,6 +102,37 @@ TEST_F(GroupOffers, AWishIsFollowedOnceAndItsFailureIsLogged) {
     EXPECT_EQ(std::string(all<Event>().at(0).id), "group-files-not-sent");
 }
 
+TEST_F(GroupOffers, ALoadWaitsForAnOpenOfferAndIsNotRefused) {
+    offer();
+    agreement->ask({.kind = FilesRequest::Kind::kLoad, .id = 2, .names = {}, .who = "root"}, out);
+    step();
+    EXPECT_EQ(all<ipc::FilesOrder>().size(), 1U);
+    now += FilesAgreement::kGroupAnswerWithin;
+    step();
+    ASSERT_EQ(all<ipc::FilesOrder>().back().task, ipc::FilesTask::kLoad);
+    master_answers(true);
+    EXPECT_EQ(all<FilesAnswer>().at(1).id, 2U);
+    EXPECT_TRUE(all<FilesAnswer>().at(1).outcome.ok);
+}
+
+TEST_F(GroupOffers, ALoadNeedsNeitherAPeersAnswerNorACompleteStart) {
+    peer_topic().reader.clear();
+    agreement->ask({.kind = FilesRequest::Kind::kLoad, .id = 1, .names = {}, .who = "root"}, out);
+    agreement->step(false, false, now, out);
+    EXPECT_EQ(all<ipc::FilesOrder>().at(0).task, ipc::FilesTask::kLoad);
+}
+
+TEST_F(GroupOffers, AWishDoesNotWaitForANodeThatKeepsItsFiles) {
+    peers[1].published.checks->value.record.group_files.groups = {
+        {.group = "web", .not_copied = "why"}};
+    report(1);
+    master_answers(true);
+    peer_topic().judged = agreement->topic().number;
+    step();
+    master_answers(true);
+    EXPECT_FALSE(all<ipc::PeersFiles>().back().is_applying);
+}
+
 TEST_F(GroupOffers, ANewProcessDoesNotFollowOldWishes) {
     start(3);
     EXPECT_TRUE(all<ipc::FilesOrder>().empty());

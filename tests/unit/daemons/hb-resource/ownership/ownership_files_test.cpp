@@ -17,7 +17,8 @@ TEST(OwnershipFiles, AHeldGroupStartsOnlyAfterItsRelease) {
     EXPECT_EQ(a.newest<ipc::FilesUse>(), (ipc::FilesUse{1, {{.group = "g"}}}));
     a.tell(ipc::FilesStanding{2, {{.group = "g"}}});
     EXPECT_EQ(a.mine().state, GroupState::kStarting);
-    EXPECT_EQ(a.newest<ipc::FilesUse>(), (ipc::FilesUse{2, {{.group = "g", .is_starting = true}}}));
+    EXPECT_EQ(a.newest<ipc::FilesUse>(),
+              (ipc::FilesUse{2, {{.group = "g", .is_starting = true, .is_active = true}}}));
 }
 
 // ha-sim has no files of groups, so this rule is not among those of tests/sim/rules.cpp.
@@ -35,9 +36,11 @@ TEST(OwnershipFiles, AHoldLearnsOfAStartUnderWayAndOfItsEnd) {
     a.starts();
     a.tell(ipc::FilesStanding{1, {{.group = "g", .is_held = true}}});
     ASSERT_TRUE(a.did<ipc::FilesUse>());
-    EXPECT_EQ(a.newest<ipc::FilesUse>(), (ipc::FilesUse{1, {{.group = "g", .is_starting = true}}}));
+    EXPECT_EQ(a.newest<ipc::FilesUse>(),
+              (ipc::FilesUse{1, {{.group = "g", .is_starting = true, .is_active = true}}}));
     a.kernel_says(GroupAnswer::kRunning, true);
-    EXPECT_EQ(a.newest<ipc::FilesUse>(), (ipc::FilesUse{1, {{.group = "g", .is_running = true}}}));
+    EXPECT_EQ(a.newest<ipc::FilesUse>(),
+              (ipc::FilesUse{1, {{.group = "g", .is_running = true, .is_active = true}}}));
 }
 
 TEST(OwnershipFiles, ARunningGroupIsNeverStoppedForItsFiles) {

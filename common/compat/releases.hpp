@@ -50,4 +50,9 @@ inline constexpr const char* kOldestRelease = "0.5.0";
     return release.version.empty() || !is_older(release, "0.6.0");
 }
 
+// Whether it also does so behind a mount unit.
+[[nodiscard]] inline bool waits_for_mount_units(const Release& release) {
+    return release.version.empty() || !is_older(release, "0.7.0");
+}
+
 }  // namespace hb

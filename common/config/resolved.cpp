@@ -234,11 +234,19 @@ bool Mount::holds(std::string_view path) const {
     return !directory.empty() && (plain_path(path) + "/").starts_with(directory + "/");
 }
 
+bool is_mount_unit(const Resource& resource) {
+    return role_of(resource) == ResourceRole::kFileSystem &&
+           agent_words(resource).spelling == AgentSpelling::kName;
+}
+
 std::optional<Mount> mount_of(const Resource& resource) {
     if (role_of(resource) != ResourceRole::kFileSystem) return std::nullopt;
     const ResourceAgent agent = agent_of(resource);
-    if (agent.spelling == AgentSpelling::kName)
-        return Mount{.directory = directory_of_unit(agent.type)};
+    if (is_mount_unit(resource)) {
+        const Parameters read(resource.from_file.begin(), resource.from_file.end());
+        return Mount{value_of(read, "device"), directory_of_unit(agent.type),
+                     value_of(read, "fstype")};
+    }
     return Mount{.device = plain_tag(value_of(agent.parameters, "device")),
                  .directory = plain_path(value_of(agent.parameters, "directory")),
                  .fstype = value_of(agent.parameters, "fstype")};
@@ -289,7 +297,8 @@ std::string service_name_of(const Resource& resource) {
 std::string identity_of(const Resource& resource) {
     if (const auto address = address_of(resource)) return address->address.to_string();
     if (resource.is_drbd || resource.type == kReplicatedType) return plain_word(resource);
-    if (const auto mount = mount_of(resource); mount && !mount->device.empty()) {
+    if (const auto mount = mount_of(resource);
+        mount && !mount->device.empty() && !is_mount_unit(resource)) {
         const std::string path = mount->device_path();
         return "Filesystem " + (path.empty() ? mount->device : path);
     }
@@ -306,7 +315,9 @@ std::string identity_of(const Resource& resource) {
 std::string shown_name_of(const Resource& resource) {
     const std::string type(agent_words(resource).type());
     const auto mount = mount_of(resource);
-    return mount && !mount->device.empty() ? type + " " + mount->directory : type;
+    return mount && !mount->device.empty() && !is_mount_unit(resource)
+               ? type + " " + mount->directory
+               : type;
 }
 
 bool mentions_address(const Resource& resource, const IpAddress& address) {

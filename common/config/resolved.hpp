@@ -65,7 +65,7 @@ struct ResourceAgent {
 [[nodiscard]] ResourceAgent agent_of(const Resource& resource);
 
 struct Mount {
-    // "LABEL=data" for -Ldata too. It is empty for a mount unit, of which only systemd knows it.
+    // "LABEL=data" for -Ldata too. A mount unit has one only if that is a shared disk.
     std::string device;
     std::string directory;  // without doubled or final slashes; empty if it is not known
     std::string fstype;
@@ -79,6 +79,7 @@ struct Mount {
     bool operator==(const Mount&) const = default;
 };
 [[nodiscard]] std::optional<Mount> mount_of(const Resource& resource);
+[[nodiscard]] bool is_mount_unit(const Resource& resource);
 
 // "UUID=12" for "-U 12" and "--uuid=12", and likewise for labels. Other devices stay as they are.
 [[nodiscard]] std::string plain_tag(std::string_view device);

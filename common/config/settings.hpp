@@ -95,7 +95,7 @@ struct Resource {
     bool is_drbd = false;  // drbddisk or datadisk, and the built-in driver runs it
     // The name by which an OCF agent knows it, if that is not the usual one (instance_names.hpp).
     std::string instance = {};
-    // What the parameter file of OCF::Filesystem::INSTANCE says about the mount.
+    // What the parameter file of OCF::Filesystem::INSTANCE, or a mount unit, says about the mount.
     std::map<std::string, std::string> from_file = {};
     HB_FIELDS(Resource, HB_F(type, Bytes{kWordBytes}),
               HB_F(args, Most{kFileLines}, Bytes{kWordBytes}), HB_F(word, Bytes{kWordBytes}),

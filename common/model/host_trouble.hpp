@@ -33,9 +33,11 @@ struct HostTrouble {
         kNoWaking,  // hb-connections does not work
         kCommandUnfinished,
         kWeakKey,
-        kMountsAtBoot,  // about: a line of /etc/fstab
+        kMountsAtBoot,  // about: a line of /etc/fstab, or the file of a mount unit
         kLocalData,     // about: the word for a `local_data` line
         kWrittenMount,  // the same for a bind mount of a container
+        kPullsMount,    // about: a unit outside the group
+        kUnlistedDisk,  // about: a mount point
     };
 
     Kind kind = Kind::kUnknown;
@@ -43,6 +45,6 @@ struct HostTrouble {
     std::string detail;  // for people; may be empty
     HB_FIELDS(HostTrouble, HB_F(kind, OrUnknown{}), HB_F(about), HB_F(detail))
 };
-HB_VALUES(HostTrouble::Kind, kUnknown, kWrittenMount)
+HB_VALUES(HostTrouble::Kind, kUnknown, kUnlistedDisk)
 
 }  // namespace hb

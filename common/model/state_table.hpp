@@ -47,8 +47,9 @@ enum class StateFile : std::uint8_t {
     kReservations,
     kPeerAddresses,
     kLocalData,
+    kUnlistedMounts,
 };
-HB_VALUES(StateFile, kGenerations, kLocalData)
+HB_VALUES(StateFile, kGenerations, kUnlistedMounts)
 
 // Each value includes those before it. Only the last one is kept in the state directory.
 enum class Survives : std::uint8_t {
@@ -122,6 +123,7 @@ inline constexpr auto kStateTable = [] {
         {kReservations, "reservations", "hb-resource", kPowerLoss, 256 * kKiB},
         {kPeerAddresses, "peer-addresses", "hb-resource", kPowerLoss, 256 * kKiB},
         {kLocalData, "local-data", "hb-master", kPowerLoss},
+        {kUnlistedMounts, "unlisted-mounts", "hb-master", kRestart},
     });
 }();
 

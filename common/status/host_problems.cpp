@@ -75,9 +75,16 @@ constexpr HostWording kHostWordings[] = {
      "{node} neither sends nor accepts files, because a key in its authkeys might be guessed",
      kHowToChangeTheKey},
     {HostTrouble::Kind::kMountsAtBoot, "mounted-at-boot",
-     "{node} may mount a disk of a group at its next boot, beside the owner",
-     "remove the line {about}, or give it the option noauto and no x-systemd option that mounts "
-     "it"},
+     "systemd on {node} may mount a disk of a group beside the owner, or out of turn",
+     "correct or remove {about}, and run 'systemctl daemon-reload' and 'hactl reload'"},
+    {HostTrouble::Kind::kPullsMount, "mount-pulled-in",
+     "a start of {about} on {node} would mount a disk, even while another node runs its group",
+     "add {about} to that group or remove its dependency, and run 'hactl reload'. Or replace the "
+     "mount unit with a Filesystem resource, whose disk systemd never mounts"},
+    {HostTrouble::Kind::kUnlistedDisk, "disk-not-listed",
+     "{node} would mount {about} in a failover, without a proof that the owner has let it go",
+     "add that mount unit to the group with 'hactl edit haresources', before the service. If each "
+     "host has a disk of its own, add the line 'local_data {about}' with 'hactl edit ha.cf'"},
     {HostTrouble::Kind::kLocalData, "local-data", "data on {node} would stay behind in a move",
      "put that data on a disk of the group, as guide/drbd.md shows, and run 'hactl cleanup'. If it "
      "may be lost, or each host has its own copy, add the line 'local_data {about}' with 'hactl "

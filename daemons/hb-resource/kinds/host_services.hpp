@@ -89,6 +89,10 @@ class HostServices {
     using NextStep = std::move_only_function<void(OperationDone&)>;
     void continue_with(std::uint64_t id, NextStep step) { next_steps_[id] = std::move(step); }
 
+    // If the stop with this id succeeds, it goes on with the disks that systemd has mounted for the
+    // unit, although the group does not list them. The next owner would mount them too.
+    void unmount_after(const UnitOperation& stop);
+
     // Without a core, as after the death of the whole suite, the copy can only be demoted.
     void run_data(const DataOperation& operation);
     void call_driver(const DriverCall& call, const std::string& password);
@@ -121,6 +125,8 @@ class HostServices {
     Callbacks callbacks_;
     std::map<std::uint64_t, Call> judged_;
     std::map<std::uint64_t, NextStep> next_steps_;
+    std::multimap<std::uint64_t, UnitOperation> unmounts_;  // by the stop that they follow
+    std::string unlisted_mounts_file_;
     KernelRoutes routes_;
     std::uint32_t route_metric_ = kWorstMetric;
     bool distrusts_disk_ = false;

@@ -573,9 +573,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .fallback = "none",
      .on_reload = takes_effect(),
-     .help = "Accepts that the data in these directories or volumes stays behind when a service "
-             "moves, as suits a cache (docs/reference/resources.md). This directive is new in "
-             "ha-suite."},
+     .help = "Accepts that the data in these directories or volumes stays behind when a group "
+             "moves, because it may be lost or each host has its own copy "
+             "(docs/reference/resources.md). This directive is new in ha-suite."},
     {.name = "sick_timeout",
      .syntax = "TIME",
      .form = value<&Settings::sick_timeout>(),

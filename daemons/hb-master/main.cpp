@@ -23,10 +23,10 @@
 #include "common/runtime/state_file.hpp"
 #include "daemons/hb-master/files_watch.hpp"
 #include "daemons/hb-master/host_disk.hpp"
+#include "daemons/hb-master/local_data_watch.hpp"
 #include "daemons/hb-master/master_daemon.hpp"
 #include "daemons/hb-master/public_files.hpp"
 #include "daemons/hb-master/start.hpp"
-#include "daemons/hb-master/trap_watch.hpp"
 #include "daemons/lib/shared/scsi_disk.hpp"
 #include "daemons/programs.hpp"
 
@@ -46,7 +46,7 @@ struct Kept {
     bool verdict_on_files = false;
     bool after_upgrade = false;
     bool before_removal = false;
-    bool traps = false;
+    bool data = false;
     std::string cgroup_tree;
 };
 
@@ -81,7 +81,7 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"keep-files", "", &keep.files},
             {"try-files", "", &keep.trial_of_files},
             {"judge-files", "", &keep.verdict_on_files},
-            {"find-traps", "", &keep.traps},
+            {"find-data", "", &keep.data},
             {"cgroup-tree", "", &keep.cgroup_tree},
             // For the package's scripts.
             {"after-upgrade", "", &keep.after_upgrade},
@@ -219,7 +219,7 @@ int hb::master_main(int argc, char** argv) {
         if (keep.files || keep.trial_of_files)
             return master::keep_files(options, keep.trial_of_files);
         if (keep.verdict_on_files) return master::judge_files(options);
-        if (keep.traps) return master::find_traps(options, keep.cgroup_tree);
+        if (keep.data) return master::find_data(options, keep.cgroup_tree);
         if (keep.after_upgrade) return master::finish_upgrade(options);
         if (keep.before_removal) return master::name_reservations(options);
         return master::run_and_restart(options, argv);

@@ -407,6 +407,7 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
     std::visit(Overloaded{
                    [&](const ipc::Ready&) { troubles_.daemon_answered(from); },
                    [&](const ipc::StillHere& m) { troubles_.daemon_answered(from, m.trouble); },
+                   [&](const ipc::CleanedUp& m) { troubles_.cleaned_up(m.groups); },
                    [&](const ipc::CheckerSilent& m) { replace_checker(m.user); },
                    [&](const ipc::CallStarted& m) {
                        const std::string& tree = suite_.prepared.cgroup_tree;

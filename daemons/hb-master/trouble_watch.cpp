@@ -44,9 +44,9 @@ TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, Fill fill,
       fill_(std::move(fill)),
       signal_client_(std::move(signal_client)),
       silence_(!suite.prepared.loaded.settings.watchdog.empty()),
-      traps_(suite, [this] { update(); }),
+      local_data_(suite, [this] { update(); }),
       files_(
-          suite, orders, [this] { update(); }, [this] { traps_.look_soon(); }),
+          suite, orders, [this] { update(); }, [] {}),
       timer_(suite.loop, [this]() noexcept { look(); }),
       rotation_timer_(suite.loop, [this]() noexcept { look_for_rotator(); }),
       update_soon_(suite.loop, [this]() noexcept { update(); }) {
@@ -98,7 +98,7 @@ void TroubleWatch::reloaded() {
         if (client.trouble && client.trouble->kind == HostTrouble::Kind::kNoStatusPage)
             signal_client_(place, SIGTERM);
     files_.reloaded();
-    traps_.reloaded();
+    local_data_.reloaded();
     if (rotation_rests_ > kRotationRestsAtMost) look_at_rotation();
     look_for_rotator();
     update();
@@ -225,7 +225,7 @@ ipc::HostTroubles TroubleWatch::report() const {
         all.push_back({kProgramFails, name_of(place), end});
     const config::Loaded& loaded = suite_.prepared.loaded;
     if (config::loses_copying(loaded.settings, loaded.keys)) all.push_back({.kind = kWeakKey});
-    std::ranges::copy(traps_.troubles(), std::back_inserter(all));
+    std::ranges::copy(local_data_.troubles(), std::back_inserter(all));
     if (all.size() > HostTrouble::kMost) all.resize(HostTrouble::kMost);
     return report;
 }

@@ -12,8 +12,8 @@
 #include "common/change/errand_note.hpp"
 #include "daemons/hb-master/core/silence_core.hpp"
 #include "daemons/hb-master/files_watch.hpp"
+#include "daemons/hb-master/local_data_watch.hpp"
 #include "daemons/hb-master/suite.hpp"
-#include "daemons/hb-master/trap_watch.hpp"
 #include "daemons/lib/skeleton/supervisor_link.hpp"
 
 namespace hb::master {
@@ -32,6 +32,7 @@ class TroubleWatch {
     void client_starts(std::size_t client, runtime::ChildSpec& start);
     void client_ended(std::size_t client);
     void reloaded();
+    void cleaned_up(const std::vector<GroupName>& groups) { local_data_.clean_up(groups); }
     // Sends the troubles and the host's record to hb-membership, if they have changed.
     void update();
 
@@ -59,7 +60,7 @@ class TroubleWatch {
     std::optional<HostTrouble> of_resource_;  // as hb-resource said last
     SignalClient signal_client_;
     SilenceCore silence_;
-    TrapWatch traps_;
+    LocalDataWatch local_data_;
     FilesWatch files_;
     std::map<std::size_t, Client> clients_;
     unsigned rotation_rests_ = 0;  // looks since the last step of a rotation that is not through

@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <filesystem>
-
+#include "common/config/local_data_line.hpp"
 #include "daemons/agents/hb-agent/engine.hpp"
 #include "daemons/agents/hb-agent/json_text.hpp"
 #include "daemons/agents/hb-agent/stack_references.hpp"
@@ -17,22 +16,13 @@ nlohmann::json inspected_object(const Engine& engine, const char* kind, const st
     return said.is_array() && !said.empty() ? said.front() : nlohmann::json::object();
 }
 
-// A socket or a device holds no data.
-void print_bound_path(const std::filesystem::path& path) {
-    if (std::error_code absent; !std::filesystem::is_other(path, absent))
-        fmt::print("{0}\t{0}\n", path.lexically_normal().native());
-}
-
-void print_volume(const nlohmann::json& volume, const std::string& words, const std::string& name) {
-    if (const auto path = local_path_of_volume(volume))
-        fmt::print("{}\t{}\t{}\n", *path, words, name);
+void print_volume(const nlohmann::json& volume, const std::string& name) {
+    if (const auto path = local_path_of_volume(volume)) fmt::print("{}\t{}\n", *path, name);
 }
 
 void print_data_of_stack(const Engine& engine, Compose& stack) {
     if (!stack.services()) return;
     const StackReferences used = references_of(stack.configuration(), *stack.services());
-    for (const std::string& path : used.written_paths)
-        print_bound_path(std::filesystem::path(stack.place().home) / path);
     for (const std::string& key : used.written_volumes) {
         const nlohmann::json::json_pointer at = nlohmann::json::json_pointer("/volumes") / key;
         const nlohmann::json declared =
@@ -42,26 +32,20 @@ void print_data_of_stack(const Engine& engine, Compose& stack) {
             name = fmt::format("{}_{}", stack.project(), key);
         if (name.empty()) name = key;
         const nlohmann::json made = inspected_object(engine, "volume", name);
-        print_volume(made.empty() ? declared : made, "the volume " + name, name);
+        print_volume(made.empty() ? declared : made, name);
     }
 }
 
 // Of a stack, only what an image asks for is left, because the files say what a start would mount.
 void print_data_of_container(const Engine& engine, const EngineContainer& container,
                              bool is_of_stack) {
-    constexpr std::size_t kLengthOfMadeUpName = 64;
     const nlohmann::json said = inspected_object(engine, "container", container.id);
     for (const nlohmann::json& mount : said.value("Mounts", nlohmann::json())) {
         const std::string name = json_text(mount, "/Name");
-        const bool is_unnamed = name.size() == kLengthOfMadeUpName;
-        if (!mount.contains("RW") || mount["RW"] != true || (is_of_stack && !is_unnamed)) continue;
-        if (json_text(mount, "/Type") == "bind") print_bound_path(json_text(mount, "/Source"));
-        if (json_text(mount, "/Type") != "volume") continue;
-        print_volume(inspected_object(engine, "volume", name),
-                     is_unnamed ? fmt::format("the unnamed volume at {} in {}",
-                                              json_text(mount, "/Destination"), container.name)
-                                : "the volume " + name,
-                     is_unnamed ? json_text(mount, "/Destination") : name);
+        const std::string known_as = config::name_of_volume(name, json_text(mount, "/Destination"));
+        if (json_text(mount, "/Type") == "volume" && mount.contains("RW") && mount["RW"] == true &&
+            (!is_of_stack || known_as != name))
+            print_volume(inspected_object(engine, "volume", name), known_as);
     }
 }
 
@@ -88,6 +72,15 @@ Answer list_container_data(const Call& call) {
     for (const EngineContainer& container : *all)
         if (container.has_data && !container.is_one_off)
             print_data_of_container(engine, container, engine.stack() != nullptr);
+    return {};
+}
+
+Answer list_container_processes(const Call& call) {
+    const auto all = Engine(call).containers();
+    if (!all) return {Code::kNotInstalled, all.error().text};
+    for (const EngineContainer& container : *all)
+        if (container.has_data && !container.is_one_off && container.process != 0)
+            fmt::print("{}\n", container.process);
     return {};
 }
 

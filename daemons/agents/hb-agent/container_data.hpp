@@ -1,6 +1,6 @@
-// The action list-data of Compose and Container, which says where the containers can write on this
-// host. Each line has a path, a tab, and the place in words for people. The path is empty for a
-// volume that does not exist yet.
+// The actions of Compose and Container that serve the search for local data. list-data prints a
+// line for each writable volume on this host, with its path, a tab and its name. list-processes
+// prints the number of the first process of each running container.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -16,5 +16,6 @@ namespace hb::agent {
 [[nodiscard]] std::optional<std::string> local_path_of_volume(const nlohmann::json& volume);
 
 [[nodiscard]] Answer list_container_data(const Call& call);
+[[nodiscard]] Answer list_container_processes(const Call& call);
 
 }  // namespace hb::agent

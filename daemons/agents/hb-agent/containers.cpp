@@ -351,9 +351,11 @@ Answer validate_containers(const Call& call) {
 
 }  // namespace
 
-const Agent kContainerActions = {config::kContainerType, start_containers,    stop_containers,
-                                 monitor_containers,     validate_containers, list_container_data};
-const Agent kComposeActions = {config::kComposeType, start_containers,    stop_containers,
-                               monitor_containers,   validate_containers, list_container_data};
+const Agent kContainerActions = {config::kContainerType,  start_containers,    stop_containers,
+                                 monitor_containers,      validate_containers, list_container_data,
+                                 list_container_processes};
+const Agent kComposeActions = {config::kComposeType,    start_containers,    stop_containers,
+                               monitor_containers,      validate_containers, list_container_data,
+                               list_container_processes};
 
 }  // namespace hb::agent

@@ -62,7 +62,8 @@ EngineContainer inspected_container(const nlohmann::json& said) {
             compose_label(said, "oneoff") == "True" || !compose_label(said, "hook").empty(),
         .image = json_text(said, "/Image"),
         .image_name = json_text(said, "/Config/Image"),
-        .created_at = json_text(said, "/Created")};
+        .created_at = json_text(said, "/Created"),
+        .process = whole_number<int>(json_text(said, "/State/Pid")).value_or(0)};
     container.is_of_compose =
         !container.project.empty() &&
         (!container.definition.empty() || container.is_one_off ||

@@ -112,7 +112,8 @@ Answer run(const Agent& agent, std::string_view action, const Lookup& environmen
     }
     const bool is_known = action == "start" || action == "stop" || action == "monitor" ||
                           action == "status" || action == "validate-all" ||
-                          (action == "list-data" && agent.list_data != nullptr);
+                          (action == "list-data" && agent.list_data != nullptr) ||
+                          (action == "list-processes" && agent.list_processes != nullptr);
     if (!is_known)
         return {Code::kNotImplemented, fmt::format("{} has no action '{}'", agent.type, action)};
     config::Parameters given = given_parameters(*about, environment);
@@ -125,6 +126,7 @@ Answer run(const Agent& agent, std::string_view action, const Lookup& environmen
     if (action == "stop") return agent.stop(call);
     if (action == "validate-all") return validate(agent, *about, call);
     if (action == "list-data") return agent.list_data(call);
+    if (action == "list-processes") return agent.list_processes(call);
     return agent.monitor(call);
 }
 

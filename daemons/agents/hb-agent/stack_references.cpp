@@ -49,7 +49,7 @@ void add_mount(StackReferences& to, const nlohmann::json& stack, const nlohmann:
         is_read_only = parts.size() > 2 && std::ranges::contains(split(parts[2], ','), "ro");
     }
     const bool is_volume = !source.starts_with('/') && !source.starts_with('.');
-    if (!is_read_only) add_reference(is_volume ? to.written_volumes : to.written_paths, source);
+    if (is_volume && !is_read_only) add_reference(to.written_volumes, source);
     if (is_volume) return add_if_external(to.volumes, member_of(stack, "volumes"), source);
     const bool must_exist =
         is_read_only || member_of(member_of(mount, "bind"), "create_host_path") == false;

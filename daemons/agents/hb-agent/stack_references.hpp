@@ -20,9 +20,7 @@ struct StackReferences {
     // as an empty directory, which is of use only if the container may write to it.
     std::set<std::string> paths;
     std::set<std::string> writable_directories;
-    // What a container may write to: sources of bind mounts as written, and keys of volumes.
-    std::set<std::string> written_paths;
-    std::set<std::string> written_volumes;
+    std::set<std::string> written_volumes;  // the keys of those that a container may write to
     std::set<std::pair<std::string, unsigned>> ports;  // of TCP; the address may be empty
 };
 

@@ -1,13 +1,8 @@
 #include "daemons/lib/shared/local_data.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <linux/magic.h>
-#include <sys/stat.h>
-#include <sys/vfs.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <fstream>
 
@@ -20,26 +15,30 @@
 #include "common/config/host/script_environment.hpp"
 #include "common/config/host/script_facts.hpp"
 #include "common/config/instance_names.hpp"
+#include "common/config/known_programs.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/local_data_line.hpp"
 #include "common/config/ocf_call.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/resolved.hpp"
+#include "common/config/services.hpp"
 #include "common/runtime/cgroup_tree.hpp"
 #include "common/runtime/program.hpp"
+#include "daemons/lib/shared/mount_view.hpp"
 #include "daemons/lib/shared/unit_processes.hpp"
 
 namespace hb {
 namespace {
 
-// The last row is where Debian's web servers and PHP keep their temporary files.
-// clang-format off
-constexpr std::array kPassingPlaces = {
-    "/dev", "/etc", "/proc", "/run", "/sys", "/tmp",
-    "/var/cache", "/var/lock", "/var/log", "/var/run", "/var/tmp",
-    "/var/lib/apache2", "/var/lib/haproxy", "/var/lib/nginx", "/var/lib/php/sessions"};
-// clang-format on
-constexpr std::array kPassingEndings = {".log", ".pid", ".lock"};
+struct DataWriter {
+    std::uint64_t key = 0;
+    std::string name;
+    config::Position position;
+    const config::Group* group = nullptr;
+    // Without either, it stands for all that the group's scripts and OCF agents have started.
+    const config::Resource* resource = nullptr;
+    std::string unit_on_all_hosts = {};
+};
 
 std::vector<config::Mount> mounts_in(const config::Group& group) {
     std::vector<config::Mount> all;
@@ -49,150 +48,271 @@ std::vector<config::Mount> mounts_in(const config::Group& group) {
     return all;
 }
 
-bool is_on_other_machine(const std::string& path) {
-    struct statfs found{};
-    if (::statfs(path.c_str(), &found) != 0) return false;
-    constexpr std::array<std::uint32_t, 6> kShared = {NFS_SUPER_MAGIC,   CIFS_SUPER_MAGIC,
-                                                      SMB2_SUPER_MAGIC,  CEPH_SUPER_MAGIC,
-                                                      OCFS2_SUPER_MAGIC, V9FS_MAGIC};
-    return std::ranges::contains(kShared, static_cast<std::uint32_t>(found.f_type));
-}
-
-bool is_open_for_writing(const std::filesystem::path& fdinfo) {
-    std::ifstream words(fdinfo);
-    std::string word;
-    while (words >> word && word != "flags:") {
-    }
-    return words >> word && (whole_number<int>(word, 8).value_or(0) & O_ACCMODE) != O_RDONLY;
-}
-
-// A worker of PHP is in the directory of its script during each request.
-bool is_worker(const std::string& process) {
-    std::ifstream words(process + "/status");
-    std::string parent;
-    while (words >> parent && parent != "PPid:") {
-    }
-    std::error_code gone;
-    return words >> parent &&
-           std::filesystem::equivalent(process + "/exe", process + "/../" + parent + "/exe", gone);
-}
-
-// Mosquitto opens its database only to save it, and a stopped service has nothing open at all.
-// Subdirectories do not count, because a disk of the group may be mounted there.
-bool is_home_with_data(const std::string& directory) {
-    struct stat found{};
-    if (::stat(directory.c_str(), &found) != 0 || found.st_uid == 0) return false;
-    std::error_code unreadable;
-    return std::ranges::any_of(std::filesystem::directory_iterator(directory, unreadable),
-                               [&](const std::filesystem::directory_entry& entry) {
-                                   return entry.is_regular_file(unreadable) &&
-                                          !entry.path().filename().native().starts_with('.');
-                               });
-}
-
-std::vector<DataPlace> places_of_unit(const std::string& unit, const config::Group& group) {
-    UnitProperties said = properties_of_unit(unit, "ControlGroup,StateDirectory,User");
-    std::vector<DataPlace> all;
-    for (std::string_view name : split(said["StateDirectory"], ' ')) {
-        const std::string path = fmt::format("/var/lib/{}", take_until(name, ':'));
-        if (!path.ends_with('/')) all.push_back({path, path, {}, true});
-    }
-    const auto processes = processes_in_cgroup(said["ControlGroup"]);
-    for (const std::filesystem::path& process : processes)
-        std::ranges::move(places_open_in(process), std::back_inserter(all));
-    // The data may have been copied to a disk of the group, which shows only while the unit runs.
-    const auto may_have_data = [&](const config::Mount& mount) {
-        return processes.empty() || std::ranges::any_of(all, [&](const DataPlace& place) {
-                   return config::is_below(place.path, without_links(mount.directory));
-               });
+std::vector<DataWriter> data_writers(const config::Settings& settings) {
+    const auto keeps_data = [](const std::string& unit) {
+        return std::string_view(config::known_program(unit).remakes) != "*";
     };
-    if (std::ranges::any_of(mounts_in(group), may_have_data)) return all;
-    for (const std::string& name : {unit.substr(0, unit.find_first_of("@.")), said["User"]})
-        if (const std::string home = "/var/lib/" + name; is_home_with_data(home))
-            all.push_back({home, home});
-    return all;
-}
-
-std::vector<DataPlace> places_of_containers(const config::FoundAgent& agent,
-                                            const std::string& instance,
-                                            const std::vector<std::string>& environment) {
-    constexpr const char* kListData = "list-data";
-    constexpr auto kForListing = 60s;
-    std::vector<std::string> command = {"timeout", std::to_string(kForListing.count()), agent.path};
-    command.append_range(agent.args);
-    command.emplace_back(kListData);
-    std::vector<DataPlace> all;
-    const auto take = [&](std::string_view line) {
-        const std::string path(take_until(line, '\t'));
-        const std::string words(take_until(line, '\t'));
-        if (!words.empty()) all.push_back({path, words, std::string(line)});
-        return true;
-    };
-    // If the engine does not answer, validate-all says so.
-    std::ignore = runtime::follow_program(
-        {.words = std::move(command),
-         .bond = runtime::Invocation::Bond::kDiesWithCaller,
-         .environment = config::ocf_environment(environment, {.provider = agent.provider,
-                                                              .type = agent.type,
-                                                              .instance = instance,
-                                                              .parameters = agent.parameters,
-                                                              .action = kListData,
-                                                              .timeout = kForListing,
-                                                              .interval = {}})},
-        take);
-    return all;
-}
-
-std::vector<DataPlace> places_of_service(const config::Resource& resource,
-                                         const config::Group& group,
-                                         const config::Settings& settings,
-                                         const std::string& config_dir) {
-    const auto agent = config::find_agent(resource, config::agent_directories(config_dir));
-    if (agent && config::is_container_agent(*agent))
-        return places_of_containers(
-            *agent, config::instance_of(group.name, resource),
-            config::script_environment(
-                settings, settings.find_node(config::own_node_name(config_dir)).value_or(NodeId{}),
-                config_dir));
-    const std::string unit = config::unit_of(resource);
-    const config::AgentDirectories directories = config::agent_directories(config_dir);
-    std::error_code absent;
-    const bool is_unit =
-        agent && !unit.empty() &&
-        (agent->kind == config::AgentKind::kUnit || config::is_init_script(*agent, directories)) &&
-        std::filesystem::exists(directories.systemd_runs, absent);
-    return is_unit ? places_of_unit(unit, group) : std::vector<DataPlace>();
-}
-
-// A replicated database has its own rules, and its server may be among these processes.
-std::vector<DataPlace> places_of_scripts(const config::Group& group, const std::string& tree) {
-    std::vector<DataPlace> all;
+    // A replicated database has its own rules, and its server may be among those processes.
     const auto is_database = [](const config::Resource& one) {
         return config::is_replicated(one) && !one.is_drbd;
     };
-    if (tree.empty() || std::ranges::any_of(group.resources, is_database)) return all;
-    std::ifstream processes(runtime::group_cgroup(tree, log::without_secret_values(group.name)) +
-                            "/cgroup.procs");
-    for (std::string process; processes >> process;)
-        std::ranges::move(places_open_in("/proc/" + process), std::back_inserter(all));
+    std::vector<DataWriter> all;
+    std::set<std::string> on_all_hosts;
+    for (const config::Group& group : settings.groups) {
+        const std::size_t before = all.size();
+        for (const config::Resource& one : group.resources)
+            if (config::runs_processes(one) && keeps_data(config::unit_of(one)))
+                all.push_back(
+                    {config::files_key(config::identity_of(one)),
+                     config::runs_containers(one) ? "a container" : config::shown_name_of(one),
+                     one.position, &group, &one});
+        if (all.size() > before && std::ranges::none_of(group.resources, is_database))
+            all.push_back(
+                {config::files_key("group " + group.name), "a service", group.position, &group});
+        for (const config::Service& one : config::services_of(settings, group))
+            if (one.runs_on_all_hosts() && keeps_data(one.unit) &&
+                on_all_hosts.insert(one.unit).second)
+                all.push_back(
+                    {config::files_key(one.unit), one.unit, one.position, &group, {}, one.unit});
+    }
     return all;
 }
 
-std::string word_for(const DataPlace& place) {
-    if (!place.volume.empty())
-        return config::local_data_word(std::string(config::kVolumePrefix) + place.volume);
-    std::filesystem::path path = place.path;
-    while (!config::can_be_local_data(path.native()))
-        path = path.parent_path();
-    return config::local_data_word(path);
+class DataFinder {
+  public:
+    DataFinder(const config::Settings& settings, const std::string& config_dir,
+               const std::string& cgroup_tree)
+        : settings_(settings), config_dir_(config_dir), cgroup_tree_(cgroup_tree) {
+        for (const config::FilesLine& line : settings.files)
+            for (const std::string& path : line.paths)
+                cover(host_, path);
+        for (const std::string& accepted : settings.local_data)
+            if (accepted.starts_with('/')) cover(host_, accepted);
+    }
+
+    [[nodiscard]] SearchScope scope_for(const config::Group& group) const {
+        SearchScope scope = host_;
+        for (const config::Mount& mount : mounts_in(group))
+            cover(scope, mount.directory);
+        return scope;
+    }
+
+    [[nodiscard]] bool is_accepted(const std::string& volume) const {
+        return std::ranges::contains(settings_.local_data,
+                                     std::string(config::kVolumePrefix) + volume);
+    }
+
+    // Only the engine knows the volumes of a container that does not run, and is slow to tell.
+    [[nodiscard]] ServiceAtWork work_of(const DataWriter& writer, const SearchScope& scope,
+                                        bool needs_stores) const {
+        ServiceAtWork work = ask_about(writer, scope, needs_stores);
+        for (const WorkPlace& place : work.places)
+            if (is_accepted(place.volume)) work.passing.insert(place.path);
+        std::erase_if(work.places,
+                      [&](const WorkPlace& one) { return is_below_any(one.path, work.passing); });
+        return work;
+    }
+
+  private:
+    // A bind mount shows the same files under a second path.
+    static void cover(SearchScope& scope, const std::string& written) {
+        const std::string path = without_links(written);
+        scope.covered.insert(path);
+        const MountEntry* const own = mount_with(scope.mounts, path);
+        if (own == nullptr) return;
+        scope.covered.insert_range(paths_on_host(scope.mounts, *own, path));
+        for (const MountEntry& other : scope.mounts)
+            if (other.device == own->device)
+                for (const std::string& there : paths_on_host(scope.mounts, other, other.target))
+                    if (config::is_below(there, path)) scope.covered.insert(other.target);
+    }
+
+    [[nodiscard]] ServiceAtWork ask_about(const DataWriter& writer, const SearchScope& scope,
+                                          bool needs_stores) const {
+        const config::AgentDirectories directories = config::agent_directories(config_dir_);
+        std::string unit = writer.unit_on_all_hosts;
+        if (writer.resource != nullptr) {
+            const auto agent = config::find_agent(*writer.resource, directories);
+            if (agent && config::is_container_agent(*agent))
+                return work_of_containers(*agent, writer, scope, needs_stores);
+            if (agent && (agent->kind == config::AgentKind::kUnit ||
+                          config::is_init_script(*agent, directories)))
+                unit = config::unit_of(*writer.resource);
+        } else if (unit.empty()) {
+            return work_of_processes(processes_of_scripts(*writer.group), scope);
+        }
+        std::error_code absent;
+        if (unit.empty() || !std::filesystem::exists(directories.systemd_runs, absent)) return {};
+        return work_of_unit(unit, !mounts_in(*writer.group).empty(), scope);
+    }
+
+    [[nodiscard]] std::vector<std::filesystem::path> processes_of_scripts(
+        const config::Group& group) const {
+        std::vector<std::filesystem::path> all;
+        if (cgroup_tree_.empty()) return all;
+        std::ifstream numbers(
+            runtime::group_cgroup(cgroup_tree_, log::without_secret_values(group.name)) +
+            "/cgroup.procs");
+        for (std::string number; numbers >> number;)
+            all.emplace_back("/proc/" + number);
+        return all;
+    }
+
+    [[nodiscard]] ServiceAtWork work_of_containers(const config::FoundAgent& agent,
+                                                   const DataWriter& writer,
+                                                   const SearchScope& scope,
+                                                   bool needs_stores) const {
+        std::vector<std::filesystem::path> processes;
+        for (const std::string& line : ask_agent(agent, writer, "list-processes"))
+            if (whole_number<unsigned>(line)) processes.append_range(processes_beside(line));
+        ServiceAtWork work = work_of_processes(processes, scope);
+        if (work.started || !needs_stores) return work;
+        for (const std::string& line : ask_agent(agent, writer, "list-data"))
+            if (const auto words = split(line, '\t'); words.size() == 2 && line.starts_with('/'))
+                if (std::string path = without_links(std::string(words[0]));
+                    scope.stays_behind(path))
+                    work.places.push_back(
+                        {std::move(path), WorkPlace::Kind::kStore, true, std::string(words[1])});
+        return work;
+    }
+
+    // If the engine does not answer, validate-all says so.
+    [[nodiscard]] std::vector<std::string> ask_agent(const config::FoundAgent& agent,
+                                                     const DataWriter& writer,
+                                                     const char* action) const {
+        constexpr auto kForListing = 60s;
+        std::vector<std::string> command = {"timeout", std::to_string(kForListing.count()),
+                                            agent.path};
+        command.append_range(agent.args);
+        command.emplace_back(action);
+        const NodeId self =
+            settings_.find_node(config::own_node_name(config_dir_)).value_or(NodeId{});
+        std::vector<std::string> lines;
+        std::ignore = runtime::follow_program(
+            {.words = std::move(command),
+             .bond = runtime::Invocation::Bond::kDiesWithCaller,
+             .environment = config::ocf_environment(
+                 config::script_environment(settings_, self, config_dir_),
+                 {.provider = agent.provider,
+                  .type = agent.type,
+                  .instance = config::instance_of(writer.group->name, *writer.resource),
+                  .parameters = agent.parameters,
+                  .action = action,
+                  .timeout = kForListing,
+                  .interval = {}})},
+            [&](std::string_view line) {
+                lines.emplace_back(line);
+                return true;
+            });
+        return lines;
+    }
+
+    const config::Settings& settings_;
+    const std::string& config_dir_;
+    const std::string& cgroup_tree_;
+    SearchScope host_ = scope_of_host();
+};
+
+// Its texts fit into a line of ha.cf and of the state file.
+RememberedPlace remembered_place(const DataWriter& writer, WrittenPlace place) {
+    constexpr std::size_t kLongestName = 200;
+    constexpr std::size_t kLongestPath = 400;
+    if (!config::can_be_local_data(place.volume) || place.volume.size() > kLongestName)
+        place.volume.clear();
+    while (!config::can_be_local_data(place.path) || place.path.size() > kLongestPath)
+        place.path = std::filesystem::path(place.path).parent_path();
+    return {writer.key, config::files_key(writer.group->name),
+            plain_text(writer.name, kLongestName), plain_text(writer.group->shown(), kLongestName),
+            std::move(place)};
+}
+
+bool had_writer(const config::Settings& before, const config::Settings& settings,
+                const DataWriter& writer) {
+    if (writer.resource == nullptr)
+        return std::ranges::contains(config::units_on_all_hosts(before), writer.unit_on_all_hosts);
+    const config::Group* const old = config::same_group_in(before, *writer.group, settings);
+    return old != nullptr && mounts_in(*old) == mounts_in(*writer.group) &&
+           std::ranges::contains(old->resources, writer.resource->word, &config::Resource::word);
+}
+
+std::optional<FileTime> remembered_time(const std::map<std::uint64_t, FileTime>& times,
+                                        std::uint64_t key) {
+    const auto at = times.find(key);
+    return at == times.end() ? std::nullopt : std::optional(at->second);
 }
 
 }  // namespace
 
-std::string without_links(const std::string& path) {
-    std::error_code unreadable;
-    const std::string real = std::filesystem::weakly_canonical(path, unreadable);
-    return config::plain_path(unreadable ? path : real);
+LocalData local_data_of(const RememberedPlace& one) {
+    const auto& [path, volume, is_bound] = one.place;
+    const std::string place = volume.empty()            ? path
+                              : volume.starts_with('/') ? "the unnamed volume at " + volume
+                                                        : "the volume " + volume;
+    return {.text = fmt::format("{} has written to {}, which does not move with the group {}",
+                                one.service_name, place, one.group_name),
+            .word = config::local_data_word(
+                volume.empty() ? path : std::string(config::kVolumePrefix) + volume),
+            .is_bound = is_bound};
+}
+
+std::vector<LocalData> find_local_data(const config::Settings& settings,
+                                       const config::Settings& before,
+                                       const std::string& config_dir) {
+    const std::string no_tree;
+    const DataFinder finder(settings, config_dir, no_tree);
+    std::vector<LocalData> all;
+    for (const DataWriter& writer : data_writers(settings)) {
+        if (had_writer(before, settings, writer)) continue;
+        const SearchScope scope = finder.scope_for(*writer.group);
+        const ServiceAtWork work = finder.work_of(writer, scope, /*needs_stores=*/true);
+        for (const WrittenPlace& place :
+             written_places(work, scope, {.since = work.started, .with_older_state = true})) {
+            LocalData data = local_data_of(remembered_place(writer, place));
+            data.position = writer.position;
+            if (!std::ranges::contains(all, data.word, &LocalData::word))
+                all.push_back(std::move(data));
+        }
+    }
+    return all;
+}
+
+bool can_have_local_data(const config::Settings& settings) {
+    return !data_writers(settings).empty();
+}
+
+LocalDataMemory look_for_writes(const config::Settings& settings, const LocalDataMemory& before,
+                                const std::string& config_dir, const std::string& cgroup_tree) {
+    const DataFinder finder(settings, config_dir, cgroup_tree);
+    LocalDataMemory after;
+    for (const DataWriter& writer : data_writers(settings)) {
+        SearchScope scope = finder.scope_for(*writer.group);
+        std::vector<WrittenPlace> places;
+        for (const RememberedPlace& one : before.places)
+            if (one.service == writer.key && !finder.is_accepted(one.place.volume) &&
+                scope.is_uncovered(without_links(one.place.path)))
+                places.push_back(one.place);
+        for (const WrittenPlace& place : places)  // so that it is not searched again
+            scope.covered.insert(place.path);
+
+        const std::uint64_t group = config::files_key(writer.group->name);
+        const auto cleaned = remembered_time(before.cleaned, group);
+        const auto ran = remembered_time(before.running, writer.key);
+        const ServiceAtWork work = finder.work_of(writer, scope, ran.has_value());
+        const auto since = [&](std::optional<FileTime> start) {
+            return start ? std::max(start, cleaned) : start;
+        };
+        places.append_range(written_places(work, scope, {since(work.started), since(ran)}));
+
+        for (const WrittenPlace& place : by_common_parents(std::move(places)))
+            if (after.places.size() < LocalDataMemory::kMostPlaces)
+                after.places.push_back(remembered_place(writer, place));
+        if (cleaned) after.cleaned[group] = *cleaned;
+        // The start is worked out from two clocks. It stays, so that the file is not written anew.
+        if (work.started)
+            after.running[writer.key] =
+                ran && std::chrono::abs(*work.started - *ran) < 1s ? *ran : *work.started;
+    }
+    return after;
 }
 
 bool has_any_file(const std::string& directory) {
@@ -204,88 +324,6 @@ bool has_any_file(const std::string& directory) {
             fs::is_regular_file(kind) || fs::is_symlink(kind))
             return true;
     return false;
-}
-
-std::vector<DataPlace> places_left_behind(std::vector<DataPlace> places,
-                                          const config::Settings& settings,
-                                          const config::Group& group) {
-    std::vector<std::string> covered(kPassingPlaces.begin(), kPassingPlaces.end());
-    for (const config::Mount& mount : mounts_in(group))
-        covered.push_back(without_links(mount.directory));
-    for (const config::FilesLine& line : settings.files)
-        std::ranges::transform(line.paths, std::back_inserter(covered), without_links);
-    for (const std::string& accepted : settings.local_data)
-        covered.push_back(accepted.starts_with('/') ? without_links(accepted) : accepted);
-    for (DataPlace& place : places)
-        if (!place.path.empty()) place.path = without_links(place.path);
-    std::ranges::stable_sort(places, {}, &DataPlace::path);
-    std::vector<DataPlace> left;
-    for (const DataPlace& place : places) {
-        const auto holds_it = [&](const std::string& one) {
-            return one.starts_with('/') ? config::is_below(place.path, one)
-                                        : one == std::string(config::kVolumePrefix) + place.volume;
-        };
-        if (std::ranges::any_of(covered, holds_it) || is_on_other_machine(place.path)) continue;
-        if (place.may_be_empty && !has_any_file(place.path)) continue;
-        if (!place.path.empty()) covered.push_back(place.path);
-        left.push_back(place);
-    }
-    return left;
-}
-
-std::vector<DataPlace> places_open_in(const std::string& process) {
-    namespace fs = std::filesystem;
-    std::vector<DataPlace> all;
-    std::error_code gone;
-    for (fs::directory_iterator at(process + "/fd", gone), end; at != end; at.increment(gone)) {
-        const fs::path file = fs::read_symlink(at->path(), gone);
-        struct stat found{};
-        if (!file.is_absolute() || std::ranges::contains(kPassingEndings, file.extension()) ||
-            !is_open_for_writing(process / ("fdinfo" / at->path().filename())) ||
-            ::stat(at->path().c_str(), &found) != 0 || !S_ISREG(found.st_mode) ||
-            found.st_nlink == 0)
-            continue;
-        all.push_back({file.parent_path(), file.parent_path()});
-    }
-    // Postfix and Redis work in the directory of their data, and keep no file there open.
-    if (const std::string directory = fs::read_symlink(process + "/cwd", gone);
-        (directory.starts_with("/var/lib/") || directory.starts_with("/var/spool/")) &&
-        !is_worker(process))
-        all.push_back({directory, directory, {}, true});
-    return all;
-}
-
-std::vector<LocalData> find_local_data(const config::Settings& settings,
-                                       const config::Settings& before,
-                                       const std::string& config_dir,
-                                       const std::string& cgroup_tree) {
-    std::vector<LocalData> all;
-    for (const config::Group& group : settings.groups) {
-        const auto note = [&](std::vector<DataPlace> places, const std::string& service,
-                              const config::Position& position) {
-            if (places.empty()) return;
-            for (const DataPlace& place : places_left_behind(std::move(places), settings, group))
-                if (!std::ranges::contains(all, word_for(place), &LocalData::word))
-                    all.push_back(
-                        {position,
-                         fmt::format("{} writes to {}, which does not move with the group {}",
-                                     service, config::printable(place.words), group.shown()),
-                         word_for(place)});
-        };
-        const config::Group* const old = config::same_group_in(before, group, settings);
-        for (const config::Resource& resource : group.resources) {
-            const bool is_known =
-                old != nullptr && mounts_in(*old) == mounts_in(group) &&
-                std::ranges::contains(old->resources, resource.word, &config::Resource::word);
-            if (is_known || !config::runs_processes(resource)) continue;
-            note(
-                places_of_service(resource, group, settings, config_dir),
-                config::runs_containers(resource) ? "a container" : config::shown_name_of(resource),
-                resource.position);
-        }
-        note(places_of_scripts(group, cgroup_tree), "a service", group.position);
-    }
-    return all;
 }
 
 }  // namespace hb

@@ -36,4 +36,17 @@ std::vector<std::filesystem::path> processes_in_cgroup(const std::string& cgroup
     return all;
 }
 
+std::vector<std::filesystem::path> processes_beside(const std::string& number) {
+    namespace fs = std::filesystem;
+    std::vector<fs::path> all;
+    std::error_code gone;
+    const fs::path mounts = fs::read_symlink("/proc/" + number + "/ns/mnt", gone);
+    if (mounts.empty()) return all;
+    for (fs::directory_iterator at("/proc", gone), end; at != end; at.increment(gone))
+        if (whole_number<unsigned>(at->path().filename().native()) &&
+            fs::read_symlink(at->path() / "ns/mnt", gone) == mounts)
+            all.push_back(at->path());
+    return all;
+}
+
 }  // namespace hb

@@ -16,5 +16,7 @@ using UnitProperties = std::map<std::string, std::string>;
 
 // Their directories in /proc, also of those in control groups below this one.
 [[nodiscard]] std::vector<std::filesystem::path> processes_in_cgroup(const std::string& cgroup);
+// Those that have the same mounts as the process with this number, as in one container.
+[[nodiscard]] std::vector<std::filesystem::path> processes_beside(const std::string& number);
 
 }  // namespace hb

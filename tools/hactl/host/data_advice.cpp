@@ -42,6 +42,13 @@ std::optional<bool> disk_has_files(const config::Mount& mount) {
     return lists_any_file(said);
 }
 
+std::string what_to_do(bool is_bound) {
+    return fmt::format(
+        "After a move or a failover, the service would run without that data. {} it on a disk of "
+        "the group, as guide/drbd.md shows. If it may be lost, or each host has its own copy, ",
+        is_bound ? "If a container only reads it, add ':ro' to its mount. Otherwise, put" : "Put");
+}
+
 }  // namespace
 
 // A line has the form /INODE/MODE/USER/GROUP/NAME/SIZE/.
@@ -61,11 +68,8 @@ std::optional<bool> lists_any_file(std::string_view listing) {
 void name_data_left_behind(const config::Settings& settings, const std::string& config_dir,
                            config::Diagnostics& to) {
     for (const LocalData& data : find_local_data(settings, {}, config_dir))
-        to.warning(data.position,
-                   fmt::format("{}. After a move or a failover, the service would run without that "
-                               "data. Put it on a disk of the group, as guide/drbd.md shows. If it "
-                               "may be lost, add this line to ha.cf: local_data {}",
-                               data.text, data.word));
+        to.warning(data.position, fmt::format("{}. {}add this line to ha.cf: local_data {}",
+                                              data.text, what_to_do(data.is_bound), data.word));
 }
 
 std::string lines_for_local_data(const Session& session, const config::Settings& settings,
@@ -80,9 +84,7 @@ std::string lines_for_local_data(const Session& session, const config::Settings&
         words += " " + data.word;
         options += " --local-data " + shell_word(config::unquoted(data.word));
     }
-    text +=
-        "After a move or a failover, the service would run without that data. Put it on a disk of "
-        "the group first, as guide/drbd.md shows. If it may be lost, as a cache may, ";
+    text += what_to_do(std::ranges::any_of(found, &LocalData::is_bound));
     if (session.dry_run || !session.is_attended())
         refuse(text + (is_init
                            ? "add this option:" + options

@@ -1,4 +1,4 @@
-// What an admin has to decide before a service or a file system first joins a moving group: data
+// What an admin has to decide before a service or a file system first joins a group: data
 // that would stay behind in a move, and data that a mount would hide. It changes nothing.
 #pragma once
 
@@ -13,7 +13,7 @@
 namespace hb::hactl {
 
 inline constexpr const char* kLocalDataComment =
-    "\n# This data stays behind in a move or a failover, and may be lost.\n";
+    "\n# This data stays on its host in a move or a failover.\n";
 
 // Takes the output of debugfs for 'ls -p /'. Returns nothing if it has not listed the directory.
 [[nodiscard]] std::optional<bool> lists_any_file(std::string_view listing);

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "common/base/text.hpp"
+#include "common/status/host_problems.hpp"
 #include "common/status/remedies.hpp"
 #include "common/status/verdict.hpp"
 #include "tools/control/names.hpp"
@@ -58,7 +59,7 @@ void name_failures_elsewhere(const ClusterStatus& status, NodeId cleaned) {
                            command_for(status, node, "cleanup"));
 }
 
-// A cleanup also forgets failed starts, which its wish does not wait for.
+// A cleanup also forgets failed starts and local data, which its wish does not wait for.
 bool changes_anything(const ipc::AdminRequest& request, const ClusterStatus& before) {
     const NodeId node = request.node.value_or(before.self);
     const auto has_failed = [&](const GroupSummary& group) {
@@ -66,9 +67,11 @@ bool changes_anything(const ipc::AdminRequest& request, const ClusterStatus& bef
                group.on(node).has(ConditionKind::kFailedBefore) ||
                (group.slow_stop && group.slow_stop->node == node);
     };
+    const bool has_local_data =
+        std::ranges::any_of(before.nodes.at(rank(node)).troubles, is_local_data);
     return !control::Wish(request, before).missing(before).empty() ||
            (request.kind == ipc::RequestKind::kCleanup &&
-            std::ranges::any_of(before.groups, has_failed));
+            (has_local_data || std::ranges::any_of(before.groups, has_failed)));
 }
 
 std::string moves_between(const ClusterStatus& before, const ClusterStatus& after) {

@@ -199,7 +199,9 @@ class FirstHost {
         if (std::exchange(has_advised_, true)) return consequences;
         print_warnings(found, "init");
         warn_of_triggers(settings_, session_.config_dir, "init");
-        local_data_ += lines_for_local_data(session_, with_files_lines(), {}, /*is_init=*/true);
+        config::Settings settings = with_files_lines();
+        settings.files.push_back({.paths = session_.files});
+        local_data_ += lines_for_local_data(session_, settings, {}, /*is_init=*/true);
         return consequences;
     }
 

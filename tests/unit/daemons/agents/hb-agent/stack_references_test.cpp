@@ -67,7 +67,6 @@ TEST(StackReferences, NameWhatAContainerMayWriteTo) {
                     {"type": "tmpfs", "target": "/tmp"}]}}})"),
                                                 {{"db", {"postgres"}}});
     EXPECT_EQ(found.written_volumes, (Words{"mail", "rows"}));
-    EXPECT_EQ(found.written_paths, (Words{"./app.db", "/srv/up"}));
 }
 
 TEST(ContainerData, AVolumeIsLocalUnlessItsDriverOrDeviceSaysOtherwise) {

@@ -99,7 +99,9 @@ void KernelAgents::announce(const GroupName& group) {
 
 resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
                                                        const config::Group& group) const {
-    const AgentTimes& agents = node_.cluster().config().agents;
+    const ClusterConfig& cluster = node_.cluster().config();
+    const AgentTimes& agents = cluster.agents;
+    const GroupSpec& spec = cluster.groups.at(cluster.group_index(group.name));
     resource::RunnerSettings s{.group = group.name,
                                .start_timeout = agents.timeout,
                                .stop_timeout = agents.timeout,
@@ -123,6 +125,16 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
                                    .monitor = {*node_.cluster().config().provider_interval},
                                    .identity = r.word,
                                    .provider = resource::Provider::kTellsWhere});
+            continue;
+        }
+        if (spec.notice && r.word == spec.word(*spec.notice)) {
+            s.resources.push_back({.word = r.word,
+                                   .alone = true,
+                                   .monitor = {.interval = agents.monitor},
+                                   .identity = r.word,
+                                   .copies = agents.copies_are_watched ? resource::Copies::kAsked
+                                                                       : resource::Copies::kIgnored,
+                                   .is_notice = true});
             continue;
         }
         const bool is_address = config::is_address_type(r.type);

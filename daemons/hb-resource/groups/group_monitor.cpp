@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/assert.hpp"
+#include "common/base/doubling.hpp"
 
 namespace hb::resource {
 
@@ -36,6 +37,7 @@ void GroupMonitor::configure(const std::vector<MonitorSettings>& resources, unsi
 void GroupMonitor::started(std::size_t resource) {
     Resource& r = resources_.at(resource);
     r.again = false;
+    r.steady_at = kForever;
     if (!r.settings.trusted)
         r.stage = Stage::kAwaited;
     else if (r.settings.is_service)
@@ -50,6 +52,8 @@ void GroupMonitor::begin(MonoTime now, bool seen) {
         r.doubts = 0;
         r.ended_at.reset();
         r.unasked_since.reset();
+        r.pause_ends.reset();
+        if (r.steady_at == kForever) r.steady_at = now + kSteadyRun;
         r.credible = r.credible || seen || r.settings.trusted;
         if (seen) r.stage = Stage::kUp;
         Duration pause = r.settings.interval;
@@ -119,6 +123,7 @@ GroupMonitor::Verdict GroupMonitor::runs(Resource& r, MonoTime now) const {
     r.credible = true;
     r.doubts = 0;
     r.ended_at.reset();
+    r.pause_ends.reset();
     r.due = std::exchange(r.again, false) ? now : now + r.settings.interval;
     if (r.stage != Stage::kUp && now < begun_ + kFirstLook) {
         r.stage = Stage::kYoung;
@@ -162,6 +167,8 @@ GroupMonitor::Verdict GroupMonitor::does_not_run(Resource& r, Health health, Mon
         return Verdict::kNoAnswer;
     }
     r.due = kForever;
+    if (r.pause_ends) return Verdict::kFailed;  // this failure has been judged before
+    if (now >= r.steady_at) r.pause = {};
     const bool was_young = std::exchange(r.stage, Stage::kUp) == Stage::kYoung;
     const bool dies_young = was_young && health != Health::kNoAnswer;
     return std::exchange(r.died_young, dies_young) && dies_young ? Verdict::kStartFailed
@@ -195,8 +202,18 @@ std::size_t GroupMonitor::restarts(std::size_t resource) const {
     return resources_.at(resource).restarts.size();
 }
 
+MonoTime GroupMonitor::pause_before_restart(std::size_t resource, MonoTime now) {
+    Resource& r = resources_.at(resource);
+    if (!r.pause_ends) {
+        r.pause = now < r.steady_at ? Doubling{1s, kSteadyRun}.after(r.pause) : Duration::zero();
+        r.pause_ends = now + r.pause;
+    }
+    return *r.pause_ends;
+}
+
 void GroupMonitor::forget_restarts() {
     for (Resource& r : resources_) {
+        r.pause = {};
         r.restarts.clear();
         r.died_young = false;
     }

@@ -16,6 +16,8 @@
 // their answers until one says either.
 //
 // It counts restarts in place, too: one resource has `restarts` of them within `restart_window`.
+// It also sets the pauses before further ones: none after a run of kSteadyRun, and otherwise 1, 2,
+// 4, 8 and then always 10 s.
 #pragma once
 
 #include <algorithm>
@@ -55,6 +57,7 @@ class GroupMonitor {
     // A restart of a unit, or of systemd, is over by then.
     static constexpr Duration kTooOld = 30s;
     static constexpr Duration kLongestLoan = 60s;  // of a port to another program
+    static constexpr Duration kSteadyRun = 10s;
 
     GroupMonitor(std::vector<MonitorSettings> resources, unsigned restarts,
                  Duration restart_window);
@@ -98,6 +101,8 @@ class GroupMonitor {
     // Counts a restart, if one more is allowed.
     [[nodiscard]] bool may_restart(std::size_t resource, MonoTime now);
     [[nodiscard]] std::size_t restarts(std::size_t resource) const;
+    // Returns when the pause ends. The first call after a failure begins it.
+    [[nodiscard]] MonoTime pause_before_restart(std::size_t resource, MonoTime now);
     void forget_restarts();
     // These two carry the count from one hb-resource to the next.
     [[nodiscard]] const std::deque<MonoTime>& restart_times(std::size_t resource) const {
@@ -127,6 +132,9 @@ class GroupMonitor {
         bool credible = false;  // its status has said "running" once, so it can
         unsigned doubts = 0;    // answers in a row that decided nothing
         std::deque<MonoTime> restarts;
+        MonoTime steady_at = kNever;  // when its run is no longer short; kForever: until begin()
+        Duration pause{};             // the last one in a row of short runs
+        std::optional<MonoTime> pause_ends = {};  // none: it has not failed, or has got no pause
     };
     [[nodiscard]] Verdict runs(Resource& r, MonoTime now) const;
     [[nodiscard]] Verdict does_not_show(Resource& r, Health health, MonoTime now) const;

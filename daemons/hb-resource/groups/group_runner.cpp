@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "common/base/assert.hpp"
@@ -329,7 +330,10 @@ void GroupRunner::start_wave_ended(MonoTime now, std::vector<RunnerAction>& out)
     if (change_.is_starting) return call_next_fresh(step_.wave + 1, now, out);
     if (restart_.resource && restart_.alone) return finish(GroupAnswer::kRunning, false, now, out);
     step_.wave++;
-    while (step_.wave < waves_.size() && missing_.contains(waves_[step_.wave].begin))
+    const auto is_left_out = [this](std::size_t resource) {
+        return missing_.contains(resource) || spared_.contains(resource);
+    };
+    while (step_.wave < waves_.size() && is_left_out(waves_[step_.wave].begin))
         step_.wave++;
     if (step_.wave == waves_.size())
         return finish(GroupAnswer::kRunning, !restart_.resource, now, out);
@@ -343,9 +347,18 @@ void GroupRunner::stop_wave_ended(MonoTime now, std::vector<RunnerAction>& out) 
             phase_ = Phase::kStarting;
             return call_wave(Operation::kStart, out);
         }
+        // The restart has turned into a stop, which has not come by these notices.
+        if (phase_ != Phase::kClearing && !spared_.empty() &&
+            wave_of(*spared_.rbegin()) > step_.wave) {
+            step_.began = now;
+            return call(spared_.extract(std::prev(spared_.end())).value(), Operation::kStop, out);
+        }
+        if (phase_ != Phase::kClearing) spared_.clear();
         if (step_.wave == 0)
             return finish(GroupAnswer::kStopped, phase_ == Phase::kUndoing, now, out);
         step_.wave--;
+        while (spared_.contains(waves_[step_.wave].begin))
+            step_.wave--;
         return stop_wave(now, out);
     }
     const MonoTime retry_at = now + settings_.stop_retry_delay;
@@ -405,7 +418,6 @@ void GroupRunner::begin_restart(std::size_t resource, MonoTime now,
     stop_problem_.clear();
     step_.failed.clear();
     step_.tries = 0;
-    restarted_at_ = now;
     restart_.resource = resource;
     restart_.alone = settings_.resources[resource].alone;
     if (restart_.alone) {
@@ -414,7 +426,11 @@ void GroupRunner::begin_restart(std::size_t resource, MonoTime now,
         return call(resource, Operation::kStart, out);
     }
     phase_ = Phase::kClearing;
+    for (std::size_t later = resource + 1; later < settings_.resources.size(); later++)
+        if (settings_.resources[later].is_notice) spared_.insert(later);
     step_.wave = waves_.size() - 1;
+    while (spared_.contains(waves_[step_.wave].begin))
+        step_.wave--;
     stop_wave(now, out);
 }
 
@@ -466,6 +482,7 @@ void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
     step_.failed.clear();
     step_.tries = 0;
     restart_ = {};
+    spared_.clear();
     change_ = {};
     ended_stopped_ = answer == GroupAnswer::kStopped;
     in_part_ = answer == GroupAnswer::kPartial || answer == GroupAnswer::kFailed;

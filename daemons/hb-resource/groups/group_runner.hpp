@@ -16,14 +16,15 @@
 // While the group runs its resources are asked for their status now and then (GroupMonitor). One
 // that failed is restarted in place: everything right of it is stopped, then it, then all are
 // started again; a resource that stands `alone` is just started again. All that time the group
-// counts as running. A restart that fails, or a service that does not stay up after its start,
-// undoes the group like a failed start.
+// counts as running, so the restart passes over a *notice*. A restart that fails, or a service that
+// does not stay up after its start, undoes the group like a failed start.
 // Whoever wants to stop the group does not wait for a status: it is cancelled. A group that is left
 // alone (maintenance) is asked, and what failed is said and not touched.
 //
 // When the restarts are used up, the group is undone only if another node is fit for it (T10).
-// If one of the *last units* fails where none is, the group goes on without it, and that unit alone
-// is started again every kTryAgain, beside the monitor's calls.
+// Where none is, the restarts go on, after the pauses that the monitor sets. If one of the *last
+// units* fails there, the group goes on without it, and that unit alone is started again every
+// kTryAgain, beside the monitor's calls.
 //
 // A health check with `on=owner` asks the group as a whole. Its failure counts as one of the
 // leftmost service, so that every service of the group is restarted.
@@ -120,6 +121,7 @@ struct RunnerResource {
     bool is_database = false;   // a replicated one
     bool is_script = false;
     bool is_routed = false;  // an address that this host announces by BGP
+    bool is_notice = false;  // it only tells people that the group comes or goes, as MailTo does
 };
 
 struct RunnerSettings {
@@ -352,6 +354,7 @@ class GroupRunner {
     Early early_;
     std::optional<MonoTime> stop_began_;
     Restart restart_;
+    std::set<std::size_t> spared_;  // the notices that a restart has left running
     Guard guard_;
     Checks checks_;
     std::map<std::size_t, Missing> missing_;  // by resource
@@ -362,7 +365,6 @@ class GroupRunner {
     std::map<std::uint64_t, std::size_t> statuses_;  // of the monitor, call id -> resource
     std::map<std::size_t, unsigned> too_slow_;       // starts in a row whose time was over
     std::set<std::size_t> warned_of_;                // resources whose status is of no use
-    MonoTime restarted_at_ = kNever;
     bool has_fit_peer_ = true;
     bool has_failed_start_ = false;
     bool ended_stopped_ = false;

@@ -188,11 +188,13 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, Failu
                            : "failed after " + counted(monitor_.restarts(resource), "restart"),
                        now, out);
     if (failure == Failure::kCheck || failure == Failure::kRepaired) return;  // it still runs
-    // A service that dies at once is a failed start. Nothing else would slow down these tries.
-    const MonoTime earliest = restarted_at_ + GroupMonitor::kFirstLook;
-    if (!settings_.resources[resource].monitor.is_service && now < earliest)
-        return monitor_.look_again(resource, earliest);
-    restart("no other node is fit");
+    // Only these restarts have no end. A pause before the counted ones would delay the move.
+    const MonoTime pause_ends = monitor_.pause_before_restart(resource, now);
+    if (now >= pause_ends) return restart("no other node is fit");
+    ill_[resource] = fmt::format("{} keeps failing ({}), and is restarted after a pause",
+                                 word(resource), problem);
+    out.emplace_back(GroupTrouble{settings_.group, ill_[resource], ConditionKind::kRestarting});
+    monitor_.look_again(resource, pause_ends);
 }
 
 Event GroupRunner::failure_event(std::size_t resource, const std::string& problem,

@@ -54,6 +54,7 @@ RunnerResource Service::describe(const config::Settings& settings, const GroupNa
     result.is_unit =
         is(AgentKind::kUnit) && config::role_of(written_) == config::ResourceRole::kService;
     result.is_script = is(AgentKind::kScript);
+    result.is_notice = result.alone = config::agent_of(written_).type == "MailTo";
     result.identity = is(AgentKind::kUnit) ? agent->unit : written_.word;
     // No other program copies the work of a built-in agent: a route like ours is the host's own.
     result.copies = is(AgentKind::kUnit)                         ? Copies::kUnit

@@ -54,6 +54,7 @@ void OrderChecker::called(NodeId node, const resource::RunOperation& operation) 
     }
     if (kernel.change_under_way(group)) return violated("another call is not done");
     for (std::size_t r = 0; r < config.groups[group].resources; r++) {
+        if (config.groups[group].notice == r) continue;
         if (start && r < operation.resource && !kernel.up(group, r)) {
             if (!just_died(node, operation.group, r))
                 return violated(fmt::format("{} is not up", r));

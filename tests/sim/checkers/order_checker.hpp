@@ -1,6 +1,7 @@
 // Order within a group: a resource is started only when everything left of it is up, and stopped
 // only when everything right of it is down; one call at a time works on it. Only the removal of an
-// address at the deadline (L11) goes ahead of its turn.
+// address at the deadline (L11) goes ahead of its turn. A restart passes over a notice, so no other
+// resource waits for that.
 //
 // NOT promised: that what is left of it has not just died by itself: that is found out by the next
 // look at it. Nor what died in maintenance: the looks at its end are not in order.

@@ -7,6 +7,7 @@
 namespace hb::resource {
 namespace {
 
+using testing::EndsWith;
 using testing::HasSubstr;
 
 // The letters are d for a database, u for a unit, U for one with `monitor off`, i for an address,
@@ -181,10 +182,80 @@ TEST_F(LastUnits, AServiceIsRestartedHoweverOftenItCrashes) {
     }
 }
 
-TEST_F(LastUnits, RestartsBeyondTheLimitDoNotSpin) {
-    make("d");
-    say({"start", "a ok", "wait", "a not-running", "a ok", "a ok"});
-    EXPECT_EQ(say({"look a", "a not-running"}), "next in 1s");
+// A service on the last fit node, which has used up its restarts.
+class CrashLoop : public testing::Test {
+  protected:
+    CrashLoop() {
+        story_.runner().has_fit_peer(false);
+        say({"start", "a ok"});
+    }
+    std::string say(std::initializer_list<const char*> all) {
+        std::string heard;
+        for (const char* words : all)
+            heard = story_.say(words);
+        return heard;
+    }
+    // The first look comes after 1 s, and each further one 3 s later.
+    std::string crash_after_looks(int looks) {
+        for (; looks > 0; looks--)
+            say({"wait", "a running"});
+        return say({"wait", "a not-running"});
+    }
+    void end_pause() {
+        EXPECT_THAT(say({"wait", "a not-running"}), EndsWith("stop a"));
+        say({"a ok", "a ok"});
+    }
+
+    test::Story story_{{{.word = {}, .monitor = {.interval = 3s, .is_service = true}}}, 0};
+};
+
+TEST_F(CrashLoop, ThePauseGrowsToTenSeconds) {
+    for (const std::string pause : {"1s", "2s", "4s", "8s", "10s", "10s"}) {
+        EXPECT_THAT(crash_after_looks(1), EndsWith("next in " + pause));
+        EXPECT_EQ(story_.kind, ConditionKind::kRestarting);
+        end_pause();
+    }
+}
+
+TEST_F(CrashLoop, ARunOfTenSecondsIsRepairedAtOnceAndEndsTheRow) {
+    for (int crash = 0; crash < 3; crash++) {
+        crash_after_looks(2);
+        end_pause();
+    }
+    EXPECT_THAT(crash_after_looks(3), EndsWith("stop a"));
+    say({"a ok", "a ok"});
+    EXPECT_THAT(crash_after_looks(1), EndsWith("next in 1s"));
+}
+
+TEST_F(CrashLoop, AServiceThatWasFoundRunningIsRepairedAtOnce) {
+    test::Story found({{.word = {}, .monitor = {.interval = 3s, .is_service = true}}}, 0);
+    found.runner().has_fit_peer(false);
+    for (const char* words : {"ask", "a running", "look a"})
+        found.say(words);
+    EXPECT_THAT(found.say("a not-running"), EndsWith("stop a"));
+}
+
+TEST_F(CrashLoop, ALookNeitherEndsNorLengthensThePause) {
+    crash_after_looks(1);
+    EXPECT_THAT(say({"look a", "a not-running"}), EndsWith("next in 1s"));
+}
+
+TEST_F(CrashLoop, TheTroubleEndsIfAnAdminStartsTheService) {
+    crash_after_looks(1);
+    EXPECT_EQ(say({"look a", "a running"}), "! , next in 3s");
+}
+
+TEST_F(CrashLoop, TheGroupLeavesForANodeThatHasBecomeFit) {
+    crash_after_looks(1);
+    story_.runner().has_fit_peer(true);
+    EXPECT_EQ(say({"wait", "a not-running", "a ok"}), "= stopped after start");
+}
+
+TEST_F(CrashLoop, TwoDeathsInTheFirstSecondAreStillAFailedStart) {
+    crash_after_looks(0);
+    end_pause();
+    EXPECT_EQ(crash_after_looks(0), "stop a");
+    EXPECT_EQ(say({"a ok"}), "= stopped after start");
 }
 
 }  // namespace

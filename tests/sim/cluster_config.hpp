@@ -30,6 +30,7 @@ enum class Storage : std::uint8_t {
     kEnforces,
     kOnlyPretends,  // it keeps keys and a holder, but accepts the writes of every host
     kHasOtherData,  // on a partition that is not the group's
+    kHidesPaths,    // a hypervisor has several, and the holder's writes pass only on one of them
 };
 
 struct GroupSpec {
@@ -43,6 +44,7 @@ struct GroupSpec {
     bool is_routed = false;                // without `has_address`: BGP announces resource 0
     std::optional<std::size_t> disk = {};  // the resource that mounts a shared disk
     Storage storage = Storage::kWithout;
+    std::optional<std::size_t> notice = {};  // the resource that stands for MailTo
     [[nodiscard]] std::size_t first_service() const { return has_address ? 1 : 0; }
     // As haresources names that resource.
     [[nodiscard]] std::string word(std::size_t resource) const {

@@ -111,7 +111,8 @@ Profile profiles::mixed_with_reservations() {
         group.data.reset();
         group.resources = std::max<std::size_t>(group.resources, 2);
         group.disk = group.is_routed ? 1 : group.first_service();
-        group.storage = Storage::kEnforces;
+        group.storage =
+            rank(group.preferred) == 0 || c.witness ? Storage::kEnforces : Storage::kHidesPaths;
     };
     return p;
 }
@@ -134,6 +135,9 @@ ClusterConfig mixed_config(Prng& prng, const Profile& profile, std::size_t nodes
     choose_checks(c, prng);
     // `hactl init` writes it for some pairs. It is not drawn, so that the other runs stay the same.
     if (rank(c.groups.back().preferred) == 0) c.drain = 3 * c.deadtime;
+    if (GroupSpec& last = c.groups.back();
+        c.groups.size() > 1 && last.resources > 2 && last.disk != last.resources - 1)
+        last.notice = last.resources - 1;
     if (profile.adjust) profile.adjust(c);
     return c;
 }
@@ -187,6 +191,8 @@ std::string features_of(const ClusterConfig& c) {
     for (std::size_t g = 0; g < c.groups.size(); g++) {
         add(c.groups[g].disk.has_value(), "disk-of-" + c.groups[g].name);
         add(c.groups[g].storage != Storage::kWithout, "reservation-of-" + c.groups[g].name);
+        add(c.groups[g].storage == Storage::kHidesPaths, "hidden-paths");
+        add(c.groups[g].notice.has_value(), "notice-of-" + c.groups[g].name);
         if (!c.groups[g].data) continue;
         add(true, c.data_name(g));
         for (const std::string& option : *c.groups[g].data)

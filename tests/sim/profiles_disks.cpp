@@ -392,6 +392,20 @@ Profile storage_only_pretends() {
     });
 }
 
+// A test may take the right path by chance, but each move brings a new one.
+Profile storage_hides_paths() {
+    return on_storage<Storage::kHidesPaths>([](Cluster& cluster) {
+        for (const NodeId owner : {kOwner, kStandby, kOwner, kStandby}) {
+            if (!cluster.node(owner).kernel().all_up(0))
+                cluster.wish(owner, ipc::RequestKind::kTakeover);
+            expect_owner(cluster, owner);
+            expect_no_move(cluster, owner, 10s);
+            if (cluster.storage().hinders_holder(0))
+                cluster.violated(kHolderWrites, "the disk stays reserved");
+        }
+    });
+}
+
 // The standby wins as soon as the owner is really gone.
 Profile holder_is_cut_off() {
     return on_storage<Storage::kEnforces>([](Cluster& cluster) {

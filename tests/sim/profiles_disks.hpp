@@ -28,6 +28,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile survivor_is_restarted();
 [[nodiscard]] Profile disk_has_other_data();
 [[nodiscard]] Profile storage_only_pretends();
+[[nodiscard]] Profile storage_hides_paths();
 [[nodiscard]] Profile holder_is_cut_off();
 [[nodiscard]] Profile holder_misses_its_defence();
 [[nodiscard]] Profile winner_stops_before_the_thaw();

@@ -288,6 +288,8 @@ const std::vector<Rule>& gate_rules() {
          [](C& c) { c.drop_resource.g19_when = true; }, p::disk_has_other_data},
         {"g19-test", "a reservation counts on storage that does not enforce it", "I10 one owner",
          [](C& c) { c.drop_resource.g19_test = true; }, p::storage_only_pretends},
+        {"g19-own", "a reservation goes on refusing the writes of its holder", kHolderWrites,
+         [](C& c) { c.drop_resource.g19_own = true; }, p::storage_hides_paths},
         {"g19-wait", "the standby takes the disk from an owner that is only cut off",
          "H no stop for a weak reason", [](C& c) { c.drop_resource.g19_wait = true; },
          p::holder_is_cut_off},

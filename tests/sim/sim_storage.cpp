@@ -22,6 +22,11 @@ bool SimStorage::refuses(NodeId node, std::size_t group) const {
            disk != disks_.end() && disk->second.holder && disk->second.holder != session_of(node);
 }
 
+bool SimStorage::hinders_holder(std::size_t group) const {
+    const auto disk = disks_.find(group);
+    return disk != disks_.end() && disk->second.holder && disk->second.has_refused_holder;
+}
+
 void SimStorage::step(NodeId node, std::size_t group, const std::function<void()>& what) {
     Node& host = cluster_.node(node);
     const bool is_asked = cluster_.config().groups[group].storage != Storage::kWithout;
@@ -51,8 +56,13 @@ DiskResult SimStorage::carry_out(NodeId node, std::size_t group, const DiskOrder
     Disk& disk = disks_[group];
     const int session = session_of(node);
     if (order.command == kLook) return DiskResult::kDone;
-    if (order.command == kTest)
-        return refuses(node, group) ? DiskResult::kRefused : DiskResult::kDone;
+    if (order.command == kTest) {
+        const bool takes_other_path =
+            cluster_.config().groups[group].storage == Storage::kHidesPaths && disk.holder &&
+            cluster_.world().prng().chance(500);
+        if (takes_other_path && disk.holder == session) disk.has_refused_holder = true;
+        return takes_other_path || refuses(node, group) ? DiskResult::kRefused : DiskResult::kDone;
+    }
     if (order.command != kReserve || disk.holder != session)
         cluster_.world().say(cluster_.node(node).name(), "disk command {} with key {:x} on {:x}",
                              static_cast<int>(order.command), order.key, order.victim);
@@ -77,8 +87,7 @@ DiskResult SimStorage::carry_out(NodeId node, std::size_t group, const DiskOrder
 DiskKeys SimStorage::state_of(std::size_t group) {
     const GroupSpec& spec = cluster_.config().groups[group];
     const Disk& disk = disks_[group];
-    const bool is_fit =
-        spec.storage == Storage::kEnforces || spec.storage == Storage::kOnlyPretends;
+    const bool is_fit = spec.storage != Storage::kWithout && spec.storage != Storage::kHasOtherData;
     DiskKeys state{.id = spec.name,
                    .unfit = is_fit ? "" : "the disk is unfit",
                    .holder = disk.holder ? disk.keys.at(*disk.holder) : 0};

@@ -19,6 +19,7 @@ class Cluster;
 
 inline constexpr const char* kOneWriter = "G19 no write from an outdated mount";
 inline constexpr const char* kOnlyOwnDisks = "G19 no other data is locked";
+inline constexpr const char* kHolderWrites = "G19 no reservation hinders its holder";
 
 class SimStorage final : public Checker {
   public:
@@ -28,6 +29,8 @@ class SimStorage final : public Checker {
     void order(NodeId node, const resource::OrderDisk& m, const resource::Sink& sink);
     // Whether the storage refuses the writes of that node.
     [[nodiscard]] bool refuses(NodeId node, std::size_t group) const;
+    // Whether the disk is reserved, although it has refused the test of a holder.
+    [[nodiscard]] bool hinders_holder(std::size_t group) const;
 
     void held(NodeId node, std::size_t group) override;
     // A new session may count as another initiator, while the old key still shows.
@@ -38,6 +41,7 @@ class SimStorage final : public Checker {
         std::map<int, std::uint64_t> keys;  // by session
         std::optional<int> holder;
         std::set<NodeId> outdated;  // another node has written since they mounted the disk
+        bool has_refused_holder = false;
     };
     void step(NodeId node, std::size_t group, const std::function<void()>& what);
     [[nodiscard]] DiskResult carry_out(NodeId node, std::size_t group, const DiskOrder& order);

@@ -62,6 +62,7 @@ struct TestOnlyRulesDropped {
     bool g19_wait = false;           // the holder gets no time to defend its reservation
     bool g19_defence = false;        // the holder leaves the keys of challengers alone
     bool g19_loss = false;           // a node that has lost the reservation keeps the group
+    bool g19_own = false;            // a holder keeps a reservation that refuses its own writes
     bool g19_kept = false;           // a stop releases the reservation
     bool m7_owner = false;           // a part of a group is completed while a node is missing
     bool h9_read = false;            // an owner is fenced although no peer has read its disk

@@ -95,7 +95,7 @@ bool Reservations::is_declined(const Disk& d) const {
     const Group* const g = group_of(d);
     const GroupReport* const said = peers_word(d);
     return g == nullptr || !g->settings.reserves_disk || !why_unfit(d).empty() ||
-           (said != nullptr && !said->reservation);
+           d.refuses_holder || (said != nullptr && !said->reservation);
 }
 
 bool Reservations::is_wanted(const Disk& d) const {
@@ -133,7 +133,10 @@ bool Reservations::is_lost(const Group& g) const {
 void Reservations::describe(const Group& g, GroupReport& report) const {
     const Disk* const d = disk_of(g);
     if (d == nullptr || !g.settings.reserves_disk) return;
-    const std::string unfit = why_unfit(*d);
+    const std::string unfit =
+        d->refuses_holder ? "the storage has refused a write of the host that had reserved it, as "
+                            "with multipath in a hypervisor"
+                          : why_unfit(*d);
     report.no_reservation = cut_for_report(!unfit.empty()      ? unfit
                                            : !d->error.empty() ? d->error
                                                                : d->untestable);
@@ -168,7 +171,7 @@ void Reservations::note_result(Disk& d, const DiskOrder& order, DiskResult resul
     if (order.command == kTest) {
         if (d.holder() == order.key) note_test(d, result);
     } else if (result == DiskResult::kUnsupported) {
-        d.refusal = "the storage has no lasting reservations with PREEMPT AND ABORT";
+        d.refusal = "the storage lacks lasting reservations (APTPL), or PREEMPT AND ABORT";
     } else if (order.command == kRegister && result == DiskResult::kDone) {
         d.key = order.key;
         d.held.reset();
@@ -205,6 +208,8 @@ void Reservations::note_test(Disk& d, DiskResult result) {
         d.proved_id.clear();
     } else if (!d.was_refused && !may_be_holder(d)) {
         d.untestable = "the storage has accepted a write although the other host has reserved it";
+    } else if (d.was_refused && may_be_holder(d) && !known_.s.dropped.g19_own) {
+        d.refuses_holder = true;
     }
 }
 

@@ -67,6 +67,9 @@ class Reservations {
         std::uint64_t tried = 0;        // the holder's key when a test was last tried
         std::uint64_t tested = 0;       // as in ReservationReport
         bool was_refused = false;
+        // The storage has refused the test of this host while it was the holder. Unlike an unfit
+        // disk, this one may still be taken from a peer that has left its reservation behind.
+        bool refuses_holder = false;
         std::optional<Challenge> challenge;
         std::optional<DiskResult> defeat;  // of the last challenge
         MonoTime challenge_at = kNever;

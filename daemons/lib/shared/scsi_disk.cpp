@@ -71,14 +71,6 @@ int change(int disk, Out action, std::uint64_t key, std::uint64_t other) {
     });
 }
 
-DiskResult result_of(int category) {
-    if (category == 0) return DiskResult::kDone;
-    if (category == SG_LIB_CAT_RES_CONFLICT) return DiskResult::kRefused;
-    return category == SG_LIB_CAT_INVALID_OP || category == SG_LIB_CAT_ILLEGAL_REQ
-               ? DiskResult::kUnsupported
-               : DiskResult::kFailed;
-}
-
 // A reservation that the peer could not pre-empt would lock it out for good. So the command is
 // tried on a key that nobody has.
 int register_key(int disk, std::uint64_t key) {
@@ -149,6 +141,18 @@ DiskAnswer failed(const std::string& disk, int category) {
 }
 
 }  // namespace
+
+DiskResult result_of(int category) {
+    // Storage without APTPL answers "invalid field in parameter list". From version 1.48 on, the
+    // library has the category SG_LIB_CAT_INVALID_PARAM for that. Earlier ones never return it.
+    constexpr int kInvalidParameter = 19;
+    if (category == 0) return DiskResult::kDone;
+    if (category == SG_LIB_CAT_RES_CONFLICT) return DiskResult::kRefused;
+    constexpr std::array kIllegal{SG_LIB_CAT_INVALID_OP, SG_LIB_CAT_ILLEGAL_REQ,
+                                  SG_LIB_CAT_ILLEGAL_REQ_WITH_INFO, kInvalidParameter};
+    return std::ranges::contains(kIllegal, category) ? DiskResult::kUnsupported
+                                                     : DiskResult::kFailed;
+}
 
 DiskAnswer carry_out(const DiskOrder& order, const std::vector<std::string>& paths) {
     const Result<DiskLayout> layout = find_layout(paths);

@@ -8,6 +8,9 @@
 
 namespace hb::reserve {
 
+// Takes the category into which libsgutils has sorted the storage's answer.
+[[nodiscard]] DiskResult result_of(int category);
+
 // `paths` are the devices of one group.
 [[nodiscard]] DiskAnswer carry_out(const DiskOrder& order, const std::vector<std::string>& paths);
 

@@ -31,7 +31,9 @@ class ReservedDisk : public testing::Test {
         a_.reservations.act(now_);
         for (const OwnershipAction& action : a_.took())
             if (const auto* asked = std::get_if<OrderDisk>(&action)) {
-                a_.reservations.heard({"/dev/sdb5", {.state = disk_}}, now_);
+                const bool is_refused = refuses_test_ && asked->order.command == DiskCommand::kTest;
+                const DiskResult result = is_refused ? DiskResult::kRefused : DiskResult::kDone;
+                a_.reservations.heard({"/dev/sdb5", {.result = result, .state = disk_}}, now_);
                 return asked->order.command;
             }
         return std::nullopt;
@@ -40,7 +42,19 @@ class ReservedDisk : public testing::Test {
         a_.reports(kB, state);
         if (takes_part) a_.known.peers.at(kB).report->groups["g"].reservation = {.is_fit = true};
     }
+    void fail_own_test() {
+        a_.enter({kA, kB});
+        a_.hears(kB);
+        a_.acknowledges(kB, now_);
+        a_.becomes(GroupState::kRunning);
+        peer_says(GroupState::kStopping, /*takes_part=*/true);
+        refuses_test_ = true;
+        step();
+        EXPECT_EQ(step(), DiskCommand::kReserve);
+        EXPECT_EQ(step(), DiskCommand::kTest);
+    }
 
+    bool refuses_test_ = false;
     Parts a_{with_disk()};
     MonoTime now_ = kStart;
     DiskKeys disk_{.id = "naa.2", .holder = kKeyOfA, .keys = {kKeyOfA}};
@@ -79,6 +93,39 @@ TEST_F(ReservedDisk, ItIsNotReleasedWhileThePeerIsMissing) {
     peer_says(GroupState::kStopped, /*takes_part=*/false);
     step();
     EXPECT_EQ(step(), DiskCommand::kLook);
+}
+
+TEST_F(ReservedDisk, AHolderWhoseWriteIsRefusedReleasesItOnceThePeerHasUnmountedIt) {
+    fail_own_test();
+    EXPECT_EQ(step(), DiskCommand::kReserve);
+    peer_says(GroupState::kStopped, /*takes_part=*/true);
+    a_.enter({kA});
+    EXPECT_EQ(step(), DiskCommand::kReserve);
+    a_.enter({kA, kB});
+    disk_ = {.id = "naa.2"};
+    EXPECT_EQ(step(), DiskCommand::kRelease);
+    EXPECT_EQ(step(), DiskCommand::kLook) << "it must not reserve the disk again";
+    EXPECT_FALSE(a_.reservations.is_lost(a_.g()));
+}
+
+TEST_F(ReservedDisk, AHolderWhoseWriteIsRefusedHasNoProofAndTakesNoPart) {
+    fail_own_test();
+    GroupReport report;
+    a_.reservations.describe(a_.g(), report);
+    EXPECT_FALSE(report.reservation);
+    EXPECT_NE(report.no_reservation, "");
+    EXPECT_FALSE(a_.reservations.is_proof(a_.g()));
+}
+
+TEST_F(ReservedDisk, AHolderWhoseWriteWasRefusedCanStillTakeItFromALostPeer) {
+    fail_own_test();
+    a_.becomes(GroupState::kStopping);
+    a_.becomes(GroupState::kStopped);
+    a_.enter({kA});
+    disk_ = {.id = "naa.2", .holder = kKeyOfB, .keys = {kKeyOfB}};
+    step();
+    std::ignore = a_.reservations.try_to_win(a_.g(), {}, now_);
+    EXPECT_EQ(step(), DiskCommand::kRegister);
 }
 
 TEST_F(ReservedDisk, ThePeersKeyAsTheHolderIsALoss) {

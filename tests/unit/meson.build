@@ -310,6 +310,7 @@ runtime_tests = files(
   'daemons/hb-master/hb-files/tree_switch_test.cpp',
   'daemons/helpers/hb-graceful/loaded_files_test.cpp',
   'daemons/lib/shared/disk_layout_test.cpp',
+  'daemons/lib/shared/scsi_disk_test.cpp',
   'daemons/lib/shared/local_data_test.cpp',
   'daemons/lib/shared/mount_view_test.cpp',
   'daemons/hb-resource/host/unit_agent_test.cpp',

@@ -7,6 +7,7 @@ from hosts.waiting import wait
 AS_NOBODY = ('setpriv', '--reuid=nobody', '--regid=nogroup', '--clear-groups')
 LINE = HARESOURCES.strip()
 SHOP = '[Service]\nStateDirectory=shop\nExecStart=/bin/sleep infinity\n'
+NOTES = '[Service]\nUser=nobody\nWorkingDirectory=/srv/notes\nExecStart=/bin/sleep infinity\n'
 BROKER = '[Service]\nExecStart=python3 -m http.server -b {address} 1883\n'
 
 
@@ -89,36 +90,70 @@ def test_a_line_of_fstab_gets_noauto_or_is_a_problem(pair):
     restore(pair)
 
 
-def test_a_service_with_local_data_needs_a_line(pair):
+def local_places(node):
+    """The words that the remedies offer for a line in ha.cf."""
+    return [problem['remedy'].split("'local_data ")[1].split("'")[0]
+            for problem in node.status()['problems'] if problem['id'] == 'local-data']
+
+
+def test_a_service_with_older_data_needs_a_line(pair):
     owner, standby = pair.owner_and_standby()
     for node in owner, standby:
         node.write('/etc/systemd/system/shop.service', SHOP)
     owner.write('/var/lib/shop/order', '1\n')
-    owner.write('/etc/systemd/system/mq.service', '[Service]\nExecStart=/bin/sleep infinity\n')
-    owner.write('/var/lib/mq/messages.db', '1\n')
-    owner.run('chown nobody /var/lib/mq; systemctl daemon-reload')
+    owner.write('/etc/systemd/system/mq.service', '[Service]\nUser=nobody\nExecStart=/bin/sleep infinity\n')
+    owner.write('/var/lib/nobody/messages.db', '1\n')
+    owner.run('chown -R nobody /var/lib/nobody; systemctl daemon-reload')
     # Only this command sees a host without a cluster. The running suite needs its resource scripts.
     init = ['unshare', '--mount', 'sh', '-ec', 'mount -t tmpfs tmpfs /etc/ha.d; exec "$@"', 'sh', 'hactl', 'init',
             '--address', '10.77.0.101/24', '--peer', 'other', '--dry-run', '--run-dir', '/etc/ha.d']
-    refusal = owner.call(*init, 'shop.service')
-    consent = owner.call(*init, '--local-data', '/var/lib/shop', 'shop.service')
-    by_name = owner.call(*init, 'mq.service')
-    assert by_name[0] == 3 and '/var/lib/mq' in by_name[1], by_name
-    assert refusal[0] == 3 and '/var/lib/shop' in refusal[1] and consent[0] == 0, f'{refusal} {consent}'
+    for words, place in (['shop.service'], '/var/lib/shop'), (['mq.service'], '/var/lib/nobody'):
+        code, said = owner.call(*init, *words)
+        assert code == 3 and place in said, said
+    for option in '--local-data', '--files':
+        code, said = owner.call(*init, option, '/var/lib/shop', 'shop.service')
+        assert code == 0, said
 
     owner.write('/etc/ha.d/haresources', f'{LINE} shop.service\n')
     assert owner.call('hactl', 'apply', '--yes', '--force')[0] == 3, 'the service was added'
     owner.run('sh', '-c', 'echo yes | script -qec "hactl apply haresources" /dev/null')
     standby.run('grep', '-qx', 'local_data /var/lib/shop', '/etc/ha.d/ha.cf')
     owner.wait_well()
+    restore(pair)
 
-    run = owner.show('shop.service', 'InvocationID')
-    owner.run('sed -i /^local_data/d /etc/ha.d/ha.cf; hactl apply')
-    wait_for_problem(pair, standby, 'local-data')
-    remedy = standby.status()['problems'][0]['remedy']
-    assert edit(standby, 'ha.cf', remedy.split("add the line '")[1].split("'")[0])[0] == 0, remedy
+
+def test_a_written_place_is_reported_until_it_is_cleaned_up_or_covered(pair):
+    owner, standby = pair.owner_and_standby()
+    for node in owner, standby:
+        node.write('/etc/systemd/system/notes.service', NOTES)
+        node.write('/srv/notes/code/main.py', 'old\n')
+        node.run('mkdir /srv/notes/data; chown nobody /srv/notes/data; systemctl daemon-reload')
+    owner.write('/etc/ha.d/haresources', f'{LINE} notes.service\n')
+    owner.run('hactl', 'apply', '--yes')
     owner.wait_well()
-    assert owner.show('shop.service', 'InvocationID') == run != '', 'the service was restarted'
+
+    def write_on(node):
+        node.write('/srv/notes/code/main.py', 'deployed\n')
+        node.run(*AS_NOBODY, 'sh', '-c', 'echo row >>/srv/notes/data/db')
+        node.run('hactl', 'reload')  # so that the node looks at once
+        wait(lambda: '/srv/notes/data' in node.run('cat', '/var/lib/ha-suite/local-data'), 'the place is noted')
+
+    write_on(owner)
+    owner.run('hactl', 'move', ADDRESS, standby.name)
+    owner.run('systemctl', 'restart', UNIT)
+    wait(lambda: local_places(standby) == ['/srv/notes/data'], 'the report has survived')
+    standby.run('hactl', 'cleanup', '--node', owner.name)
+    standby.wait_well()
+
+    write_on(standby)
+    standby.run('hactl', 'move', ADDRESS, owner.name)
+    write_on(owner)
+    assert local_places(owner) == ['/srv/notes/data'], 'the place is not named once'
+    run = owner.show('notes.service', 'InvocationID')
+    assert edit(standby, 'ha.cf', 'local_data /srv/notes/data')[0] == 0
+    owner.wait_well()
+    assert owner.show('notes.service', 'InvocationID') == run != '', 'the service was restarted'
+    owner.run('hactl', 'move', ADDRESS, '--back')
     restore(pair)
 
 

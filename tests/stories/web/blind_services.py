@@ -173,8 +173,7 @@ class Postfix(Service):
                  f'default_process_limit={LIMIT}', f'mynetworks=127.0.0.0/8 {WORLD}')
 
     def words_of_init(self):
-        queue = [] if self.on_both else ['--local-data', '/var/spool/postfix', '--local-data', '/var/lib/postfix']
-        return [*queue, *super().words_of_init()]
+        return ['--local-data', '/var/spool/postfix', *super().words_of_init()]
 
     def stop(self, host):
         host.run('postfix', 'stop')
@@ -244,7 +243,7 @@ class Postgresql(Service):
     when_full = 'refusal'
 
     def words_of_init(self):
-        return [*([] if self.on_both else ['--local-data', '/var/lib/postgresql']), *super().words_of_init()]
+        return ['--local-data', '/var/lib/postgresql', *super().words_of_init()]
 
     def set_up(self, host):
         host.run(f'''pg_conftool set listen_addresses '*'; pg_conftool set max_connections {self.CONNECTIONS}

@@ -229,7 +229,7 @@ def test_init_and_join_prepare_the_server_on_both_hosts(pair):
         asked = [line.split()[6] for line in node.run('cat', '/var/log/nginx/access.log').splitlines()]
         assert len(asked) == 1 and asked[0].startswith('/?') and asked[0] not in urls, asked
         urls += asked
-    assert ' host=' in said, 'no line against errors is offered'
+    assert ' host=' in first.run('cat', '/run/init'), 'init offers no line against errors'
     first.run(*init, '--peer', second.name)
     assert first.call('hactl', 'init', '--peer', second.name, 'nginx.service')[0] == 6, 'the other form was accepted'
     refuses_binding(pair.owner_and_standby()[0])

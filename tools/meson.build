@@ -58,6 +58,7 @@ tool_sources = files(
   'hactl/host/front_page.cpp',
   'hactl/host/holders.cpp',
   'hactl/host/known_services.cpp',
+  'hactl/host/mount_advice.cpp',
   'hactl/host/net_listen.cpp',
   'hactl/host/not_running.cpp',
   'hactl/host/service_remarks.cpp',

@@ -70,6 +70,7 @@ common_sources += files(
   'host/installed_data.cpp',
   'host/interpreter.cpp',
   'host/load.cpp',
+  'host/mount_units.cpp',
   'host/own_ucast.cpp',
   'host/rc_scripts.cpp',
   'host/script_environment.cpp',

@@ -19,6 +19,10 @@ std::vector<SharedDisk> shared_disks(const Group& group) {
         // Opening a device of DRBD fails on a secondary, or else promotes it.
         if (is_disk && mount->device.starts_with("/dev/drbd"))
             disks.push_back({mount->device, "", true, resource.position});
+        // systemd may first have to provide the device of a unit, as with a line of crypttab.
+        else if (is_disk && is_mount_unit(resource))
+            disks.push_back(
+                {mount->directory, mount->device_path(), needs_group, resource.position});
         else if (is_disk)
             disks.push_back({mount->device, mount->device_path(), needs_group, resource.position});
         else if (role == ResourceRole::kVolumes || role == ResourceRole::kDrbdScript)

@@ -9,6 +9,7 @@
 #include "common/config/lexer.hpp"
 #include "common/config/proofs.hpp"
 #include "common/config/regroup.hpp"
+#include "common/config/resolved.hpp"
 #include "common/config/shared_disks.hpp"
 #include "common/status/problem_table.hpp"
 #include "common/status/remedies.hpp"
@@ -113,9 +114,12 @@ void note_protection(ClusterStatus& status, const StatusView& view,
         if (kind == config::GroupKind::kSharedDisk) {
             group.shared_disk = config::printable(config::shared_disks(line).front().name);
             group.is_risk_accepted = settings.accept_disk_risk;
-            group.waits_for_proof =
-                group.may_run_twice && !group.is_risk_accepted &&
-                std::ranges::all_of(status.nodes, waits_for_proof, &NodeSummary::release);
+            config::Group without_units = line;
+            std::erase_if(without_units.resources, config::is_mount_unit);
+            const auto waits = config::shared_disks(without_units).empty() ? waits_for_mount_units
+                                                                           : waits_for_proof;
+            group.waits_for_proof = group.may_run_twice && !group.is_risk_accepted &&
+                                    std::ranges::all_of(status.nodes, waits, &NodeSummary::release);
             if (group.waits_for_proof) {
                 group.may_run_twice = false;
                 if (const std::string why = config::why_not_reserved(settings, line); why.empty())

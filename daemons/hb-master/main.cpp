@@ -25,6 +25,7 @@
 #include "daemons/hb-master/host_disk.hpp"
 #include "daemons/hb-master/local_data_watch.hpp"
 #include "daemons/hb-master/master_daemon.hpp"
+#include "daemons/hb-master/mount_guard.hpp"
 #include "daemons/hb-master/public_files.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/lib/shared/scsi_disk.hpp"
@@ -44,6 +45,7 @@ struct Kept {
     bool files = false;
     bool trial_of_files = false;
     bool verdict_on_files = false;
+    bool mounts = false;
     bool after_upgrade = false;
     bool before_removal = false;
     bool data = false;
@@ -81,6 +83,7 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"keep-files", "", &keep.files},
             {"try-files", "", &keep.trial_of_files},
             {"judge-files", "", &keep.verdict_on_files},
+            {"guard-mounts", "", &keep.mounts},
             {"find-data", "", &keep.data},
             {"cgroup-tree", "", &keep.cgroup_tree},
             // For the package's scripts.
@@ -220,6 +223,7 @@ int hb::master_main(int argc, char** argv) {
             return master::keep_files(options, keep.trial_of_files);
         if (keep.verdict_on_files) return master::judge_files(options);
         if (keep.data) return master::find_data(options, keep.cgroup_tree);
+        if (keep.mounts) return master::guard_mounts(options);
         if (keep.after_upgrade) return master::finish_upgrade(options);
         if (keep.before_removal) return master::name_reservations(options);
         return master::run_and_restart(options, argv);

@@ -44,6 +44,7 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
       settings_(suite_, logs_,
                 [this] {
                     boot_guard_.disable_services();
+                    mount_guard_.look_soon();
                     group_files_.configure(suite_.prepared.loaded.settings, config::nearby_driver);
                     troubles_.reloaded();
                 }),
@@ -68,11 +69,13 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
               rehearsal_.fill(report);
               report.record.group_files = group_files_.report();
               if (calls_.trouble()) report.troubles.push_back(*calls_.trouble());
+              report.troubles.append_range(mount_guard_.troubles());
           },
           [this](std::size_t client, int signal) {
               if (const auto at = clients_.find(client); at != clients_.end())
                   at->second->signal_group(signal);
-          }),
+          },
+          [this] { mount_guard_.look_soon(); }),
       reap_more_(suite_.loop, [this]() noexcept { reap_orphans(); }),
       groups_(suite_.loop, [this]() noexcept { watch_groups(); }),
       terminate_(suite_.loop, SIGTERM, [this]() noexcept { stop_for_admin(); }),
@@ -121,6 +124,7 @@ int MasterDaemon::run() {
         watchdog_.emplace(suite_.loop, suite_.log, std::move(*armed), settings.deadtime);
     }
     boot_guard_.disable_services();
+    mount_guard_.look_soon();
     suite_.service.status("starting");
     supervisor_.start();
     suite_.loop.run();

@@ -21,6 +21,7 @@
 #include "daemons/hb-master/host_settings.hpp"
 #include "daemons/hb-master/host_trees.hpp"
 #include "daemons/hb-master/log_control.hpp"
+#include "daemons/hb-master/mount_guard.hpp"
 #include "daemons/hb-master/rehearsal_end.hpp"
 #include "daemons/hb-master/state/call_record.hpp"
 #include "daemons/hb-master/suite.hpp"
@@ -75,6 +76,7 @@ class MasterDaemon final : private MasterHost {
     LogControl logs_;
     UpgradeWatch upgrades_{suite_};
     BootGuard boot_guard_{suite_};
+    MountGuard mount_guard_{suite_, [this] { troubles_.update(); }};
     HostSettings settings_;
     Supervisor supervisor_;
     CallRecord calls_;

@@ -38,7 +38,7 @@ bool is_in_rotation(const Suite& suite) {
 }  // namespace
 
 TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, Fill fill,
-                           SignalClient signal_client)
+                           SignalClient signal_client, FilesWatch::OnChange on_edit)
     : suite_(suite),
       orders_(orders),
       fill_(std::move(fill)),
@@ -46,7 +46,7 @@ TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, Fill fill,
       silence_(!suite.prepared.loaded.settings.watchdog.empty()),
       local_data_(suite, [this] { update(); }),
       files_(
-          suite, orders, [this] { update(); }, [] {}),
+          suite, orders, [this] { update(); }, std::move(on_edit)),
       timer_(suite.loop, [this]() noexcept { look(); }),
       rotation_timer_(suite.loop, [this]() noexcept { look_for_rotator(); }),
       update_soon_(suite.loop, [this]() noexcept { update(); }) {

@@ -23,7 +23,8 @@ class TroubleWatch {
     using SignalClient = std::move_only_function<void(std::size_t client, int signal)>;
     // Adds what other parts of hb-master know.
     using Fill = std::function<void(ipc::HostTroubles&)>;
-    TroubleWatch(Suite& suite, const FileOrders& orders, Fill fill, SignalClient signal_client);
+    TroubleWatch(Suite& suite, const FileOrders& orders, Fill fill, SignalClient signal_client,
+                 FilesWatch::OnChange on_edit);
 
     void daemon_started(Program program);
     void daemon_answered(Program program, const std::optional<HostTrouble>& trouble = {});

@@ -58,7 +58,7 @@ int fuzz_three_files(const std::uint8_t* data, std::size_t size) {
     std::ignore = secret_in("ha.cf", text);
     std::ignore = parse_signs(text);
     HB_ASSERT(parse_signs(signs_text(signs_of_groups(text))).has_value());
-    HB_ASSERT(with_noauto(text, 2).size() >= size);
+    HB_ASSERT(with_cure(text, {.cure = BootMount::Cure::kNoauto, .line = 2}).size() >= size);
     std::ignore = word_against_reload(text) + state_against_reload(text);
     // These would open any path of the host that the fuzzer thinks of, even a device.
     if (text.contains("file:") || parse_ha_cf(text).places.fence_file) return 0;

@@ -15,6 +15,7 @@
 #include "common/config/checks/check_traps.hpp"
 #include "common/config/data_guards.hpp"
 #include "common/config/groups_file.hpp"
+#include "common/config/host/mount_units.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/reload_plan.hpp"
@@ -229,6 +230,7 @@ Settings settings_before(const Inquiry& inquiry, const Settings& fresh) {
     if (const auto text = runtime::read_state_file(state_path(inquiry.run_dir, StateFile::kGroups)))
         before.groups =
             *text ? parse_groups(**text, fresh.nodes).value_or(fresh.groups) : std::vector<Group>();
+    read_mount_units(before, agent_directories(inquiry.config_dir));
     return before;
 }
 

@@ -14,18 +14,6 @@
 namespace hb::config {
 namespace {
 
-using UnitNames = std::set<std::string>;
-
-struct ShownUnit {
-    std::string id;
-    UnitNames names;
-    UnitNames pulls_in;
-    UnitNames triggered_by;
-    UnitNames stops_with;
-    std::set<std::string> files;
-    bool is_active = false;
-};
-
 bool has_systemd(const AgentDirectories& directories) {
     std::error_code absent;
     return std::filesystem::exists(directories.systemd_runs, absent);
@@ -40,30 +28,6 @@ UnitNames shown_words(std::string_view list) {
             for (auto at = word.find('\\'); at != std::string::npos; at = word.find('\\', at + 1))
                 word.erase(at, 1);
         all.insert(std::move(word));
-    }
-    return all;
-}
-
-std::vector<ShownUnit> shown_units(std::string_view answer) {
-    std::vector<ShownUnit> all(1);
-    for (std::string_view line : split(answer, '\n')) {
-        const std::string_view key = take_until(line, '=');
-        if (key.empty())
-            all.emplace_back();
-        else if (key == "Id")
-            all.back().id = line;
-        else if (key == "Names")
-            all.back().names = shown_words(line);
-        else if (key == "ActiveState")
-            all.back().is_active = line == "active";
-        else if (key == "TriggeredBy")
-            all.back().triggered_by = shown_words(line);
-        else if (key == "PartOf")
-            all.back().stops_with = shown_words(line);
-        else if (key == "FragmentPath" || key == "DropInPaths")
-            all.back().files.merge(shown_words(line));
-        else
-            all.back().pulls_in.merge(shown_words(line));
     }
     return all;
 }
@@ -123,27 +87,6 @@ std::string wanter_of(const std::string& link) {
 // Any other unit may need what it pulls in, so its links are the admin's business.
 bool only_starts_others(const std::string& unit) {
     return unit.ends_with(".target") || unit.ends_with(".device");
-}
-
-// systemd remembers a link that the suite has removed, until it reloads its files.
-bool still_pulls_in(const ShownUnit& wanter, const std::string& unit,
-                    const AgentDirectories& directories) {
-    if (!wanter.pulls_in.contains(unit)) return false;
-    if (!only_starts_others(wanter.id)) return true;
-    for (const std::string& directory : directories.units)
-        for (const std::string& link : links_below(directory, {unit}))
-            if (directory != directories.units.front() && wanter.names.contains(wanter_of(link)))
-                return true;
-    return std::ranges::any_of(
-        wanter.files, [&](const std::string& file) { return script_text(file).contains(unit); });
-}
-
-std::optional<UnitFile> unit_behind(const Resource& resource, const AgentDirectories& directories) {
-    const auto agent = find_agent(resource, directories);
-    if (!agent || (agent->kind != AgentKind::kUnit && !is_init_script(*agent, directories)) ||
-        !has_systemd(directories))
-        return std::nullopt;
-    return find_unit(resource.type, directories);
 }
 
 // With a `command`, the links are left to the admin.
@@ -251,6 +194,52 @@ Event disable_start(const BootStart& start) {
 }
 
 }  // namespace
+
+std::vector<ShownUnit> shown_units(std::string_view answer) {
+    std::vector<ShownUnit> all(1);
+    for (std::string_view line : split(answer, '\n')) {
+        const std::string_view key = take_until(line, '=');
+        if (key.empty())
+            all.emplace_back();
+        else if (key == "Id")
+            all.back().id = line;
+        else if (key == "Names")
+            all.back().names = shown_words(line);
+        else if (key == "ActiveState")
+            all.back().is_active = line == "active";
+        else if (key == "TriggeredBy")
+            all.back().triggered_by = shown_words(line);
+        else if (key.ends_with("By"))
+            all.back().pulled_in_by.merge(shown_words(line));
+        else if (key == "PartOf")
+            all.back().stops_with = shown_words(line);
+        else if (key == "FragmentPath" || key == "DropInPaths")
+            all.back().files.merge(shown_words(line));
+        else
+            all.back().pulls_in.merge(shown_words(line));
+    }
+    return all;
+}
+
+bool still_pulls_in(const ShownUnit& wanter, const std::string& unit,
+                    const AgentDirectories& directories) {
+    if (!wanter.pulls_in.contains(unit)) return false;
+    if (!only_starts_others(wanter.id)) return true;
+    for (const std::string& directory : directories.units)
+        for (const std::string& link : links_below(directory, {unit}))
+            if (directory != directories.units.front() && wanter.names.contains(wanter_of(link)))
+                return true;
+    return std::ranges::any_of(
+        wanter.files, [&](const std::string& file) { return script_text(file).contains(unit); });
+}
+
+std::optional<UnitFile> unit_behind(const Resource& resource, const AgentDirectories& directories) {
+    const auto agent = find_agent(resource, directories);
+    if (!agent || (agent->kind != AgentKind::kUnit && !is_init_script(*agent, directories)) ||
+        !has_systemd(directories))
+        return std::nullopt;
+    return find_unit(resource.type, directories);
+}
 
 std::vector<std::string> enabling_links(const UnitFile& unit, const AgentDirectories& directories) {
     return links_below(directories.units.front(), names_of_unit(unit));

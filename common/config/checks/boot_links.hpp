@@ -6,6 +6,8 @@
 // a boot begins are looked at.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,10 +18,30 @@
 
 namespace hb::config {
 
+using UnitNames = std::set<std::string>;
+
+struct ShownUnit {
+    std::string id;
+    UnitNames names;
+    UnitNames pulls_in;
+    UnitNames pulled_in_by;
+    UnitNames triggered_by;
+    UnitNames stops_with;
+    std::set<std::string> files;
+    bool is_active = false;
+};
+// Reads the output of `systemctl show`.
+[[nodiscard]] std::vector<ShownUnit> shown_units(std::string_view answer);
+// systemd remembers a link that the suite has removed, until it reloads its files.
+[[nodiscard]] bool still_pulls_in(const ShownUnit& wanter, const std::string& unit,
+                                  const AgentDirectories& directories);
+// The resource's unit, also behind an init script. There is none unless systemd runs.
+[[nodiscard]] std::optional<UnitFile> unit_behind(const Resource& resource,
+                                                  const AgentDirectories& directories);
+
 // The links that `systemctl enable` has made for the unit, whether or not a boot follows them.
 [[nodiscard]] std::vector<std::string> enabling_links(const UnitFile& unit,
                                                       const AgentDirectories& directories);
-// Includes the units behind init scripts. There are none unless systemd runs.
 [[nodiscard]] std::vector<UnitFile> units_of_groups(const Settings& settings,
                                                     const AgentDirectories& directories);
 // The command whose output is the answer.

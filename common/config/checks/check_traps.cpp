@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
@@ -22,14 +23,17 @@ namespace hb::config {
 namespace {
 
 void check_fstab(const Settings& settings, const std::string& fstab, Diagnostics& to) {
+    // One for each BootMount::Cure.
+    constexpr auto kCures = std::to_array<std::string_view>(
+        {"Each node turns it into a comment when ha-suite loads this configuration",
+         "Each node adds the option noauto when ha-suite loads this configuration",
+         "Correct or remove that line, and run 'systemctl daemon-reload'",
+         "Remove that line, or keep it from being mounted at boot"});
     for (const BootMount& mount : boot_mounts(settings, fstab))
         to.warning(mount.at,
                    fmt::format("{}:{} takes effect even while another node runs this group: {}. {}",
                                kFstab, mount.line, mount.why,
-                               mount.cure == BootMount::Cure::kNoauto
-                                   ? "Each node adds the option noauto when ha-suite loads this "
-                                     "configuration"
-                                   : "Remove that line, or keep it from being mounted at boot"));
+                               kCures.at(static_cast<std::size_t>(mount.cure))));
 }
 
 // A list with ranges is the admin's own work, and may well cover the address.

@@ -17,6 +17,7 @@
 #include "common/config/fence_types.hpp"
 #include "common/config/host/drbd_words.hpp"
 #include "common/config/host/find_agent.hpp"
+#include "common/config/host/mount_units.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
@@ -284,6 +285,7 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const G
                               const AgentDirectories directories = agent_directories(dir);
                               choose_built_in_drbd(parsed, directories);
                               read_mount_files(parsed, directories);
+                              read_mount_units(parsed, directories);
                           });
     } else {
         diagnostics.error({"haresources", 0, 0}, text.error().text);

@@ -3,7 +3,10 @@
 #include <utility>
 
 #include "common/config/host/script_environment.hpp"
+#include "common/model/state_table.hpp"
+#include "common/runtime/state_file.hpp"
 #include "daemons/hb-resource/host/own_address.hpp"
+#include "daemons/lib/shared/pulled_mounts.hpp"
 
 namespace hb::resource {
 
@@ -15,6 +18,7 @@ HostServices::HostServices(runtime::EventLoop& loop, Spec spec, Sink sink, Callb
       has_core_(spec.has_core),
       sink_(std::move(sink)),
       callbacks_(std::move(callbacks)),
+      unlisted_mounts_file_(state_path(spec.run_dir, StateFile::kUnlistedMounts)),
       started_(std::move(spec.run_dir), [this](const Event& event) noexcept { say(event); }),
       scripts_(loop, std::move(spec.environment), std::move(spec.cgroup_tree),
                {.on_done = [this](const OperationDone& done) noexcept { answer(done); },
@@ -122,7 +126,18 @@ void HostServices::judge_answer(std::uint64_t id, const std::string& word,
     judged_[id] = {word, operation.group, operation.operation};
 }
 
+void HostServices::unmount_after(const UnitOperation& stop) {
+    const std::string text =
+        runtime::read_state_file(unlisted_mounts_file_).value_or(std::nullopt).value_or("");
+    for (std::string& mount : mounts_to_release(text, stop.unit, settings_))
+        unmounts_.emplace(stop.id, stop)->second.unit = std::move(mount);
+}
+
 void HostServices::answer(OperationDone done) {
+    using enum OperationDone::Outcome;
+    if (done.outcome != kOk && done.outcome != kNotRunning) unmounts_.erase(done.id);
+    if (const auto next = unmounts_.find(done.id); next != unmounts_.end())
+        return units_.run(std::move(unmounts_.extract(next).mapped()));
     if (auto step = next_steps_.extract(done.id); !step.empty()) step.mapped()(done);
     if (auto call = judged_.extract(done.id); !call.empty()) {
         const auto& [word, group, operation] = call.mapped();

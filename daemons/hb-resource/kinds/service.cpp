@@ -126,14 +126,17 @@ void Service::run(std::uint64_t id, const RunOperation& operation, const GroupNa
             return host_.answer({id, OperationDone::Outcome::kFailed, std::move(idle)});
         host_.started().starting(word);
     }
-    if (agent->kind != AgentKind::kUnit) return run_script(id, operation, line, *agent);
-    host_.units().run({.id = id,
+    const bool is_unit = agent->kind == AgentKind::kUnit;
+    UnitOperation call{.id = id,
                        .operation = operation.operation,
-                       .unit = agent->unit,
+                       .unit = is_unit ? agent->unit : config::unit_of(written_),
                        .word = word,
                        .group = operation.group,
                        .timeout = operation.timeout,
-                       .interval = operation.interval});
+                       .interval = operation.interval};
+    if (operation.operation == Operation::kStop) host_.unmount_after(call);
+    if (!is_unit) return run_script(id, operation, line, *agent);
+    host_.units().run(std::move(call));
 }
 
 void Service::run_script(std::uint64_t id, const RunOperation& operation, const GroupName& line,

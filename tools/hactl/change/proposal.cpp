@@ -26,6 +26,7 @@
 #include "tools/hactl/host/address_in_use.hpp"
 #include "tools/hactl/host/data_advice.hpp"
 #include "tools/hactl/host/drain_advice.hpp"
+#include "tools/hactl/host/mount_advice.hpp"
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/wanted_data.hpp"
 
@@ -301,6 +302,7 @@ void Proposal::guard_data() {
     refuse_if(why_no_other_spelling(running, fresh.settings, before_));
     refuse_if(fmt::to_string(
         fmt::join(databases_opened(fresh.settings, running, session_.config_dir), "\n")));
+    refuse_unlisted_disks(fresh.settings, running, session_.config_dir, /*is_init=*/false);
     const std::string lines =
         lines_for_local_data(session_, fresh.settings, running, /*is_init=*/false);
     if (lines.empty()) return;

@@ -21,6 +21,7 @@
 #include "tools/hactl/host/check_rights.hpp"
 #include "tools/hactl/host/drain_advice.hpp"
 #include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/mount_advice.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
 #include "tools/hactl/host/web_advice.hpp"
 #include "tools/hactl/host/wrapper_units.hpp"
@@ -123,6 +124,7 @@ void probe_this_host(const config::Loaded& loaded, const std::string& config_dir
     if (!loaded.ok()) return;
     suggest_files_lines(loaded.settings, {config::agent_directories(config_dir)}, to);
     advise_on_web_servers(loaded.settings, to);
+    name_pulled_mounts(loaded.settings, config_dir, to);
     warn_of_wrappers(loaded.settings, config_dir, to);
     advise_on_draining(loaded.settings, loaded.places, to);
     check_units_on_both(loaded, to);

@@ -26,6 +26,7 @@
 #include "tools/hactl/host/check_agents.hpp"
 #include "tools/hactl/host/data_advice.hpp"
 #include "tools/hactl/host/known_services.hpp"
+#include "tools/hactl/host/mount_advice.hpp"
 #include "tools/hactl/host/service_remarks.hpp"
 #include "tools/hactl/host/this_host.hpp"
 #include "tools/hactl/host/units_on_both.hpp"
@@ -199,6 +200,7 @@ class FirstHost {
         if (std::exchange(has_advised_, true)) return consequences;
         print_warnings(found, "init");
         warn_of_triggers(settings_, session_.config_dir, "init");
+        refuse_unlisted_disks(settings_, {}, session_.config_dir, /*is_init=*/true);
         config::Settings settings = with_files_lines();
         settings.files.push_back({.paths = session_.files});
         local_data_ += lines_for_local_data(session_, settings, {}, /*is_init=*/true);

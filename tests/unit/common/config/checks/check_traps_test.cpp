@@ -39,7 +39,7 @@ TEST_F(Traps, AFileSystemThatFstabMountsAtBoot) {
     };
     EXPECT_EQ(with("/dev/sda1 / ext4 defaults\n\nUUID=1\t/srv/ ext4 defaults 0 2\n"), "W");
     EXPECT_EQ(with("/dev/sdb1 /mnt ext4 defaults\n"), "W");
-    EXPECT_EQ(with("/dev/sdb1 /srv ext4 ro,noauto\n#/dev/sdb1 /srv ext4 defaults\n"), "");
+    EXPECT_EQ(with("/dev/sdb1 /srv ext4 ro,noauto\n#/dev/sdb1 /srv ext4 defaults\n"), "W");
 }
 
 TEST_F(Traps, ASerialLinkOnTheConsole) {

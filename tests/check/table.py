@@ -42,7 +42,7 @@ REST = [
         [Program(f'tests/packaging/staged-install {BUILD}')]),
     Row('systemd', 3, 'two hosts with the installed service', LAB,
         [stories('suite/test_service suite/test_workers suite/test_defaults suite/test_setup suite/test_playbook '
-                 'suite/test_failover database/test_setup web/test_setup')]),
+                 'suite/test_mounts suite/test_failover database/test_setup web/test_setup')]),
     Row('portable', 2, 'the package on two clean hosts with Debian 13, and every hactl command', HOSTS,
         [stories('packages/test_clean_hosts', '-k debs')]),
 ]

@@ -16,7 +16,7 @@ class KillDaemon : public ClusterTest {
     std::map<std::string, pid_t> pids(unsigned n) {
         std::map<std::string, pid_t> found;
         for (const RunningProcess& p : node(n).processes())
-            if (p.name.starts_with("hb-") && p.name != "hb-files-check" &&
+            if (p.name.starts_with("hb-") && !p.name.ends_with("-check") &&
                 p.name != "hb-selftest" && p.name != "hb-connections" && p.state != 'Z')
                 found.emplace(p.name, p.pid);
         return found;

@@ -217,9 +217,10 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
         for (const RunningProcess& one : {p, parent_of(p)})
             judge(one, is_confined ? Role::kMessage : Role::kMessageOfUser);
     }
-    // Two programs end too soon to be examined. hb-files-check keeps hb-master's row, and hb-agent
-    // is started like any resource agent, for which of-agent stands.
-    const std::set<std::string> unjudged = {"hb-lab-init", "hb-files-check", "hb-agent"};
+    // Some programs end too soon to be examined. The checks keep hb-master's row, and hb-agent is
+    // started like any resource agent, for which of-agent stands.
+    const std::set<std::string> unjudged = {"hb-lab-init", "hb-files-check", "hb-data-check",
+                                            "hb-mounts-check", "hb-agent"};
     for (const RunningProcess& p : all)
         EXPECT_TRUE(!p.name.starts_with("hb-") || unjudged.contains(p.name) ||
                     judged.contains(p.pid))

@@ -1,4 +1,4 @@
-"""The traps that a default must not lead into: open secrets, lines of fstab, local data and harmful drains."""
+"""The traps that a default must not lead into: open secrets, local data and harmful drains."""
 from hosts.host import UNIT
 from hosts.installed_pair import AUTHKEYS, DAEMON, HA_CF, HARESOURCES
 from hosts.systemd_pair import ADDRESS
@@ -68,32 +68,6 @@ def test_a_key_that_might_be_guessed_carries_no_file_and_is_replaced_while_the_g
     change_key(weak, strong)
     owner.wait_well()
     assert owner.show(DAEMON, 'InvocationID') == run, 'the service was restarted'
-
-
-def test_a_line_of_fstab_gets_noauto_or_is_a_problem(pair):
-    owner, standby = pair.owner_and_standby()
-    # The group is stopped, because these hosts have no such disk.
-    for node in owner, standby:
-        node.write('/etc/fstab', '/dev/lun /srv/data ext4 nofail 0 0\n')
-        node.write('/etc/ha.d/haresources', f'{LINE}\nnode1 disk = Delay::0 Filesystem::/dev/lun::/srv/data::ext4\n')
-    owner.call('hactl', 'apply', '--force')
-    owner.run('hactl', 'stop', 'disk')
-    for node in owner, standby:
-        wait(lambda: 'nofail,noauto 0 0' in node.run('cat', '/etc/fstab'), 'the edit')
-        assert 'noauto' not in node.run('cat', '/etc/fstab.before-ha-suite'), 'the old file is not kept'
-    assert 'mounted-at-boot' not in owner.problems(), owner.problems()
-    standby.run('sed', '-i', 's/noauto 0/noauto,x-systemd.automount 0/', '/etc/fstab')
-    wait_for_problem(pair, owner, 'mounted-at-boot')
-    for node in owner, standby:
-        node.write('/etc/fstab', '')
-    wait_for_problem(pair, owner, 'mounted-at-boot', is_wanted=False)
-    restore(pair)
-
-
-def local_places(node):
-    """The words that the remedies offer for a line in ha.cf."""
-    return [problem['remedy'].split("'local_data ")[1].split("'")[0]
-            for problem in node.status()['problems'] if problem['id'] == 'local-data']
 
 
 def test_a_service_with_older_data_needs_a_line(pair):

@@ -34,8 +34,7 @@ class Bench {
         split_healed();
         many_scripts();
         // The other scenarios are planned moves, or have their outages in the rows above.
-        for (const char* name :
-             {"all-cables", "cables-in-turn", "kill-master", "kill-watchdog", "freeze"})
+        for (const char* name : {"all-cables", "kill-master", "kill-watchdog", "freeze"})
             scenario(name);
     }
 

@@ -23,18 +23,16 @@ ha_lab = executable('ha-lab',
   'scenarios/scenario_needs.cpp',
   'scenarios/scenarios.cpp',
   'scenarios/scenarios_data.cpp',
-  'scenarios/scenarios_rolling.cpp',
   'scenarios/scenarios_web.cpp',
   link_with: chaos_lib, dependencies: [lab_dep, core_dep, cli11_dep], link_depends: [lab_init, slow_shim, watchdog_shim])
 alias_target('demo', ha_lab, lab_programs)
 
 # Every story is judged: two owners, and the lines that tell why.
 scenarios = [
-  'web-pair', 'orderly-stop', 'standby', 'power-off', 'witness', 'postgresql', 'public-cable', 'ping-dead', 'both-blind', 'cables-in-turn', 'all-cables',
-  'firewall', 'firewall-start', 'kill', 'kill-master', 'kill-all', 'kill-watchdog', 'freeze', 'rolling-restart', 'rolling-change', 'rolling-reload',
+  'web-pair', 'orderly-stop', 'power-off', 'postgresql', 'all-cables', 'kill-master', 'kill-all', 'kill-watchdog', 'freeze',
 ]
-# The others take seconds and need no server. The two with cables wait for the failback_delay.
-suites_of_scenarios = {'postgresql': 'lab', 'cables-in-turn': 'slow', 'all-cables': 'slow'}
+# The others take seconds and need no server. The one with cables waits for the failback_delay.
+suites_of_scenarios = {'postgresql': 'lab', 'all-cables': 'slow'}
 # The web pair may fail no request, and its server in Python needs a processor for that.
 foreach name : scenarios
   test('scenario ' + name, ha_lab, args: ['scenario', name], depends: lab_programs,

@@ -71,12 +71,6 @@ class ClusterTest : public ::testing::Test {
         cluster_->wait("the status names " + id, [&] { return has_problem(asked, id); });
     }
 
-    // How often something is done that is worth doing often: with HA_LAB_SAMPLE in the environment
-    // a sample is enough.
-    [[nodiscard]] static unsigned or_a_sample(unsigned all, unsigned sample) {
-        return std::getenv("HA_LAB_SAMPLE") == nullptr ? all : sample;
-    }
-
     // Each node gets a device that is set to that time (watchdog_stand_in.hpp).
     void give_watchdogs(Duration timeout) {
         for (unsigned n = 1; n <= lab_->size(); ++n)

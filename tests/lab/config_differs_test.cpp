@@ -34,5 +34,25 @@ TEST_F(ConfigDiffers, is_said_and_shown_until_it_is_over) {
     EXPECT_EQ(lab().log().count("node1", "does not have the same configuration ("), 1U);
 }
 
+TEST_F(ConfigDiffers, a_group_is_added_by_restarting_one_node_after_the_other) {
+    constexpr const char* kAdded = "10.77.0.101";
+    run_cluster();
+    const auto restart_with_group = [&](unsigned n) {
+        node(n).write_file("/etc/ha.d/haresources",
+                           cluster().config().haresources() + "node2 " + kAdded + "/24/eth0\n");
+        cluster().stop(n);
+        cluster().start(n);
+        cluster().wait_all_active();
+    };
+    restart_with_group(2);
+    says(2, "node1 does not have the group");
+    nothing_moved();
+
+    restart_with_group(1);
+    cluster().wait_owner(1, kVip);
+    cluster().wait("node2 has the new address", [&] { return node(2).holds(kAdded); });
+    EXPECT_TRUE(lab().addresses().overlaps(kAdded).empty());
+}
+
 }  // namespace
 }  // namespace hb::lab

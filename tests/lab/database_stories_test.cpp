@@ -104,7 +104,7 @@ class Handovers : public DatabaseTest {
 
 // `HA_LAB_HANDOVERS=20` for less of them, `HA_LAB_SEED` for the same again.
 TEST_F(Handovers, at_random_lose_nothing) {
-    const unsigned times = number_of("HA_LAB_HANDOVERS", or_a_sample(100, 10));
+    const unsigned times = number_of("HA_LAB_HANDOVERS", 100);
     const unsigned seed = number_of("HA_LAB_SEED", std::random_device{}());
     std::printf("%u handovers, seed %u\n", times, seed);
     SCOPED_TRACE("seed " + std::to_string(seed));

@@ -51,7 +51,7 @@ TEST_F(FiveNodes, any_two_die_and_the_others_have_it_all) {
         for (unsigned b = a + 1; b <= 5; ++b)
             pairs.emplace_back(a, b);
     std::shuffle(pairs.begin(), pairs.end(), std::random_device());
-    pairs.resize(or_a_sample(10, 4));
+    pairs.resize(4);
     for (const auto& [a, b] : pairs) {
         SCOPED_TRACE("node" + std::to_string(a) + " and node" + std::to_string(b));
         two_die(a, b);

@@ -272,7 +272,7 @@ TEST_F(FilesOfGroup, a_fault_during_an_apply_leaves_a_whole_set_and_delays_no_fa
 TEST_F(FilesOfGroup, the_largest_tree_travels_and_no_heartbeat_is_missed) {
     run_web();
     sh(1, "mkdir /etc/certs; cd /etc/certs; head -c 98996700 /dev/urandom | split -a 4 -b 3300");
-    node(2).lose_packets(Cable::kHeartbeat, or_a_sample(1, 0));
+    node(2).lose_packets(Cable::kHeartbeat, 1);
     // On a busy machine, so many files need more than the usual time limit of a command.
     const CommandResult applied = node(1).run({"/media/bin/hactl", "apply"}, 180s);
     ASSERT_EQ(applied.exit_code, 0) << applied.out << applied.err;

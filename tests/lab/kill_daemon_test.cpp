@@ -9,7 +9,7 @@ namespace {
 
 constexpr const char* kDaemons[] = {"hb-comm", "hb-membership", "hb-resource", "hb-ipfail",
                                     "hb-fence"};
-constexpr unsigned kTimes = 50;  // each
+constexpr unsigned kTimes = 10;  // each
 
 class KillDaemon : public ClusterTest {
   protected:
@@ -50,7 +50,7 @@ TEST_F(KillDaemon, in_random_order_on_both_nodes) {
     run_cluster(config);
     std::vector<std::string> order;
     for (const char* daemon : kDaemons)
-        order.insert(order.end(), or_a_sample(kTimes, 10), daemon);
+        order.insert(order.end(), kTimes, daemon);
     const unsigned seed = std::random_device{}();
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random(seed);

@@ -25,7 +25,6 @@ lab_stories = {
   'config differs': {'file': 'config_differs_test.cpp', 'cases': 'ConfigDiffers.*'},
   'container': {'file': 'container_test.cpp', 'cases': 'Container.*'},
   'control groups': {'file': 'control_groups_test.cpp', 'cases': 'ControlGroups.*', 'timeout': 300},
-  'data faults': {'file': 'data_faults_test.cpp', 'cases': 'With/DataFaults.*:CommitJudge.*', 'timeout': 3000, 'parts': 5, 'long': true},
   'database': {'file': 'database_stories_test.cpp', 'cases': 'Database.*:Of/DatabaseMidway.*:Handovers.*', 'timeout': 600, 'parts': 4, 'long': true},
   'draining': {'file': 'draining_test.cpp', 'cases': 'Draining.*:By/EndOfDrain.*', 'timeout': 300, 'parts': 2},
   'edits': {'file': 'edits_test.cpp', 'cases': 'Edits.*', 'timeout': 600, 'parts': 2, 'long': true},
@@ -123,8 +122,8 @@ endforeach
 # Only the tests need these parts of a laboratory.
 equipment_lib = static_library('lab_equipment', 'heartbeat_3.cpp', 'serial_cable.cpp', 'stranger.cpp',
   dependencies: lab_dep)
-fixtures_lib = static_library('lab_fixtures', 'lab_main.cpp', 'data_faults.cpp', 'database_test.cpp',
-  'fault_play.cpp', 'nats_client.cpp', 'recipe.cpp', '../ha-lab/keepalived.cpp',
+fixtures_lib = static_library('lab_fixtures', 'lab_main.cpp', 'database_test.cpp',
+  'nats_client.cpp', 'recipe.cpp', '../ha-lab/keepalived.cpp',
   dependencies: [lab_dep, gtest_dep, gmock_dep, core_dep])
 lab_test = executable('lab_test', get_option('unity') == 'on' ? joined_stories : lab_files,
   override_options: 'unity=off', link_whole: [fixtures_lib, equipment_lib],

@@ -506,8 +506,6 @@ TEST_P(NodeChangeDeath, leaves_the_old_or_the_new_cluster) {
 
 std::vector<Casualty> all_casualties() {
     using enum ChangePhase;
-    if (std::getenv("HA_LAB_SAMPLE") != nullptr)
-        return {{1, kArrived, true}, {2, kSwitched, true}, {3, kSwitched, false}};
     std::vector<Casualty> all;
     for (const unsigned node : {1U, 2U, 3U})
         for (const ChangePhase after : {kPrepared, kSwitched, kArrived, kFinishing})

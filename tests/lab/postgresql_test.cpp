@@ -27,8 +27,9 @@ class Postgresql : public ::testing::Test {
     }
 
     void prepare(Arbiter arbiter, const std::string& options = {}) {
-        lab_ = std::make_unique<Lab>();
-        cluster_ = std::make_unique<Cluster>(*lab_, ReplicatedPostgresql::config(arbiter, options));
+        const ClusterConfig config = ReplicatedPostgresql::config(arbiter, options);
+        lab_ = std::make_unique<Lab>(LabOptions{.nodes = config.nodes});
+        cluster_ = std::make_unique<Cluster>(*lab_, config);
         db_ = std::make_unique<ReplicatedPostgresql>(*cluster_, arbiter);
     }
     void run(Arbiter arbiter, const std::string& options = {}) {
@@ -94,6 +95,15 @@ class Postgresql : public ::testing::Test {
     void move_to(unsigned n) {
         hactl(n, {"move", "db", node(n).name(), "--no-wait"});
         db().wait("the group has moved", [&] { return db().replicas_of(n).has_value(); });
+    }
+    void expect_takeover_by(unsigned n) {
+        db().wait("the replica is the primary", [&] { return db().replicas_of(n).has_value(); });
+        const LabTime since = LabClock::now();
+        db().wait("it acknowledges new commits", [&] {
+            const auto commit = db().writers().begun_after(since);
+            return commit && commit->node == n;
+        });
+        db().judge(n);
     }
 
     Cluster& cluster() { return *cluster_; }
@@ -200,6 +210,39 @@ TEST_F(PostgresqlSetUp, overwrites_no_tables_of_the_second_host_unasked) {
     db().judge_whole();
     EXPECT_THAT(db().shell(2, fmt::format("ls {}", ReplicatedPostgresql::kDriverFiles)),
                 HasSubstr("kept-"));
+}
+
+// ---- with a witness, a fence device or a third node
+
+TEST_F(Postgresql, a_primary_that_only_its_clients_reach_is_replaced) {
+    run(Arbiter::kWitness);
+    node(1).network().run({"ip", "route", "del", "default"});  // the way to the witness
+    cluster().lab().split({1}, {2});
+    expect_takeover_by(2);
+
+    node(1).network().run({"ip", "route", "add", "default", "via", kRouter});
+    cluster().lab().heal();
+    EXPECT_EQ(db().judge_whole().primary, 2U);
+}
+
+TEST_F(Postgresql, a_primary_that_is_cut_off_is_fenced_before_it_is_replaced) {
+    if (const auto why = ReplicatedPostgresql::cannot_run(Arbiter::kFencing); !why.empty())
+        GTEST_SKIP() << why;
+    run(Arbiter::kFencing);
+    for (const Cable cable : {Cable::kHeartbeat, Cable::kService})
+        node(1).pull(cable, Carrier::kKept);
+    expect_takeover_by(2);
+    EXPECT_FALSE(node(1).is_on());
+}
+
+TEST_F(Postgresql, a_third_node_becomes_the_replica_after_a_failover) {
+    run(Arbiter::kThirdNode);
+    const ReplicatedPostgresql::Pair before = db().wait_whole();
+    const unsigned third = 1 + 2 + 3 - before.primary - before.replica;
+    node(before.primary).power_off();
+    expect_takeover_by(before.replica);
+    db().wait("the third node is in sync",
+              [&] { return db().replicas_of(before.replica) == std::vector{third}; });
 }
 
 // ---- without a witness

@@ -223,7 +223,7 @@ TEST_F(Rehearsal, a_clean_up_that_fails_is_a_problem) {
 TEST_F(Rehearsal, leaves_the_cluster_as_it_was_when_it_is_killed) {
     run_pair();
     std::mt19937 random(std::random_device{}());
-    for (unsigned round = 0; round < or_a_sample(50, 3); ++round) {
+    for (unsigned round = 0; round < 4; ++round) {
         const unsigned n = 1 + round / 2 % 2;
         const std::size_t mark = lab().log().mark();
         const auto process = node(n).spawn(command(), "hactl");

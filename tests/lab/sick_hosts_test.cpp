@@ -222,7 +222,7 @@ class SickHosts : public ClusterTest {
 
 TEST_F(SickHosts, an_owner_whose_service_hangs_with_its_disk_steps_aside_twice) {
     run_greeter();
-    for (unsigned round = 0; round < or_a_sample(2, 1); ++round) {
+    for (unsigned round = 0; round < 2; ++round) {
         freeze(1, kSickState);
         wait_greeted_by(2);
         EXPECT_TRUE(has_problem(2, "host-sick"));
@@ -454,7 +454,6 @@ TEST_F(SickHosts, all_well_is_true_among_random_faults) {
     std::iota(order.begin(), order.end(), 0U);
     std::shuffle(order.begin(), order.end(),
                  std::mt19937(static_cast<unsigned>(GTEST_FLAG_GET(random_seed))));
-    order.resize(or_a_sample(static_cast<unsigned>(order.size()), 1));
 
     run_database(Arbiter::kWitness);
     for (const std::size_t drawn : order) {

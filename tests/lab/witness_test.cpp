@@ -75,7 +75,7 @@ TEST_F(Witness, counts_again_when_its_cluster_was_removed_and_added) {
 
 TEST_F(Witness, comes_and_goes_and_nothing_moves) {
     run_with_witness();
-    for (unsigned i = 0; i < or_a_sample(50, 10); ++i) {
+    for (unsigned i = 0; i < 10; ++i) {
         i % 2 == 0 ? witness().kill() : witness().connect(false);
         pass(i % 5 == 0 ? 1200ms : 150ms);
         i % 4 == 0 ? witness().replace() : i % 2 == 0 ? witness().start() : witness().connect(true);

@@ -224,6 +224,7 @@ pure_tests = files(
   'ha-lab/chaos/chaos_clients_test.cpp',
   'ha-lab/chaos/chaos_judges_test.cpp',
   'ha-lab/chaos/chaos_plan_test.cpp',
+  'ha-lab/lab/commit_judge_test.cpp',
   'tools/hactl/change/node_edits_test.cpp',
   'tools/hactl/data/other_copies_test.cpp',
   'tools/hactl/data/restore_rival_test.cpp',

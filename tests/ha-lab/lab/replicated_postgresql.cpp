@@ -30,7 +30,7 @@ autovacuum = off
 )";
 
 bool has_fence_devices(Arbiter arbiter) {
-    return arbiter == Arbiter::kFencing || arbiter == Arbiter::kWitnessAndFencing;
+    return arbiter == Arbiter::kFencing;
 }
 
 }  // namespace
@@ -67,8 +67,7 @@ ClusterConfig ReplicatedPostgresql::config(Arbiter arbiter, const std::string& o
 
 ReplicatedPostgresql::ReplicatedPostgresql(Cluster& cluster, Arbiter arbiter)
     : cluster_(cluster), arbiter_(arbiter) {
-    if (arbiter == Arbiter::kWitness || arbiter == Arbiter::kWitnessAndFencing)
-        witness_ = std::make_unique<WitnessHost>(cluster.lab());
+    if (arbiter == Arbiter::kWitness) witness_ = std::make_unique<WitnessHost>(cluster.lab());
     for (unsigned n = 1; n <= cluster.config().nodes; ++n) {
         power_on(n);
         shell(n, fmt::format("install -d -o postgres {}", kDisk));

@@ -18,7 +18,7 @@
 namespace hb::lab {
 
 // Says who speaks for a node that is silent.
-enum class Arbiter : std::uint8_t { kNone, kWitness, kFencing, kWitnessAndFencing, kThirdNode };
+enum class Arbiter : std::uint8_t { kNone, kWitness, kFencing, kThirdNode };
 
 class ReplicatedPostgresql {
   public:
@@ -49,8 +49,6 @@ class ReplicatedPostgresql {
 
     // --- its parts
     [[nodiscard]] Cluster& cluster() { return cluster_; }
-    [[nodiscard]] Arbiter arbiter() const { return arbiter_; }
-    [[nodiscard]] bool has_witness() const { return witness_ != nullptr; }
     [[nodiscard]] WitnessHost& witness() { return *witness_; }
     [[nodiscard]] CommitWriters& writers() { return *writers_; }
     // Switches a node on, also for its fence device. The suite is not started.

@@ -30,12 +30,9 @@ Narrator::Narrator(Lab& lab, Cluster& cluster, Voice voice)
       vip_(vip_of(cluster.config())),
       arp_(std::make_unique<ArpWatch>(lab.client(), cluster.addresses())) {}
 
-void Narrator::begin(const std::vector<unsigned>& nodes) {
-    step(fmt::format("Two hosts, {} belongs on node1. Starting the suite{}.", vip_,
-                     nodes.empty() ? " on both" : fmt::format(" on node{}", nodes.front())));
-    if (nodes.empty()) cluster_.run();
-    for (const unsigned n : nodes)
-        cluster_.start(n);
+void Narrator::begin() {
+    step(fmt::format("Two hosts, {} belongs on node1. Starting the suite on both.", vip_));
+    cluster_.run();
     cluster_.wait_settled();
     tell_log();
     probe_ = std::make_unique<Probe>(lab_.client(), vip_);
@@ -100,19 +97,14 @@ void Narrator::keeps(bool is_kept, const std::string& otherwise) {
 }
 
 void Narrator::nothing_moved() {
-    nothing_moved_since(addresses_mark_);
-    const ProbeReport report = probe_->report();
+    tell_log();
     Deed& deed = deeds_.back();
+    deed.stayed = lab_.addresses().events_of(vip_, addresses_mark_).empty();
+    if (!*deed.stayed) deed.broken.push_back("the address moved:\n" + lab_.addresses().text(vip_));
+    const ProbeReport report = probe_->report();
     deed.outage = report.lost() == 0 ? Duration::zero() : report.outage;
     if (report.lost() != 0) deed.broken.emplace_back("the client missed answers");
     print("    the client got answers to {} of its {} requests\n", report.answered, report.sent);
-}
-
-void Narrator::nothing_moved_since(std::size_t mark) {
-    tell_log();
-    Deed& deed = deeds_.back();
-    deed.stayed = lab_.addresses().events_of(vip_, mark).empty();
-    if (!*deed.stayed) deed.broken.push_back("the address moved:\n" + lab_.addresses().text(vip_));
 }
 
 void Narrator::watch(Duration how_long) {
@@ -159,11 +151,8 @@ bool Narrator::end() {
     }
     const Duration answered = arp_->double_time(vip_);
     Duration had{};
-    std::vector<std::string> addresses = more_addresses_;
-    addresses.push_back(vip_);
-    for (const std::string& address : addresses)
-        for (const Overlap& each : lab_.addresses().overlaps(address))
-            had += std::min(each.until, LabClock::now()) - each.from;
+    for (const Overlap& each : lab_.addresses().overlaps(vip_))
+        had += std::min(each.until, LabClock::now()) - each.from;
     print(
         "    Two hosts had the address for {:.1f} ms and answered for it for {:.1f} ms, "
         "promised 0\n",

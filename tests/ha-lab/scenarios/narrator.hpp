@@ -36,13 +36,11 @@ class Narrator {
     Narrator(Lab& lab, Cluster& cluster, Voice voice);
 
     // --- the beginning
-    // Starts the suite on these nodes (on all of them) and waits until they have what is theirs;
-    // then a client asks the address every millisecond.
-    void begin(const std::vector<unsigned>& nodes = {});
+    // Starts the suite on all nodes and waits until they have what is theirs; then a client asks
+    // the address every millisecond.
+    void begin();
     // A watchdog device for a node that is on; again after each boot.
     void give_watchdog(unsigned node);
-    // An address that the story brings: two owners of it are judged, too.
-    void judge_too(const std::string& address) { more_addresses_.push_back(address); }
     [[nodiscard]] bool watchdog_ran_off(unsigned node) const { return dogs_.at(node)->expired(); }
     void take_watchdog(unsigned node) { dogs_.erase(node); }
 
@@ -60,8 +58,6 @@ class Narrator {
     // The story fails, with these words, unless the promise was kept.
     void keeps(bool is_kept, const std::string& otherwise);
     void nothing_moved();  // and the client missed nothing
-    // Since that place in the record of addresses, whatever the client missed meanwhile.
-    void nothing_moved_since(std::size_t mark);
     // Lets time pass in which nothing should happen.
     void watch(Duration how_long);
 
@@ -103,7 +99,6 @@ class Narrator {
     const Voice voice_;
     const config::Settings settings_;
     const std::string vip_;
-    std::vector<std::string> more_addresses_;
     LabTime at_ = LabClock::now();
     std::size_t told_ = 0;      // of the log
     std::size_t log_mark_ = 0;  // where the step began

@@ -25,7 +25,6 @@ using config::Position;
 // A scenario waits Cluster::kGenerous for what has to come of a step, and that may take three of
 // these.
 constexpr Duration kLongestDeadtime = Cluster::kGenerous / 3;
-constexpr Duration kLongestInitdead = 2 * kLongestDeadtime;
 
 bool is_below(const std::string& network, const IpAddress& address) {
     const auto of = IpAddress::parse(network);
@@ -57,9 +56,7 @@ class Examiner {
   private:
     void check_failback();
     void check_takeover();
-    void check_port();
     void check_ipfail();
-    void check_free_addresses();
     void check_time(const char* directive, Duration time, Duration most);
     void expect(bool holds, const char* directive, const std::string& text) {
         if (!holds) faults_.error(place(directive), text);
@@ -128,28 +125,11 @@ void Examiner::check(Need need) {
                               kLongestDeadtime);
         case Need::kTakeover:
             return check_takeover();
-        case Need::kStartAlone:
-            return check_time("initdead", settings_.initdead, kLongestInitdead);
         case Need::kHeartbeatLink:
             return expect(has_link([](const auto& m) { return m.interface == "eth1"; }), "bcast",
                           "no heartbeats go over eth1, the cable of this scenario: 'bcast eth1'");
-        case Need::kNoOtherLink:
-            return expect(!has_link([](const auto& m) { return m.interface != "eth1"; }), "bcast",
-                          "heartbeats do not go over eth1 alone, and this scenario cuts that cable "
-                          "to end them: only 'bcast eth1'");
-        case Need::kDefaultPort:
-            return check_port();
         case Need::kIpfail:
             return check_ipfail();
-        case Need::kPingsRouter:
-            return expect(std::ranges::any_of(settings_.pings,
-                                              [](const config::PingNode& p) {
-                                                  return p.name == Lab::kRouterAddress;
-                                              }),
-                          "ping",
-                          fmt::format("the lab's router, which this scenario cuts off, is no ping "
-                                      "node: 'ping {}'",
-                                      Lab::kRouterAddress));
         case Need::kWatchdog:
             return expect(
                 settings_.watchdog == WatchdogStandIn::kPath, "watchdog",
@@ -157,8 +137,6 @@ void Examiner::check(Need need) {
                             settings_.watchdog.empty() ? "there is no watchdog"
                                                        : "the watchdog is " + settings_.watchdog,
                             WatchdogStandIn::kPath));
-        case Need::kFreeAddresses:
-            return check_free_addresses();
     }
 }
 
@@ -182,17 +160,6 @@ void Examiner::check_takeover() {
            "scenario wants no fencing");
 }
 
-void Examiner::check_port() {
-    for (const config::Medium& medium : settings_.media)
-        if (medium.port != 694)
-            return faults_.error(
-                medium.position,
-                fmt::format(
-                    "heartbeats go over {}: the firewall of this scenario closes udp/694, "
-                    "'udpport 694'",
-                    medium.port == 0 ? "a serial line" : fmt::format("udp/{}", medium.port)));
-}
-
 void Examiner::check_ipfail() {
     const std::set<std::string> answer = {Lab::kRouterAddress, Lab::kClientAddress,
                                           Lab::kFarAddress};
@@ -209,19 +176,6 @@ void Examiner::check_ipfail() {
            "ipfail, which compares what the nodes reach, is not started: 'respawn "
            "hacluster /usr/lib/heartbeat/ipfail'");
     check_time("deadping", settings_.deadping, kLongestDeadtime);
-}
-
-void Examiner::check_free_addresses() {
-    for (const config::Group& group : settings_.groups)
-        for (const config::Resource& resource : group.resources) {
-            const auto spec = config::address_of(resource);
-            if (spec &&
-                std::ranges::find(kBrought, spec->address.to_string()) != std::end(kBrought))
-                faults_.error(resource.position,
-                              fmt::format("{}: this scenario adds that address itself, as it does "
-                                          "{}; take another one",
-                                          resource.word, fmt::join(kBrought, ", ")));
-        }
 }
 
 void Examiner::check_time(const char* directive, Duration time, Duration most) {

@@ -17,19 +17,11 @@ enum class Need : std::uint8_t {
     kFailback,       // the address goes home by itself
     kShortDeadtime,  // a node that fell silent is dead soon
     kTakeover,       // and another may take what it had
-    kStartAlone,     // a node starts and hears no other
     kHeartbeatLink,  // heartbeats go over eth1
-    kNoOtherLink,    // and over nothing else
-    kDefaultPort,    // the lab's firewall drops udp/694
     kIpfail,         // ping nodes that answer in the lab, and hb-ipfail
-    kPingsRouter,    // its router is one of them
     kWatchdog,       // the lab has a device for each host
-    kFreeAddresses,  // the story brings those of kBrought
 };
 using Needs = std::set<Need>;
-
-// Addresses of groups that a story adds to the files.
-inline constexpr const char* kBrought[] = {"10.77.0.101", "10.77.0.102", "10.77.0.110"};
 
 // The files of a --config-dir: errors only.
 [[nodiscard]] config::Diagnostics find_faults(const std::string& directory, const Needs& needs);

@@ -9,16 +9,12 @@
 #include "common/model/probe_window.hpp"
 #include "tests/ha-lab/lab/paths.hpp"
 #include "tests/ha-lab/lab/replicated_postgresql.hpp"
-#include "tests/ha-lab/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {
 
 // These limits are promised in docs/internals/testing.md, and the bench checks them.
 constexpr Duration kBeyondDeadtime = 20ms;
-constexpr Duration kVote = 30ms;  // a round trip and two writes to disks
-constexpr Duration kCarrierLost = 30ms;
-constexpr Duration kBeyondDeadping = 30ms;
 
 // G8: who answered for the address a moment ago is waited for as long as for a heartbeat, from the
 // last answer on; then the gate is asked again within a window of the probe.
@@ -50,48 +46,6 @@ void orderly_stop(Narrator& n) {
     n.show_status(1);
 }
 
-void standby(Narrator& n) {
-    n.begin();
-    n.step("node1# hactl standby");
-    n.cluster().hactl(1, {"standby"});
-    n.wait_owner(2);
-    n.says(1, "node1 wants to go standby [all]");
-    n.measure_outage(kPlanned);
-    n.show_status(1);
-    n.step("node1# hactl takeover");
-    n.cluster().hactl(1, {"takeover"});
-    n.wait_owner(1);
-    n.measure_outage(kPlanned);
-}
-
-// ---- two nodes that lose sight of each other
-
-void witness(Narrator& n) {
-    n.begin();
-    n.step(
-        "A third machine, behind a router: `hb-witness` runs there. node1# hactl witness add HOST; "
-        "the line that it prints goes to the witness and to node2.");
-    WitnessHost host(n.lab());
-    host.serve(n.cluster());
-    n.says(1, "the witness is now in use");
-    n.says(2, "the witness is now in use");
-    n.show_status(1);
-    n.step("Switch ports are isolated: the nodes see neither heartbeats nor ARP of each other.");
-    n.lab().split({1}, {2});
-    n.says(2, "node node1: is dead");
-    n.says(2, "the witness has not voted for the takeover");
-    n.watch(2s);
-    n.nothing_moved();
-    n.lab().heal();
-    n.cluster().wait_settled();
-    n.step("node1 loses its power.");
-    n.node(1).power_off();
-    n.wait_owner(2);
-    n.says(2, "the witness voted for this node");
-    n.measure_outage(n.settings().deadtime + kVote);
-    n.show_status(2);
-}
-
 // ---- a host
 
 void power_off(Narrator& n) {
@@ -112,18 +66,6 @@ void power_off(Narrator& n) {
     n.says(1, "the group fails back to its preferred node");
     n.measure_outage(kPlanned);
     n.show_status(1);
-}
-
-void kill_daemons(Narrator& n) {
-    n.begin();
-    for (const char* daemon : {"hb-comm", "hb-membership", "hb-resource", "hb-ipfail"}) {
-        if (!n.node(1).pid_of(daemon)) continue;  // hb-ipfail runs when ha.cf asks for it
-        n.step(fmt::format("node1# kill -9 {}", daemon));
-        n.cluster().respawn(1, daemon);
-        n.cluster().wait_settled();
-        n.says(1, std::string("started ") + daemon);
-        n.nothing_moved();
-    }
 }
 
 void kill_master(Narrator& n) {
@@ -210,119 +152,9 @@ void freeze(Narrator& n) {
 
 // ---- the network
 
-void firewall(Narrator& n) {
-    n.begin();
-    n.step("A firewall on node2 drops udp/694: node2 hears nothing of node1 any more.");
-    n.node(2).block_heartbeats(Direction::kIn);
-    n.says(2, "node node1: is dead");
-    n.says_in_use_by(2, 1);
-    n.says(1,
-           "node2 does not receive this node's heartbeats on eth1. Check that udp/694 is open in "
-           "the firewall on node2");
-    n.watch(2 * n.settings().deadtime);
-    n.nothing_moved();
-    n.show_status(2);
-    n.step("The firewall is opened again.");
-    n.node(2).open_firewall();
-    n.cluster().wait_settled();
-    n.says(2, "Cluster node node1 returning after partition.");
-    n.nothing_moved();
-    n.show_status(2);
-}
-
-void firewall_from_the_start(Narrator& n) {
-    for (unsigned node = 1; node <= 2; ++node)
-        n.node(node).block_heartbeats(Direction::kIn);
-    n.begin({1});
-    n.step("Now the suite on node2. Neither hears the other: on both a firewall drops udp/694.");
-    n.cluster().start(2);
-    n.says(2, "node node1: is dead");
-    n.says(2, "Local status now set to: 'active'");
-    n.says(2, "not taking over");
-    n.says_in_use_by(2, 1);
-    n.watch(2 * n.settings().deadtime);
-    n.nothing_moved();
-    n.show_status(2);
-    n.step("udp/694 is opened on both.");
-    for (unsigned node = 1; node <= 2; ++node)
-        n.node(node).open_firewall();
-    n.cluster().wait_settled();
-    n.says(1, "Link node2:eth1 up.");
-    n.says(2, "Link node1:eth1 up.");
-    n.nothing_moved();
-    n.show_status(2);
-    n.step("The suite on node1 is stopped: node2 takes the address now, as it should.");
-    n.cluster().stop(1);
-    n.wait_owner(2);
-    n.measure_outage(kPlanned);
-}
-
 void wait_for_opinions(Narrator& n) {
     for (unsigned node = 1; node <= 2; ++node)
         n.cluster().wait_log(node, "Ping node count is balanced.");
-}
-
-void public_cable(Narrator& n) {
-    n.begin();
-    wait_for_opinions(n);
-    n.step("The public cable of node1 is pulled; its interface loses the carrier.");
-    n.node(1).pull(Cable::kService, Carrier::kLost);
-    n.wait_owner(2);
-    n.says(1, "eth0 has no carrier: clients cannot reach the groups that use this interface");
-    n.says(1, "goes to node2: node1 had no carrier on the group's network interface");
-    n.says(2, "acquiring");
-    n.measure_outage(kCarrierLost);
-    n.show_status(1);
-    n.step("It is plugged in again; failback waits until node1 was no worse off for a while.");
-    n.node(1).plug(Cable::kService);
-    n.says(1, "eth0 has a carrier again");
-    n.says(1, "is now as good as that of node2");
-    n.wait_owner(1);
-    n.says(1, "goes to node1: the group fails back to its preferred node");
-    n.measure_outage(kPlanned);
-}
-
-void ping_dead(Narrator& n) {
-    n.begin();
-    wait_for_opinions(n);
-    n.step("Behind the switch of node1 something breaks: its carrier stays, the router is gone.");
-    n.node(1).pull(Cable::kService, Carrier::kKept);
-    n.wait_owner(2);
-    n.says(1, "Link 10.77.0.254:10.77.0.254 dead.");
-    n.says(1, "Status update: Node 10.77.0.254 now has status dead");
-    n.says(1, "NS: We are dead. :<");
-    n.says(1, "Giving up because we have less visible ping nodes.");
-    n.says(2, "Telling other node that we have more visible ping nodes.");
-    n.says(1, "goes to node2: node2 reached more ping nodes");
-    n.measure_outage(n.settings().deadping + kBeyondDeadping);
-    n.show_status(1);
-    n.step("It is repaired.");
-    n.node(1).plug(Cable::kService);
-    n.says(1, "A ping node just came up.");
-    n.wait_owner(1);
-    n.measure_outage(kPlanned);
-}
-
-void both_blind(Narrator& n) {
-    n.begin();
-    wait_for_opinions(n);
-    n.step("The switch of the public network dies, for both nodes: nothing is gained by moving.");
-    const std::size_t since = n.lab().addresses().mark();
-    for (unsigned node = 1; node <= 2; ++node)
-        n.node(node).pull(Cable::kService, Carrier::kKept);
-    for (unsigned node = 1; node <= 2; ++node)
-        n.says(node, "NS: We are dead. :<");
-    n.watch(3 * n.settings().deadping);
-    n.show_status(1);
-    n.step("It works again.");
-    for (unsigned node = 1; node <= 2; ++node)
-        n.node(node).plug(Cable::kService);
-    for (unsigned node = 1; node <= 2; ++node)
-        n.says(node, "A ping node just came up.");
-    n.step("And all the time the address stayed where it was.");
-    n.watch(2 * n.settings().deadtime);
-    n.nothing_moved_since(since);
-    n.show_status(1);
 }
 
 void says_it_is_isolated(Narrator& n, unsigned node) {
@@ -364,43 +196,6 @@ void all_cables(Narrator& n) {
     n.show_status(1);
 }
 
-void cables_in_turn(Narrator& n) {
-    n.begin();
-    wait_for_opinions(n);
-    n.step("The heartbeat cable of node1 is pulled. Each calls the other dead, and nothing moves.");
-    n.node(1).pull(Cable::kHeartbeat, Carrier::kLost);
-    n.says(1, "Link node2:eth1 dead.");
-    n.says(2, "Link node1:eth1 dead.");
-    n.says(2, "node node1: is dead");
-    n.says_in_use_by(2, 1);
-    n.watch(2 * n.settings().deadtime);
-    n.nothing_moved();
-    n.show_status(2);
-    n.step("Then its public cable: node1 is alone, lets go of everything, and node2 takes over.");
-    n.node(1).pull(Cable::kService, Carrier::kLost);
-    n.wait_owner(2);
-    says_it_is_isolated(n, 1);
-    n.says(2, "Resources being acquired from node1.");
-    n.measure_outage(after_last_answer(n.settings()));
-    n.show_status(1);
-    n.step("The heartbeat cable is plugged in: they are one cluster again. Nobody restarts.");
-    n.node(1).plug(Cable::kHeartbeat);
-    n.says(2, "Cluster node node1 returning after partition.");
-    n.says_one_of(1, {"goes to node2: the group was already running on node2",
-                      "goes to node2: it runs there"});
-    n.watch(2 * n.settings().deadtime);
-    n.nothing_moved();
-    n.step("And the public one. After the failback_delay, node1 gets its address back.");
-    n.node(1).plug(Cable::kService);
-    n.says(1, "eth0 has a carrier again");
-    wait_until_steady(n);
-    n.wait_owner(1);
-    n.says_one_of(1, {"goes to node1: the group fails back to its preferred node",
-                      "goes to node1: failback to its preferred node"});
-    n.measure_outage(kPlanned);
-    n.show_status(1);
-}
-
 const std::vector<std::string> kWithIpfail = {"ping 10.77.0.254",
                                               "respawn hacluster /usr/lib/heartbeat/ipfail"};
 const std::vector<std::string> kWithWatchdog = {std::string("watchdog ") + WatchdogStandIn::kPath};
@@ -420,7 +215,7 @@ bool has_programs(const Scenario& scenario, const ClusterConfig& config) {
 #undef HB_FILE
     const bool has_database = scenario.tell == postgresql_fails_over;
     if (scenario.needs.contains(Need::kWatchdog)) need(build_path("tests/lab/libwatchdog_shim.so"));
-    if (scenario.tell == witness || has_database) need(built_daemon("hb-witness"));
+    if (has_database) need(built_daemon("hb-witness"));
     if (has_database) need(built_daemon("hb-postgresql"));
     if (!config::parse_ha_cf(config.ha_cf()).settings.health.empty())
         need(built_daemon("hb-health"));
@@ -496,56 +291,18 @@ const std::vector<Scenario>& scenarios() {
          "the suite on the owner is stopped and started",
          orderly_stop,
          {kFailback}},
-        {"standby", "the owner hands over and takes back, by command", standby},
         {"power-off",
          "the owner loses power, and comes back",
          power_off,
          {kFailback, kShortDeadtime, kTakeover, kHeartbeatLink}},
-        {"witness",
-         "a third machine votes when the nodes lose sight of each other",
-         witness,
-         {kShortDeadtime, kTakeover, kHeartbeatLink}},
         {"postgresql", "the primary of a replicated database loses power, and no commit is lost",
          postgresql_fails_over},
-        {"public-cable",
-         "the owner's public interface loses its carrier: moved at once",
-         public_cable,
-         {kFailback, kShortDeadtime, kIpfail},
-         kWithIpfail,
-         "200ms"},
-        {"ping-dead",
-         "the owner's way to the router breaks behind its switch",
-         ping_dead,
-         {kFailback, kShortDeadtime, kIpfail, kPingsRouter},
-         kWithIpfail,
-         "200ms"},
-        {"both-blind",
-         "nobody reaches the ping node: nothing moves",
-         both_blind,
-         {kShortDeadtime, kIpfail},
-         kWithIpfail,
-         "200ms"},
-        {"cables-in-turn",
-         "the owner's heartbeat cable, then its public one; back in that order",
-         cables_in_turn,
-         {kFailback, kShortDeadtime, kTakeover, kHeartbeatLink, kNoOtherLink, kIpfail},
-         kWithIpfail,
-         "200ms"},
         {"all-cables",
          "the owner is cut off from everything, and lets go first",
          all_cables,
          {kFailback, kShortDeadtime, kTakeover, kIpfail},
          kWithIpfail,
          "200ms"},
-        {"firewall",
-         "a firewall makes one node deaf: a refusal, not two owners",
-         firewall,
-         {kShortDeadtime, kTakeover, kHeartbeatLink, kDefaultPort}},
-        {"firewall-start",
-         "both nodes start behind firewalls: a refusal, not two owners",
-         firewall_from_the_start,
-         {kShortDeadtime, kTakeover, kStartAlone, kHeartbeatLink, kDefaultPort}},
-        {"kill", "kill -9 of each daemon of the owner", kill_daemons},
         {"kill-master", "kill -9 of the owner's hb-master alone", kill_master, {kFailback}},
         {"kill-all",
          "kill -9 of the owner's whole suite: its kernel goes on answering",
@@ -560,18 +317,6 @@ const std::vector<Scenario>& scenarios() {
          "the owner stands still, and goes on",
          freeze,
          {kFailback, kShortDeadtime, kTakeover}},
-        {"rolling-restart",
-         "the suite is restarted on one node after the other",
-         rolling_restart,
-         {kFailback}},
-        {"rolling-change",
-         "another configuration, on one node after the other",
-         rolling_change,
-         {kFailback, kFreeAddresses}},
-        {"rolling-reload",
-         "another configuration by reload, on one node after the other",
-         rolling_reload,
-         {kFreeAddresses}},
     };
     return all;
 }

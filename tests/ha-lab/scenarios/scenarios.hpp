@@ -1,6 +1,6 @@
-// The plain stories of the lab, one for each thing that can happen: what breaks, what the suite
-// does about it as it happens, and what a client noticed. Each is judged by what was promised for
-// it. `ha-lab scenario` tells them, to people and as tests; the other files have what is special.
+// Stories to watch: what breaks, what the suite does about it as it happens, and what a client
+// noticed. Each is judged by what was promised for it. `ha-lab scenario` tells them, to people and
+// as tests. A story that tests/lab has is not repeated here.
 #pragma once
 
 #include <string>
@@ -25,11 +25,6 @@ struct Scenario {
 
 // docs/internals/testing.md promises this limit for a planned move.
 inline constexpr Duration kPlanned = 10ms;
-
-// One node after the other (scenarios_rolling.cpp).
-void rolling_restart(Narrator& n);
-void rolling_change(Narrator& n);
-void rolling_reload(Narrator& n);
 
 // These have files of their own (scenarios_data.cpp and scenarios_web.cpp).
 void postgresql_fails_over(Narrator& n);

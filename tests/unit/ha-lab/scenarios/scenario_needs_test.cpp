@@ -54,9 +54,8 @@ class ScenarioNeeds : public ::testing::Test {
 
 TEST_F(ScenarioNeeds, are_met_by_the_sample) {
     const std::string sample = source_path("config");
-    const Needs all = {Need::kFailback,    Need::kShortDeadtime, Need::kTakeover,
-                       Need::kStartAlone,  Need::kHeartbeatLink, Need::kNoOtherLink,
-                       Need::kDefaultPort, Need::kFreeAddresses};
+    const Needs all = {Need::kFailback, Need::kShortDeadtime, Need::kTakeover,
+                       Need::kHeartbeatLink};
     EXPECT_TRUE(find_faults(sample, all).sorted().empty());
 }
 
@@ -86,7 +85,6 @@ TEST_F(ScenarioNeeds, name_the_line_that_is_in_the_way) {
            "'deadtime 1s'");
     expect(cf + "stonith_host * meatware node1 node2\n", res, {kTakeover},
            "ha.cf:6:", "no fencing");
-    expect(cf + "bcast eth0\n", res, {kNoOtherLink}, "ha.cf:4:7: error:", "only 'bcast eth1'");
     expect(cf + "node2 10.77.0.101\n", res, {}, "ha.cf:6:1: error:", "");
 }
 

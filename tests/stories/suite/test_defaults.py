@@ -70,6 +70,12 @@ def test_a_key_that_might_be_guessed_carries_no_file_and_is_replaced_while_the_g
     assert owner.show(DAEMON, 'InvocationID') == run, 'the service was restarted'
 
 
+def local_places(node):
+    """The words that the remedies offer for a line in ha.cf."""
+    return [problem['remedy'].split("'local_data ")[1].split("'")[0]
+            for problem in node.status()['problems'] if problem['id'] == 'local-data']
+
+
 def test_a_service_with_older_data_needs_a_line(pair):
     owner, standby = pair.owner_and_standby()
     for node in owner, standby:

@@ -109,7 +109,8 @@ def test_the_line_of_a_filesystem_becomes_a_comment_while_its_service_runs(pair,
 def test_what_the_suite_must_not_edit_is_a_problem(pair):
     standby = pair.owner_and_standby()[1]
     line = '/lun /srv/backups ext4 noauto 0 0\n'
-    for name, text in ('/etc/fstab', line), ('/etc/systemd/system/srv-data.mount', '[Mount]\nWhat=/lun\nWhere=/srv/data\n'):
+    unit = '[Mount]\nWhat=/lun\nWhere=/srv/data\n'
+    for name, text in ('/etc/fstab', line), ('/etc/systemd/system/srv-data.mount', unit):
         standby.write(name, text)
         standby.run('hactl', 'reload')
         wait_for_problems(pair, 'mounted-at-boot')

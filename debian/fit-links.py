@@ -23,5 +23,6 @@ def fit(shipped: dict[str, pathlib.Path]) -> None:
 
 
 SUITE = pathlib.Path('debian/ha-suite/usr/share/doc/ha-suite')
-fit({'README.md': SUITE / 'README.md', **{f'docs/{path.relative_to(SUITE)}': path for path in SUITE.glob('*/*')}})
+fit({'README.md': SUITE / 'README.md', 'docs/index.md': SUITE / 'index.md',
+     **{f'docs/{path.relative_to(SUITE)}': path for path in SUITE.glob('*/*')}})
 fit({'docs/guide/witness.md': pathlib.Path('debian/ha-suite-witness/usr/share/doc/ha-suite-witness/witness.md')})

@@ -5,6 +5,7 @@ foreach page, section : {'ha.cf.5': 'man5', 'hactl.8': 'man8'}
     command: [hb_manual, '@INPUT@'], build_by_default: true, install: true,
     install_dir: get_option('mandir') / section)
 endforeach
+install_data('index.md', install_dir: get_option('datadir') / 'doc/ha-suite')
 foreach part : ['guide', 'reference', 'interfaces']
   install_subdir(part, install_dir: get_option('datadir') / 'doc/ha-suite')
 endforeach

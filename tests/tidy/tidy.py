@@ -199,6 +199,13 @@ def check_links(name, text, complain):
         complain(name, finding)
 
 
+def check_index(complain):
+    index = (ROOT / 'docs/index.md').read_text()
+    for page in sorted(ROOT.glob('docs/*/*.md')):
+        if f']({page.relative_to(ROOT / "docs")})' not in index:
+            complain('docs/index.md', f'has no link to {page.relative_to(ROOT)}')
+
+
 # Tables and examples cannot be wrapped.
 def check_wrapped(name, text, complain):
     in_example = False
@@ -227,6 +234,7 @@ def main():
             check_text(name, text, complain)
     check_event_ids(sources, complain)
     check_manual(complain)
+    check_index(complain)
     check_kept_lines(sources, complain)
     check_logs_line_by_line(complain)
     check_pages_name_code(sources, complain)

@@ -42,6 +42,7 @@ struct BenchOptions {
     std::vector<std::string> without;  // and none of these
     std::string beside;                // an unpacked release that is measured, too; empty: none
     std::string packages;              // .deb files that are measured; empty: the build
+    bool with_pacemaker = false;       // as a further set-up of the web pair
 };
 
 // Prints a table of medians, writes the JSON; returns an exit code.

@@ -76,6 +76,7 @@ class BenchTable {
     [[nodiscard]] const std::string& beside() const { return options_.beside; }
     [[nodiscard]] bool is_of_release() const { return !beside().empty() && programs_ == beside(); }
     [[nodiscard]] const std::string& packages() const { return options_.packages; }
+    [[nodiscard]] bool with_pacemaker() const { return options_.with_pacemaker; }
     [[nodiscard]] unsigned runs() const { return options_.runs; }
     [[nodiscard]] bool wanted(const std::string& name) const {
         const auto is_in_name = [&](const std::string& text) { return name.contains(text); };

@@ -15,12 +15,11 @@ void measure_web_pair(BenchTable& table) {
             "the web pair needs packages, and {} does not exist. Make them with tools/package, and "
             "name their directory with --packages",
             packages));
-    const std::string said =
-        run_command({"env", "PYTHONPATH=" + source_path("tests"), "/usr/bin/python3", "-m",
-                     "stories.web.web_bench", build_path("roots"), packages, "--json", "--runs",
-                     std::to_string(table.runs())})
-            .out;
-    table.keep_web_pair(nlohmann::json::parse(said));
+    Argv command = {"env", "PYTHONPATH=" + source_path("tests"), "/usr/bin/python3", "-m"};
+    command.insert(command.end(), {"stories.web.web_bench", build_path("roots"), packages, "--json",
+                                   "--runs", std::to_string(table.runs())});
+    if (table.with_pacemaker()) command.emplace_back("--pacemaker");
+    table.keep_web_pair(nlohmann::json::parse(run_command(command).out));
 }
 
 }  // namespace hb::lab

@@ -210,6 +210,8 @@ void add_measuring_commands(CLI::App& app, Arguments& a, Action& chosen) {
         ->type_name("DIR");
     bench->add_option("--packages", a.bench.packages, "measure the .deb files there, not the build")
         ->type_name("DIR");
+    bench->add_flag("--pacemaker", a.bench.with_pacemaker,
+                    "also run Pacemaker, which has taken whole machines down");
     bench->add_option("--json", a.bench.json_file, "write all values there")->type_name("FILE");
     bench->add_option("--only", a.bench.only, "those whose name contains one of these")
         ->type_name("TEXT");

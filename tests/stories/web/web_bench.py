@@ -1,14 +1,16 @@
-"""What the clients of a web pair see, with the suite, keepalived and Pacemaker: the table "web pair" of ha-lab bench.
+"""What the clients of a web pair see, with the suite and with keepalived: the table "web pair" of ha-lab bench.
 
     PYTHONPATH=tests /usr/bin/python3 -m stories.web.web_bench ROOTS PACKAGES
 
-The JSON has `table`, the text; `kept`, whether all targets are; and `set_ups`. Each of these has `idle_ms`, the CPU
-time of both hosts in a minute. For each run of each event, it has the `outage` in seconds, the `failed` requests, the
-`broken` connections and the fate of the `download`.
+The JSON has `table`, the text; `kept`, whether all targets are; and `set_ups`. Those that are compared at rest have
+`idle_ms`, the CPU time of both hosts in a minute. For each run of each event, a set-up has the `outage` in seconds, the
+`failed` requests, the `broken` connections and the fate of the `download`.
 """
 import argparse
 import contextlib
+import functools
 import json
+import multiprocessing
 import os
 import pathlib
 import random
@@ -31,12 +33,18 @@ from stories.web.web_tools import Keepalived, Pacemaker, Suite
 PROBES_A_SECOND = 100
 DOWNLOAD_SECONDS = 6
 PAUSE_SECONDS = 2
-IDLE_SECONDS = 20
+IDLE_SECONDS = 60
 KILLS = 10  # keepalived's figures depend much on the moment
 MOVE, REBOOT, KILL, POWER = 'planned move', 'reboot of the owner, and its return', 'nginx is killed', 'power failure'
 PAUSE, CUT = f'the owner is paused for {PAUSE_SECONDS} s', f'the standby has no network for {PAUSE_SECONDS} s'
 OURS, OURS_TUNED, ONE_NGINX = '--on-both', '--on-both, 1 s', 'one nginx'
 THEIRS, THEIRS_TUNED = 'keepalived', 'keepalived, 1 s'
+PACEMAKER = 'Pacemaker'
+# Each set-up has its tool, and the events that would tell nothing new with it.
+SET_UPS = {OURS: (Suite, []), OURS_TUNED: (functools.partial(Suite, is_tuned=True), [MOVE, REBOOT, KILL]),
+           ONE_NGINX: (functools.partial(Suite, is_on_both=False), [PAUSE, CUT]),
+           THEIRS: (Keepalived, []), THEIRS_TUNED: (functools.partial(Keepalived, is_tuned=True), [MOVE, REBOOT]),
+           PACEMAKER: (Pacemaker, [])}
 ETH_P_ALL, IPPROTO_VRRP = 3, 112
 HEARTBEAT_PORTS = 694, 5405  # of the suite and of corosync
 
@@ -119,14 +127,6 @@ class Bench:
         self.tool.settle()
         return NAMES
 
-    def idle_ms(self):
-        """Whole hosts count, because a check also costs the server and systemd something."""
-        def used():
-            return sum(int((node.cgroup / 'cpu.stat').read_text().split()[1]) for node in self.pair.nodes.values())
-        before = used()
-        time.sleep(IDLE_SECONDS)
-        return (used() - before) / 1000 * 60 / IDLE_SECONDS
-
     def run(self, runs, left_out):
         """Only the events that depend on the phase of a timer are repeated. Their runs are spread evenly over it."""
         self.tool.set_up()
@@ -139,7 +139,44 @@ class Bench:
                 figures.setdefault(name, []).append(self.measure(event, (number + 0.5) / count))
                 print(name, figures[name][-1], flush=True)
                 self.come_to_rest()
-        return {**figures, 'idle_ms': self.idle_ms()}
+        return figures
+
+
+def used_ms(pair):
+    """Whole hosts count, because a check also costs the server and systemd something."""
+    return sum(int((node.cgroup / 'cpu.stat').read_text().split()[1]) for node in pair.nodes.values()) / 1000
+
+
+def idle_ms_side_by_side(make_pair, tools):
+    """Returns the CPU time of each tool's idle pair, in ms a minute.
+
+    The same work takes more CPU time while the machine's neighbours are busy, so all pairs are measured in one window.
+    Each needs a process of its own, for its network and its control groups.
+    """
+    context = multiprocessing.get_context('fork')
+    together, figures = context.Barrier(len(tools)), context.Array('d', len(tools))
+
+    def measure(place):
+        try:
+            with make_pair() as pair:
+                tools[place](pair).set_up()
+                together.wait()
+                time.sleep(IDLE_SECONDS)  # the work of a boot and a first start is not counted
+                before = used_ms(pair)
+                time.sleep(IDLE_SECONDS)
+                figures[place] = (used_ms(pair) - before) * 60 / IDLE_SECONDS
+                together.wait()
+        except BaseException:
+            together.abort()
+            raise
+
+    children = [context.Process(target=measure, args=[place], daemon=True) for place in range(len(tools))]
+    for child in children:
+        child.start()
+    for child in children:
+        child.join()
+    assert not any(child.exitcode for child in children), 'an idle pair has failed; see above'
+    return list(figures)
 
 
 def median(runs, figure):
@@ -191,21 +228,27 @@ def main():
     for name, what in ('roots', 'where the root of the hosts is kept'), ('packages', 'the directory of the packages'):
         parser.add_argument(name, type=lambda path: pathlib.Path(path).resolve(), help=what)
     parser.add_argument('--runs', type=int, default=3, help='of a power failure, and of each pause')
+    parser.add_argument('--pacemaker', action='store_true', help='also run it; it has taken whole machines down')
     parser.add_argument('--json', action='store_true', help='print the JSON instead of the table')
     given = parser.parse_args()
     if reason := why_not():
         print(f'skipped: {reason}')
         return 77
+    others = ['nftables', 'keepalived', *(Pacemaker.PACKAGES if given.pacemaker else [])]
     root = prepare_root(given.roots / 'admin', 'trixie', debs_in(given.packages),
-                        ['--no-install-recommends', 'nftables', 'keepalived', *Pacemaker.PACKAGES], PROGRAMS)
+                        ['--no-install-recommends', *others], PROGRAMS)
+    make_pair = functools.partial(web_pair, root, given.packages)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    with web_pair(root, given.packages) as pair, contextlib.redirect_stdout(sys.stderr):
-        # Each set-up has its tool, and the events that would tell nothing new with it.
-        plan = {OURS: (Suite(pair), []), OURS_TUNED: (Suite(pair, is_tuned=True), [MOVE, REBOOT, KILL]),
-                ONE_NGINX: (Suite(pair, is_on_both=False), [PAUSE, CUT]),
-                THEIRS: (Keepalived(pair), []), THEIRS_TUNED: (Keepalived(pair, is_tuned=True), [MOVE, REBOOT]),
-                'Pacemaker': (Pacemaker(pair), [])}
-        result = report({name: Bench(pair, tool).run(given.runs, left_out) for name, (tool, left_out) in plan.items()})
+    with contextlib.redirect_stdout(sys.stderr):
+        idle = {}
+        for names in (OURS, THEIRS), (OURS_TUNED, THEIRS_TUNED):
+            idle.update(zip(names, idle_ms_side_by_side(make_pair, [SET_UPS[name][0] for name in names])))
+        with make_pair() as pair:
+            set_ups = {name: Bench(pair, tool(pair)).run(given.runs, left_out)
+                       for name, (tool, left_out) in SET_UPS.items() if given.pacemaker or name != PACEMAKER}
+    for name, ms in idle.items():
+        set_ups[name]['idle_ms'] = ms
+    result = report(set_ups)
     print(json.dumps(result) if given.json else result['table'])
     return 0 if given.json or result['kept'] else 1
 

@@ -81,7 +81,12 @@ def programs(run: Run) -> None:
     configured(run)
     with subprocess.Popen('tools/install-deps', stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                           stderr=subprocess.DEVNULL):
-        compile_targets(run, BUILD, ['all', *targets_of(BUILD, 'unit', 'golden', 'fuzz')])
+        compile_targets(run, BUILD, ['all', *targets_of(BUILD, 'unit', 'golden')])
+
+
+def corpus_runner(run: Run) -> None:
+    configured(run)
+    compile_targets(run, BUILD, targets_of(BUILD, 'fuzz'))
 
 
 def quick_tests(run: Run) -> None:
@@ -103,7 +108,7 @@ def sanitized_unit_tests(run: Run) -> None:
 
 
 def sanitized_programs(run: Run) -> None:
-    sanitized(run, 'few-seeds', 'sim', 'scenarios', 'netns', 'lab', 'slow')
+    sanitized(run, 'few-seeds', 'scenes', 'sim', 'scenarios', 'netns', 'lab', 'slow')
 
 
 def fuzzers(run: Run) -> None:

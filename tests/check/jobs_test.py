@@ -2,6 +2,7 @@
 """The table has every test. The runner, in a repository with a few small jobs, chooses and records them."""
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -17,18 +18,19 @@ from runs import introspect
 HERE = pathlib.Path(__file__).resolve().parent
 SMALL_TABLE = '''from rows import Program, Row
 QUICK, REST = ([Row(name, 0, '', [], [Program(f'sh job {name} 1')])] for name in ('first', 'second'))
-JOBS = [Row(name, minutes, '', [], [Program('true'), Program(f'sh job {name} SEED')])
-        for name, minutes in (('a', 0), ('long', 99), ('b', 0), ('c', 0))]
+RELEASE, OPTIONAL = ([Row(name, 0, '', [], [Program('true'), Program(f'sh job {name} SEED')]) for name in names]
+                     for names in ('abc', ['other']))
 '''
 JOB = '''echo $1 $2 >>$PLAYED
 [ $1 != "$INTERRUPTS" ] || { kill $(cut -d ' ' -f 4 /proc/$PPID/stat); exec sleep 60; }
 [ $1 != "$SKIPS" ] || { echo skipped: no mounts of our own here; exit 77; }
+[ $1 != "$EDITS" ] || touch stray
 [ $1 != "$FAILS" ]
 '''
 
 
 class Table(unittest.TestCase):
-    TESTS = [test for row in table.QUICK + table.REST + table.JOBS for test in row.tests]
+    TESTS = [test for row in table.QUICK + table.REST + table.RELEASE + table.OPTIONAL for test in row.tests]
 
     def test_every_suite_is_run(self):
         run = {name for test in self.TESTS if isinstance(test, Suites) and test.build == BUILD
@@ -40,6 +42,14 @@ class Table(unittest.TestCase):
         run = [name for row in table.QUICK + table.REST for test in row.tests if isinstance(test, Suites)
                for name in test.names.split()]
         self.assertCountEqual(run, set(run))
+
+    def test_the_manual_says_when_each_optional_job_is_due(self):
+        page = (HERE.parents[1] / 'docs/internals/testing.md').read_text(encoding='utf-8')
+        section = page.partition('### The optional jobs')[2].partition('\n#')[0]
+        names = re.findall(r'`(.+?)`', ' '.join(re.findall(r'^\| (.+?) \|', section, re.MULTILINE)))
+        jobs = table.RELEASE + table.OPTIONAL
+        self.assertEqual([row.name for row in jobs if any(map(row.is_called, names))],
+                         [row.name for row in table.OPTIONAL])
 
     def test_every_program_with_hosts_is_run(self):
         lines = ' '.join(test.line for test in self.TESTS if isinstance(test, Program))
@@ -83,48 +93,57 @@ class Runner(unittest.TestCase):
         self.assertEqual(list(self.check('rest')), ['second'])
         self.assertEqual(list(self.check()), ['first', 'second'])
 
-    def test_a_failed_job_comes_first_and_keeps_its_seed(self):
-        first = self.check('--for', '50', code=1, FAILS='b')
-        self.assertEqual(list(first), ['a', 'b', 'c'])
-        self.assertIn(first['b'], self.said)
-        self.check('b', '--seed', '5', code=1, FAILS='b')
-        self.check('b', '--seed', '5')
-        second = self.check('--for', '50')
-        self.assertEqual(list(second), ['b', 'a', 'c'])
-        self.assertEqual([job for job in first if first[job] == second[job]], ['b'])
-        self.assertEqual(self.behind(), ['long'])
+    def test_the_release_check_is_recorded_when_all_of_it_has_passed(self):
+        self.assertEqual(list(self.check('--release', code=1, FAILS='b')), ['a', 'b', 'c'])
+        self.assertFalse((self.tree / record.PATH).exists())
+        self.assertEqual(list(self.check('--release')), ['b'])
+        self.assertTrue(self.said.endswith('\n2 passed, 0 failed\n'))
+        self.check('--behind')
+
+    def test_no_other_run_is_recorded(self):
+        self.assertEqual(list(self.check('a', 'b', 'c', 'other')), ['a', 'b', 'c', 'other'])
+        self.assertFalse((self.tree / record.PATH).exists())
+        self.assertEqual(list(self.check('--release')), ['a', 'b', 'c'])
 
     def test_it_goes_on_after_an_interruption(self):
-        self.assertEqual(list(self.check('--for', '50', code=130, INTERRUPTS='b')), ['a', 'b'])
-        self.assertEqual(list(self.check('--for', '50')), ['b', 'c', 'a'])
+        self.assertEqual(list(self.check('--release', code=130, INTERRUPTS='b')), ['a', 'b'])
+        self.assertEqual(list(self.check('--release')), ['b', 'c'])
+
+    def test_after_a_fix_the_failed_job_comes_first_and_keeps_its_seed(self):
+        first = self.check('--release', code=1, FAILS='b')
+        self.assertIn(first['b'], self.said)
+        self.assertEqual(self.check('b', '--seed', first['b']), {'b': first['b']})
+        (self.tree / 'fix').touch()
+        self.commit()
+        second = self.check('--release')
+        self.assertEqual(list(second), ['b', 'a', 'c'])
+        self.assertEqual([job for job in first if first[job] == second[job]], ['b'])
 
     def test_only_a_change_of_the_sources_puts_jobs_behind(self):
-        self.check('--full')
+        self.check('--release')
         self.commit()
         self.check('--behind')
+        self.assertFalse(self.check('--release'))
         (self.tree / 'new').touch()
         self.commit()
-        self.assertEqual(self.behind(), ['a', 'long', 'b', 'c'])
+        self.assertEqual(self.behind(), ['a', 'b', 'c'])
 
     def test_an_edit_is_not_taken_for_the_commit(self):
         (self.tree / 'job').write_text('true', encoding='utf-8')
-        self.check('a')
-        self.assertIn('a', self.behind())
-        self.check('--for', '50', code=1, FAILS='a')
+        self.check('--release', code=1, FAILS='a')
 
-    def test_a_job_that_was_partly_skipped_stays_behind(self):
-        self.check('--full', SKIPS='b')
-        self.assertEqual(self.behind(), ['b'])
+    def test_a_job_that_changes_the_sources_does_not_pass(self):
+        self.check('--release', code=1, EDITS='c')
+        self.assertEqual(list(self.check('--release')), ['c'])
 
-    def test_a_failed_job_for_which_there_is_no_time_still_fails(self):
-        self.check('long', code=1, FAILS='long')
-        self.assertNotIn('long', self.check('--for', '50', code=1))
+    def test_a_job_that_was_partly_skipped_does_not_pass(self):
+        self.check('b', SKIPS='b')
+        self.check('--release', code=1, SKIPS='b')
+        self.assertEqual(list(self.check('--release')), ['b'])
 
-    def test_a_damaged_record_is_kept(self):
-        path = self.tree / record.PATH
-        path.write_text('<<<<<<< HEAD\n', encoding='utf-8')
-        self.assertFalse(self.check('--for', '50', code=1))
-        self.assertEqual(path.read_text(encoding='utf-8'), '<<<<<<< HEAD\n')
+    def test_a_damaged_record_is_not_taken_for_a_pass(self):
+        (self.tree / record.PATH).write_text('<<<<<<< HEAD\n', encoding='utf-8')
+        self.check('--behind', code=1)
 
 
 if __name__ == '__main__':

@@ -1,9 +1,9 @@
 """Installs what is missing, builds with warnings as errors, and runs tests.
 
 Without arguments, the steps of the default check run. The name `quick` stands for the first of them,
-which need no server, browser or linter, and `rest` for the others. All other tests are jobs, and
-tests/jobs.txt records when each of them last passed. A name also stands for all names that continue it
-with a hyphen.
+which need no server, browser or linter, and `rest` for the others. All other tests are jobs. Those of
+the release check run with --release, and the optional ones only by their names. A name also stands for
+all names that continue it with a hyphen.
 
 If one step fails, the others still run. The output of each is kept in build-check/check/NAME.log.
 The last line is "N passed, N failed", and the exit code says whether all passed.
@@ -27,15 +27,15 @@ from rows import Row
 from runs import Failed, Run
 
 JOBS_CLONE = pathlib.Path('build-jobs')
+PROGRESS = pathlib.Path(BUILD, 'release-check.txt')  # in that clone
 
 
 class Check:
-    def __init__(self, past: record.Record, seed: int | None) -> None:
-        self.past, self.seed = past, seed
+    def __init__(self, seed: int | None) -> None:
+        self.seed = seed
         self.total = Results()
         self.failed: list[str] = []
         self.met: dict[Callable[[Run], None], bool] = {}
-        self.commit = record.clean_commit()  # of what is built, once for all rows
 
     def meet_needs(self, row: Row, run: Run) -> None:
         for need in row.needs:
@@ -47,13 +47,7 @@ class Check:
                 raise Failed(f'It needs "{need.__name__}", which has failed above.')
 
     def seed_for(self, row: Row) -> int | None:
-        """A job that has failed keeps its seed, because a fresh one could hide the fault."""
-        if not row.takes_seed():
-            return None
-        if self.seed is not None:
-            return self.seed
-        kept = self.past.read()[row.name].failed_seed
-        return random.randrange(10**6, 10**9) if kept == record.NONE else int(kept)
+        return (self.seed or random.randrange(10**6, 10**9)) if row.takes_seed() else None
 
     def play(self, row: Row) -> None:
         seed = self.seed_for(row)
@@ -73,22 +67,11 @@ class Check:
             run.results.failures.append((row.name, end_of(str(failure), int(os.environ.get('CHECK_TAIL', 80)))))
         except Exception:  # the other rows still run
             run.results.failures.append((row.name, end_of(traceback.format_exc())))
-        if row.name in self.past.jobs:
-            self.note(row, run, seed, time.monotonic() - built)
+        self.note(row, run, seed, time.monotonic() - built)
         self.tell(row, run, time.monotonic() - began)
 
     def note(self, row: Row, run: Run, seed: int | None, seconds: float) -> None:
-        kept = self.past.read()[row.name].failed_seed
-        if not self.commit or self.commit != record.clean_commit():
-            run.remarks.append('not recorded, because the files are not those of one commit')
-        elif seed is not None and kept not in (record.NONE, str(seed)):
-            run.remarks.append(f'not recorded, because the job has yet to pass with --seed {kept}')
-        elif run.results.failures:
-            self.past.failed(row.name, self.commit, seed)
-        elif run.results.is_partial or not run.results.passed:
-            run.remarks.append('not recorded, because this machine cannot run all of it')
-        else:
-            self.past.passed(row.name, self.commit, seconds)
+        """Only the release check keeps its results."""
 
     def tell(self, row: Row, run: Run, seconds: float) -> None:
         found = run.results
@@ -104,26 +87,6 @@ class Check:
         for name, said in found.failures:
             print(f'  failed: {name}\n{said}')
 
-    def play_for(self, minutes: float) -> None:
-        """A job that has begun is finished, so that a long build is not thrown away each time."""
-        until = time.monotonic() + 60 * minutes
-        rows = {row.name: row for row in table.JOBS}
-        left = []
-        for name in self.past.by_urgency():
-            took = self.past.read()[name].seconds
-            if (60 * rows[name].minutes if took == record.NONE else int(took)) <= round(until - time.monotonic()):
-                self.play(rows[name])
-            else:
-                left.append(name)
-        if left:
-            print('no time for:', *left)
-        if len(left) == len(rows):
-            sys.exit(f'check: no job fits into {minutes:g} minutes')
-        for name in left:
-            if self.past.read()[name].has_failed():
-                self.failed.append(name)
-                self.total.failures.append((f'{name}, in an earlier run', ''))
-
     def end(self) -> int:
         if self.total.skipped:
             print(f'skipped: {self.total.skipped} test(s); the logs say why')
@@ -135,8 +98,43 @@ class Check:
         return 1 if self.failed else 0
 
 
+class ReleaseCheck(Check):
+    """It plays the jobs that have yet to pass on this commit, so the same command resumes it."""
+
+    def __init__(self, progress: record.Record) -> None:
+        super().__init__(None)
+        self.progress = progress
+        self.commit = record.clean_commit()
+
+    def seed_for(self, row: Row) -> int | None:
+        """A job that has failed keeps its seed, because a fresh one could hide the fault."""
+        kept = self.progress.read()[row.name].failed_seed
+        return super().seed_for(row) if kept == record.NONE else int(kept)
+
+    def note(self, row: Row, run: Run, seed: int | None, seconds: float) -> None:
+        found = run.results
+        if not self.commit or self.commit != record.clean_commit():
+            found.failures.append((row.name, end_of(f'The files in {JOBS_CLONE} are no longer those of the commit.')))
+        elif found.failures:
+            self.progress.failed(row.name, self.commit, seed)
+        elif found.is_partial or not found.passed:
+            found.failures.append((row.name, end_of('This machine cannot run all of it, and a release needs all.')))
+        else:
+            self.progress.passed(row.name, self.commit, seconds)
+
+    def play_all(self, final: record.Record) -> None:
+        rows = {row.name: row for row in table.RELEASE}
+        behind = self.progress.behind()
+        print(f'{len(rows) - len(behind)} of {len(rows)} jobs have already passed on these sources.')
+        for name in behind:
+            self.play(rows[name])
+        if not self.progress.behind():
+            final.write(self.progress.read())
+            print(f'The release check has passed. Commit {record.PATH}.')
+
+
 def go_on_in_clone() -> None:
-    """The jobs test the last commit in a clone of their own, so that work can go on here."""
+    """The release check tests the last commit in a clone of their own, so that work can go on here."""
     lock(JOBS_CLONE)
     for words in (['init'], ['fetch', '--update-shallow', '..', 'HEAD'], ['checkout', '--force', 'FETCH_HEAD'],
                   ['clean', '--force', '-d']):
@@ -144,50 +142,47 @@ def go_on_in_clone() -> None:
             sys.exit(f'check: cannot put the last commit into {JOBS_CLONE}')
     path = os.path.abspath(record.PATH)
     os.chdir(JOBS_CLONE)
-    print(f'The jobs test commit {record.clean_commit()}, in {JOBS_CLONE}.')
+    print(f'The release check tests commit {record.clean_commit()}, in {JOBS_CLONE}.')
     os.execv(sys.executable, [sys.executable, 'tests/check/main.py', *sys.argv[1:], '--record', path])
 
 
 def parse_arguments() -> tuple[argparse.Namespace, list[Row]]:
-    groups = {'quick': table.QUICK, 'rest': table.REST, 'jobs': table.JOBS}
+    groups = {'quick': table.QUICK, 'rest': table.REST, 'the release check': table.RELEASE,
+              'optional': table.OPTIONAL}
     parser = argparse.ArgumentParser(
         'tools/check', description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, allow_abbrev=False,
         epilog='\n\n'.join(f'{title}:' + ''.join(f'\n  {row.name:17} {row.about}' for row in rows)
                            for title, rows in groups.items()))
     parser.add_argument('names', nargs='*', metavar='NAME', help='run only these steps and jobs')
-    parser.add_argument('--for', dest='minutes', type=float,
-                        help='run the failed and then the oldest jobs that fit this time, on the last commit')
-    parser.add_argument('--full', action='store_true', help='also run all jobs but vm; with names, their long versions')
-    parser.add_argument('--vm', action='store_true', help='also run the jobs named vm')
+    parser.add_argument('--release', action='store_true', help='run or resume the release check, on the last commit')
     parser.add_argument('--seed', type=int, help='give the jobs this seed instead of a fresh one')
-    parser.add_argument('--behind', action='store_true', help='list the jobs that have not passed on the last commit')
+    parser.add_argument('--behind', action='store_true', help=f'list the jobs that {record.PATH} lacks for this commit')
     parser.add_argument('--record', type=pathlib.Path, help=argparse.SUPPRESS)
     given = parser.parse_intermixed_args()
-    steps = table.QUICK + table.REST
-    every = steps + table.JOBS
+    every = [row for rows in groups.values() for row in rows]
     parts = {part: [row.name for row in groups[part]] for part in ('quick', 'rest')}
     given.names = [each for name in given.names for each in parts.get(name, [name])]
     if unknown := [name for name in given.names if not any(row.is_called(name) for row in every)]:
         parser.error(f'there is no step or job {", ".join(unknown)} (try --help)')
-    if given.minutes is not None and (not given.minutes > 0 or given.names or given.full or given.vm):
-        parser.error('--for takes a positive number of minutes, and chooses the jobs itself')
+    if given.release and (given.names or given.seed is not None):
+        parser.error('--release chooses the jobs and their seeds itself')
     if given.seed is not None and not 0 < given.seed <= 10**9:
         parser.error(f'--seed takes a number from 1 to {10**9}, not {given.seed}')
     if given.names:
-        names = given.names + [longer for name in given.names if given.full for longer in table.LONGER.get(name, ())]
-        return given, [row for row in every if any(map(row.is_called, names + ['vm'] * given.vm))]
-    return given, steps + [row for row in table.JOBS if (given.vm if row.is_called('vm') else given.full)]
+        return given, [row for row in every if any(map(row.is_called, given.names))]
+    return given, table.QUICK + table.REST
 
 
 def main() -> int:
     sys.stdout.reconfigure(line_buffering=True)
     given, rows = parse_arguments()
-    past = record.Record(given.record or pathlib.Path(record.PATH), [row.name for row in table.JOBS])
+    jobs = [row.name for row in table.RELEASE]
+    final = record.Record(given.record or pathlib.Path(record.PATH), jobs)
     if given.behind:
-        behind = [f'{job:17} {why}' for job, entry in past.read().items() if (why := record.why_behind(entry))]
-        print('\n'.join(behind) or 'Every job has passed on these sources.')
+        behind = [f'{job:17} {why}' for job, why in final.behind().items()]
+        print('\n'.join(behind) or 'The release check has passed on these sources.')
         return 1 if behind else 0
-    if given.minutes and not given.record:
+    if given.release and not given.record:
         go_on_in_clone()
     claim()
     for name in [name for name in os.environ if name.startswith(('GTEST_', 'HA_LAB_'))]:
@@ -196,11 +191,12 @@ def main() -> int:
     for number in signal.SIGTERM, signal.SIGHUP:
         if signal.getsignal(number) != signal.SIG_IGN:  # as under nohup
             signal.signal(number, signal.default_int_handler)
-    check = Check(past, given.seed)
     try:
-        if given.minutes:
-            check.play_for(given.minutes)
+        if given.release:
+            check = ReleaseCheck(record.Record(PROGRESS, jobs))
+            check.play_all(final)
         else:
+            check = Check(given.seed)
             for row in rows:
                 check.play(row)
     except KeyboardInterrupt:

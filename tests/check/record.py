@@ -1,6 +1,8 @@
-"""tests/jobs.txt, which says when each job last passed, and the order of jobs that follows from it."""
+"""Says on which commit each job of the release check has passed.
+
+A release check keeps its progress in its build directory, and copies it to tests/jobs.txt once all jobs have passed.
+"""
 import dataclasses
-import fcntl
 import os
 import pathlib
 import subprocess
@@ -8,7 +10,7 @@ import time
 
 PATH = 'tests/jobs.txt'
 NONE = '-'
-HEADING = '''# Only tools/check writes this file. Commit it as it is.
+HEADING = '''# Only tools/check --release writes this file. Commit it as it is.
 #
 # job             passed at    on                   seconds  failed at    with seed
 '''
@@ -64,10 +66,10 @@ class Record:
             found[words[0]] = Entry(*words[1:])
         return {job: found.get(job, Entry()) for job in self.jobs}
 
-    def by_urgency(self) -> list[str]:
-        """The failed jobs, then those that never passed, then those that passed longest ago."""
-        entries = self.read()
-        return sorted(entries, key=lambda job: (not entries[job].has_failed(), entries[job].when))
+    def behind(self) -> dict[str, str]:
+        """The jobs that have yet to pass on the last commit, with the reasons. The failed ones come first."""
+        entries = sorted(self.read().items(), key=lambda item: not item[1].has_failed())
+        return {job: why for job, entry in entries if (why := why_behind(entry))}
 
     def passed(self, job: str, commit: str, seconds: float) -> None:
         when = time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime())
@@ -77,16 +79,13 @@ class Record:
         self._change(job, failed_commit=commit, failed_seed=NONE if seed is None else str(seed))
 
     def _change(self, job: str, **changes: str) -> None:
-        """Another check may write too, and this one may be killed at any moment."""
-        folder = os.open(self.path.parent, os.O_RDONLY)
-        try:
-            fcntl.flock(folder, fcntl.LOCK_EX)
-            entries = self.read()
-            entries[job] = dataclasses.replace(entries[job], **changes)
-            draft = self.path.with_suffix('.new')
-            draft.write_text(HEADING + ''.join(
-                '{:17} {:12} {:20} {:>7}  {:12} {}\n'.format(name, *dataclasses.astuple(entry))
-                for name, entry in entries.items()), encoding='utf-8')
-            draft.replace(self.path)
-        finally:
-            os.close(folder)
+        entries = self.read()
+        self.write(entries | {job: dataclasses.replace(entries[job], **changes)})
+
+    def write(self, entries: dict[str, Entry]) -> None:
+        """The check may be killed at any moment, so the file is replaced whole."""
+        draft = self.path.with_suffix('.new')
+        draft.write_text(HEADING + ''.join(
+            '{:17} {:12} {:20} {:>7}  {:12} {}\n'.format(name, *dataclasses.astuple(entry))
+            for name, entry in entries.items()), encoding='utf-8')
+        draft.replace(self.path)

@@ -31,7 +31,6 @@ class Suites:
     names: str
     options: str = ''
     build: str = BUILD
-    is_sample: bool = True  # a story that repeats something does so only a few times
     part: tuple[int, int] = (1, 1)
 
     def __call__(self, run: Run, seconds: int) -> None:
@@ -39,7 +38,7 @@ class Suites:
         arguments = [f'--suite={name}' for name in self.names.split()] + self.options.split()
         if parts > 1:
             arguments += sorted(test['name'] for test in tests_of(self.build, self.names.split()))[number - 1::parts]
-        run.meson_test(self.build, arguments, seconds, {'HA_LAB_SAMPLE': '1'} if self.is_sample else {})
+        run.meson_test(self.build, arguments, seconds)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -64,13 +64,13 @@ class Run:
             ended = self.execute(command, seconds)
         self.judge(ended, stalled, seconds)
 
-    def meson_test(self, build: str, arguments: list[str], seconds: int, env: dict[str, str]) -> None:
+    def meson_test(self, build: str, arguments: list[str], seconds: int) -> None:
         log = pathlib.Path(build, 'meson-logs', f'{self.log.stem}.json')
         for old in (log, *pathlib.Path(build).glob('*.xml')):
             old.unlink(missing_ok=True)
         with stalls.StallWatch() as stalled:
             meson = self.execute(['meson', 'test', '-C', build, '--no-rebuild', '--print-errorlogs',
-                                  '--logbase', log.stem, *arguments], seconds, env)
+                                  '--logbase', log.stem, *arguments], seconds)
         google_tests = {test['name'] for test in introspect(build, '--tests') if test['protocol'] == 'gtest'}
         programs = results.of_meson(log, build, google_tests) if log.exists() else []
         for ended in programs:

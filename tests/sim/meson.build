@@ -42,7 +42,7 @@ sim_test = executable('sim_test', 'rules_test.cpp', 'scenes_connectivity_test.cp
   dependencies: [sim_dep, gtest_main_dep])
 rule_cases = 'Protocol/*'
 # The longest begins first, and each takes one processor: Meson runs them side by side.
-test('sim_scenes', sim_test, args: '--gtest_filter=-' + rule_cases, suite: 'sim', protocol: 'gtest',
+test('sim_scenes', sim_test, args: '--gtest_filter=-' + rule_cases, suite: 'scenes', protocol: 'gtest',
   timeout: 900, priority: 12)
 
 # Thousands of runs that must find what was left out; the sanitizers see the same code in the other

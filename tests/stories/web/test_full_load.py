@@ -1,4 +1,4 @@
-"""An hour of full CPU and disk load moves nothing in the README's pair, and fails no request."""
+"""Full CPU and disk load moves nothing in the README's pair, and fails no request."""
 import contextlib
 import os
 import pathlib

@@ -1,4 +1,4 @@
-"""A pair with a witness, nginx and PostgreSQL runs for two hours, with clients and a planned event every minute.
+"""A pair with a witness, nginx and PostgreSQL has clients while it goes through many planned events.
 
 No commit may be lost, no alert may call anything wrong, and the web clients are judged as in web_moves.py. No event
 restarts the suite, so that its memory, descriptors and state have time to grow.
@@ -176,7 +176,7 @@ def check_growth(quarters):
     assert not grown, f'this has grown: {grown}'
 
 
-def test_hours_of_planned_events_leave_no_trace(pair, pytestconfig):
+def test_many_planned_events_leave_no_trace(pair, pytestconfig):
     count = pytestconfig.option.events
     set_up(pair)
     quarters = [collections.defaultdict(list) for _ in range(4)]

@@ -1,16 +1,17 @@
-"""web_app.py ADDRESS PORT [SECONDS]: the application behind the web servers of a pair.
+"""web_app.py ADDRESS PORT: the application behind the web servers of a pair.
 
-Its page takes about SECONDS, by default 0.2, and has the name that the web server has put into the header X-Node.
+Its page takes about PAGE_SECONDS, and has the name that the web server has put into the header X-Node.
 /socket is a WebSocket that echoes short messages, which are masked with zeros.
 """
 import asyncio
 import base64
 import contextlib
-import functools
 import hashlib
 import random
 import re
 import sys
+
+PAGE_SECONDS = 0.2
 
 
 def header(head, name):
@@ -27,7 +28,7 @@ async def echo(head, reader, writer):
         writer.write(bytes([opcode, size & 0x7f]) + await reader.readexactly(size & 0x7f))
 
 
-async def serve(seconds, reader, writer):
+async def serve(reader, writer):
     with contextlib.closing(writer), contextlib.suppress(OSError, EOFError):
         while True:
             head = await reader.readuntil(b'\r\n\r\n')
@@ -35,13 +36,13 @@ async def serve(seconds, reader, writer):
                 await echo(head, reader, writer)
             await reader.readexactly(int(header(head, b'content-length') or 0))
             # With a constant time, clients that a stall has brought into step would stay in step.
-            await asyncio.sleep(seconds * random.uniform(0.9, 1.1))
+            await asyncio.sleep(PAGE_SECONDS * random.uniform(0.9, 1.1))
             name = header(head, b'x-node')
             writer.write(b'HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%b' % (len(name), name))
 
 
-async def main(address, port, seconds='0.2'):
-    await (await asyncio.start_server(functools.partial(serve, float(seconds)), address, port)).serve_forever()
+async def main(address, port):
+    await (await asyncio.start_server(serve, address, port)).serve_forever()
 
 
 if __name__ == '__main__':

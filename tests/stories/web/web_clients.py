@@ -27,13 +27,13 @@ APP_PORT = 8000
 CERTIFICATE = '/etc/ssl/private/web.pem'
 
 
-def site(app='127.0.0.1', listens=('80', '[::]:80', '443 ssl http2', '[::]:443 ssl http2')):
-    """For nginx, whose directory has the files `name` and `big`. `app` is the address of web_app.py.
+def site(listens=('80', '[::]:80', '443 ssl http2', '[::]:443 ssl http2')):
+    """For nginx, whose directory has the files `name` and `big`.
 
     nginx ends no connection for its age here, so no client leaves a host unless an event makes it leave.
     """
     return f'''upstream app {{
-    server {app}:{APP_PORT};
+    server 127.0.0.1:{APP_PORT};
     keepalive 64;
 }}
 server {{

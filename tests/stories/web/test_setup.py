@@ -245,7 +245,7 @@ def test_the_line_that_check_offers_notices_the_errors_of_a_named_site(pair):
     owner.run('hactl', 'apply')
     owner.wait_well()
     assert ' host=' not in owner.run('hactl', 'check'), 'the line is offered again'
-    owner.write('/run/broken', '')
+    owner.run('touch', '/run/broken')
     pair.wait(lambda: ADDRESS in standby.run('ip address'), 'the address leaves the site that fails')
     owner.run('rm', '/run/broken')
     standby.wait_well()

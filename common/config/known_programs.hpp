@@ -63,7 +63,8 @@ inline constexpr auto kKnownPrograms = std::to_array<KnownProgram>({
      .minds_empty_connections = true, .remakes = "*",
      .test = "haproxy -c -f /etc/haproxy/haproxy.cfg", .ending = ".cfg", .reload = &kHaproxyReload},
     {.name = "apache2", .usual_ports = {80, 443}, .suits_a_drain = true, .accepts_at_once = true,
-     .remakes = "/var/lib/apache2 /var/lib/php", .test = "apache2ctl configtest", .ending = ".conf"},
+     .remakes = "/var/lib/apache2 /var/lib/php", .test = "apache2ctl configtest",
+     .ending = ".conf"},
     {.name = "httpd", .usual_ports = {80, 443}, .suits_a_drain = true, .accepts_at_once = true,
      .remakes = "/var/lib/php", .test = "httpd -t", .ending = ".conf"},
 

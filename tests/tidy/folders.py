@@ -41,7 +41,7 @@ ORDER = [
 INTERFACES = {
     'common/log/rate_limiter.hpp', 'common/net/kernel_table.hpp', 'common/runtime/clock.hpp',
     'common/runtime/send_result.hpp', 'common/runtime/unique_fd.hpp', 'daemons/lib/skeleton/host.hpp',
-    'daemons/lib/skeleton/messages.hpp', 'daemons/lib/skeleton/shell.hpp',
+    'daemons/lib/skeleton/messages.hpp', 'daemons/lib/skeleton/shell.hpp', 'daemons/lib/shared/mount_table.hpp',
 }
 
 # Pure code takes only constants, types and computations from these headers.

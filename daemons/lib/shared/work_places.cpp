@@ -193,11 +193,12 @@ class WorkFinder {
     void add_home(uid_t number) {
         const passwd* const user = number == 0 ? nullptr : ::getpwuid(number);
         if (user == nullptr || !homes_.insert(number).second) return;
-        add({.path = system_directory(SD_PATH_SYSTEM_STATE_PRIVATE, user->pw_name),
-             .kind = WorkPlace::Kind::kStore,
-             .is_state = !has_disk_,
-             .users = {number},
-             .groups = {user->pw_gid}});
+        for (const std::string& parent : scope_.states)
+            add({.path = without_links(parent + "/" + user->pw_name),
+                 .kind = WorkPlace::Kind::kStore,
+                 .is_state = !has_disk_,
+                 .users = {number},
+                 .groups = {user->pw_gid}});
     }
 
     [[nodiscard]] std::optional<std::string> lasting_path(const MountView& view,

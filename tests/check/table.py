@@ -76,8 +76,9 @@ RELEASE = [
         [stories('web/test_blind_faults', '--seed SEED --maxfail=0')]),
     Row('upgrade', 8, 'the rolling upgrade, and the stopped one from older releases; needs Debian 12',
         [*LAB, b.old_releases], [Suites('upgrade')]),
-    Row('upgraded', 15, 'four kinds of pairs of 0.5.0 behave after the upgrade as before it', [*HOSTS, b.old_releases],
-        [stories('packages/test_upgraded', '--maxfail=0')]),
+    *(Row(name, 15, f'four kinds of pairs of {version} behave after the upgrade as before it',
+          [*HOSTS, b.old_releases], [stories('packages/test_upgraded', f'-k {commit} --maxfail=0')])
+      for name, version, commit in (('upgraded', '0.6.0', '83a7929f'), ('upgraded-0.5', '0.5.0', '010415e6'))),
 
     in_vm('watchdog', 3, "the kernel's software watchdog", 'suite/test_watchdog'),
     in_vm('serial', 3, 'heartbeats on a serial line', 'network/test_serial'),

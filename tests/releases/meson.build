@@ -1,6 +1,6 @@
 # Today's programs beside the samples of what the releases wrote (docs/internals/testing.md).
 foreach story : ['pair', 'quorum', 'fencing', 'witness', 'phrases', 'postgresql', 'driver', 'change', 'orders',
-    'drains', 'proofs', 'memory']
+    'drains', 'proofs', 'memory', 'signs']
   test('samples of ' + story, find_program('python3'),
     args: [files('samples.py'), meson.project_build_root(), 'compare', story],
     depends: [ha_lab, lab_programs], suite: 'lab', priority: 10, timeout: 900)

@@ -12,6 +12,7 @@
 
 #include "common/change/cluster_change.hpp"
 #include "common/config/container_groups.hpp"
+#include "common/config/group_signs.hpp"
 #include "common/config/groups_file.hpp"
 #include "common/model/file_tree.hpp"
 #include "common/model/orders.hpp"
@@ -26,10 +27,12 @@
 #include "daemons/hb-resource/ownership/device_trust.hpp"
 #include "daemons/hb-resource/ownership/memory_file.hpp"
 #include "daemons/hb-resource/ownership/pair_watchdog.hpp"
+#include "daemons/hb-resource/ownership/peer_hosts.hpp"
 #include "daemons/helpers/hb-connections/page.hpp"
 #include "daemons/lib/shared/data/data_file.hpp"
 #include "proto/codec.hpp"
 #include "tests/ha-lab/lab/paths.hpp"
+#include "tests/unit/daemons/hb-resource/ownership/ownership_parts.hpp"
 
 namespace hb {
 namespace {
@@ -204,6 +207,71 @@ TEST(ReleasedFiles, Containers) {
         EXPECT_TRUE(read.is_in_force) << sample.path;
         ASSERT_EQ(read.groups.size(), 1U) << sample.path;
         EXPECT_EQ(read.groups.front().resources.size(), 1U);
+    }
+}
+
+TEST(ReleasedFiles, Here) {
+    for (const StoredSample& sample : stored_samples("here")) {
+        const auto read = config::parse_signs(sample.text);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        nlohmann::json after = nlohmann::json::parse(config::signs_text(*read)).flatten();
+        const nlohmann::json before = nlohmann::json::parse(sample.text).flatten();
+        for (const auto& value : before.items())
+            EXPECT_EQ(after[value.key()], value.value()) << sample.path << value.key();
+    }
+}
+
+TEST(ReleasedFiles, PeerAddresses) {
+    for (const StoredSample& sample : stored_samples("peer-addresses")) {
+        auto read = resource::parse_peer_addresses(sample.text);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        std::string lines;
+        for (const IpAddress& address : (*read)["node2"])
+            lines += "node2 " + address.to_string() + "\n";
+        EXPECT_EQ(lines, sample.text.substr(sample.text.find('\n') + 1)) << sample.path;
+    }
+}
+
+TEST(ReleasedFiles, LastOwner) {
+    for (const StoredSample& sample : stored_samples("last-owner")) {
+        resource::OwnershipSettings settings = resource::test::settings(resource::test::kA);
+        const GroupName name = sample.text.substr(0, sample.text.find('\n'));
+        settings.groups.push_back({.name = name});
+        settings.stored.files = {{StateFile::kLastOwner, sample.text}};
+        const resource::test::Parts node(settings);
+        EXPECT_TRUE(node.known.groups.at(name).last_owner.is_here) << sample.path;
+        EXPECT_FALSE(node.g().last_owner.is_here) << sample.path;
+    }
+}
+
+// Returns the keys in the storage's answer that lies beside this sample.
+std::vector<std::uint64_t> keys_beside(const StoredSample& sample, const char* answer) {
+    std::ifstream file(sample.path.parent_path() / answer);
+    return keys_in(std::vector<std::uint8_t>(std::istreambuf_iterator<char>(file), {}));
+}
+
+// The first node has reserved the disk. Both have to know whose key that is, and trust the test.
+TEST(ReleasedFiles, ReservationsAndTheKeysOnTheDisk) {
+    for (const StoredSample& sample : stored_samples("reservations")) {
+        SCOPED_TRACE(sample.path);
+        const auto read = resource::parse_reservations(sample.text);
+        ASSERT_TRUE(read && read->size() == 1);
+        const auto& [path, id] = *read->begin();
+        const DiskKeys disk{.id = id,
+                            .holder = keys_beside(sample, "read-reservation").at(0),
+                            .keys = keys_beside(sample, "read-keys")};
+        for (const NodeId self : {resource::test::kA, resource::test::kB}) {
+            resource::OwnershipSettings settings = resource::test::settings(self);
+            settings.groups[0].disks = {{.name = path, .path = path}};
+            settings.groups[0].reserves_disk = true;
+            settings.stored.files = {{StateFile::kReservations, sample.text}};
+            resource::test::Parts node(settings);
+            node.reservations.judge();
+            node.reservations.act(resource::test::kStart);
+            node.reservations.heard({path, {.state = disk}}, resource::test::kStart);
+            EXPECT_TRUE(node.reservations.is_proof(node.g()));
+            EXPECT_EQ(node.reservations.is_lost(node.g()), self == resource::test::kB);
+        }
     }
 }
 

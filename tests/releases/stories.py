@@ -472,8 +472,21 @@ def memory(hosts, see):
     see.opaque_files('node1', '/run/ha-suite/maintenance', '/run/ha-suite/groups')
 
 
+def signs(hosts, see):
+    """A node notes the signs of its groups, its peer's addresses, and the groups that it was the last to run."""
+    boot(hosts, '', f'web = {VIP} service')
+    hosts.start()
+    runs_on(see, 'node1')
+    see.scene = 'in maintenance'  # without a shared disk, only such a group is noted in last-owner
+    see.do('hactl maintenance on')
+    see.until(f'{GROUP} maintenance=true', nodes=BOTH)
+    hosts.shell('node1', 'chmod 600 /etc/ha.d/haresources')
+    see.ask(*(f'setpriv --reuid 65534 hactl here {group}' for group in ('web', 'nothing')))
+    see.opaque_files('node1', '/run/ha-suite/here', '/run/ha-suite/last-owner', f'{STATE}/peer-addresses')
+
+
 # Each story, with the first release that can play it.
 STORIES = {story.__name__: (release, story) for release, story in (
     ('f724cc6', pair), ('f724cc6', quorum), ('f724cc6', fencing), ('e360721', witness), ('e360721', phrases),
     ('aea21af0', postgresql), ('aea21af0', driver), ('aea21af0', change), ('942283ed', orders),
-    ('5a4d1a58', drains), ('5a4d1a58', proofs), ('010415e6', memory))}
+    ('5a4d1a58', drains), ('5a4d1a58', proofs), ('010415e6', memory), ('83a7929f', signs))}

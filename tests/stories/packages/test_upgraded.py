@@ -15,9 +15,9 @@ from stories.containers.stacks import STACK
 from stories.database.postgresql import sql
 
 
-@pytest.fixture(scope='module')
-def hosts(build):
-    root, old = prepare(build), build / 'releases/010415e6.deb'
+@pytest.fixture(scope='module', params=['010415e6', '83a7929f'])
+def hosts(build, request):
+    root, old = prepare(build), build / f'releases/{request.param}.deb'
     prepare_root(root, 'trixie', [old], ['--no-install-recommends'], PROGRAMS)
     with namespaces.private() as scratch, AdminPair(root, build / 'debs', scratch) as hosts:
         shutil.copy(old, hosts.shared / 'old.deb')

@@ -17,6 +17,11 @@ def in_vm(name: str, minutes: int, about: str, files: str) -> Row:
     return Row(f'vm-{name}', minutes, about, [*HOSTS, b.kernel], [stories(files, '--back-end=qemu')])
 
 
+def upgraded(name: str, version: str, commit: str) -> Row:
+    return Row(name, 15, f'four kinds of pairs of {version} behave after the upgrade as before it',
+               [*HOSTS, b.old_releases], [stories('packages/test_upgraded', f'-k {commit} --maxfail=0')])
+
+
 def port(name: str, minutes: int, about: str) -> Row:
     """It compiles in a root of its own, so its minutes include the build."""
     return Row(name, minutes, about, [b.packages], [Program(f'tests/ports/check {name}')])
@@ -76,9 +81,7 @@ RELEASE = [
         [stories('web/test_blind_faults', '--seed SEED --maxfail=0')]),
     Row('upgrade', 8, 'the rolling upgrade, and the stopped one from older releases; needs Debian 12',
         [*LAB, b.old_releases], [Suites('upgrade')]),
-    *(Row(name, 15, f'four kinds of pairs of {version} behave after the upgrade as before it',
-          [*HOSTS, b.old_releases], [stories('packages/test_upgraded', f'-k {commit} --maxfail=0')])
-      for name, version, commit in (('upgraded', '0.6.0', '83a7929f'), ('upgraded-0.5', '0.5.0', '010415e6'))),
+    upgraded('upgraded', '0.6.0', '83a7929f'),
 
     in_vm('watchdog', 3, "the kernel's software watchdog", 'suite/test_watchdog'),
     in_vm('serial', 3, 'heartbeats on a serial line', 'network/test_serial'),
@@ -119,6 +122,7 @@ OPTIONAL = [
     Row('full-load', 12, 'ten minutes of full CPU and disk load move nothing', HOSTS, [stories('web/test_full_load')]),
     Row('soak', 25, '120 planned events lose no commit, raise no alarm and leak nothing', HOSTS,
         [stories('web/test_soak')]),
+    upgraded('from-0.5', '0.5.0', '010415e6'),
 
     in_vm('nfs', 10, 'the recipe for NFS, and the failover of a new pair', 'storage/test_nfs suite/test_failover'),
     in_vm('shared-disk', 15, 'a shared disk with a witness and watchdogs', 'storage/test_shared_disk'),

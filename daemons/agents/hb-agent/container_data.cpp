@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/config/local_data_line.hpp"
+#include "daemons/agents/hb-agent/container_note.hpp"
 #include "daemons/agents/hb-agent/engine.hpp"
 #include "daemons/agents/hb-agent/json_text.hpp"
 #include "daemons/agents/hb-agent/stack_references.hpp"
@@ -76,7 +77,7 @@ Answer list_container_data(const Call& call) {
 }
 
 Answer list_container_processes(const Call& call) {
-    const auto all = Engine(call).containers();
+    const auto all = Engine(call).containers(read_container_note(call));  // so compose is not asked
     if (!all) return {Code::kNotInstalled, all.error().text};
     for (const EngineContainer& container : *all)
         if (container.has_data && !container.is_one_off && container.process != 0)

@@ -59,6 +59,12 @@ void name_failures_elsewhere(const ClusterStatus& status, NodeId cleaned) {
                            command_for(status, node, "cleanup"));
 }
 
+bool forgets_local_data(const ipc::AdminRequest& request, const ClusterStatus& before) {
+    const NodeSummary& node = before.nodes.at(rank(request.node.value_or(before.self)));
+    return request.kind == ipc::RequestKind::kCleanup &&
+           std::ranges::any_of(node.troubles, is_local_data);
+}
+
 // A cleanup also forgets failed starts and local data, which its wish does not wait for.
 bool changes_anything(const ipc::AdminRequest& request, const ClusterStatus& before) {
     const NodeId node = request.node.value_or(before.self);
@@ -67,11 +73,10 @@ bool changes_anything(const ipc::AdminRequest& request, const ClusterStatus& bef
                group.on(node).has(ConditionKind::kFailedBefore) ||
                (group.slow_stop && group.slow_stop->node == node);
     };
-    const bool has_local_data =
-        std::ranges::any_of(before.nodes.at(rank(node)).troubles, is_local_data);
     return !control::Wish(request, before).missing(before).empty() ||
+           forgets_local_data(request, before) ||
            (request.kind == ipc::RequestKind::kCleanup &&
-            (has_local_data || std::ranges::any_of(before.groups, has_failed)));
+            std::ranges::any_of(before.groups, has_failed));
 }
 
 std::string moves_between(const ClusterStatus& before, const ClusterStatus& after) {
@@ -216,6 +221,10 @@ ExitCode run_request(ipc::RequestKind kind, Session& session) {
     if (kind == kMaintenanceOff && !session.dry_run) await_checks_after_work(session, request);
     // A fence device may take its time to say how it is.
     auto answer = must(client.request(request, kind == kFenceTest ? session.patience() : 0s));
+    if (answer.ok && forgets_local_data(request, before))
+        answer.text +=
+            fmt::format("\nThe local data of {} is reported again only after a new write.",
+                        request.scope == ipc::Scope::kGroup ? "this group" : "that node");
     answer.text += what_is_left_to_systemd(request, before);
     if (!answer.ok) fail(ExitCode::kRefused, (kind == kFenceTest ? "" : "refused: ") + answer.text);
     if (kind == kFenceHistory) {

@@ -47,8 +47,9 @@ std::optional<FileTime> start_of_process(const std::filesystem::path& process) {
     const auto ticks =
         fields.size() > kStartTime ? whole_number<std::int64_t>(fields[kStartTime]) : std::nullopt;
     if (!ticks) return std::nullopt;
+    // The kernel rounds down, which would count the last write of a unit's ExecStartPre=.
     const Duration age = runtime::now().time_since_epoch() -
-                         std::chrono::milliseconds(*ticks * 1000 / ::sysconf(_SC_CLK_TCK));
+                         std::chrono::milliseconds((*ticks + 1) * 1000 / ::sysconf(_SC_CLK_TCK));
     return file_time_now() - age;
 }
 

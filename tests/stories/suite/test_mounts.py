@@ -27,6 +27,7 @@ def disks(pair, scratch):
         run('losetup', '--detach', loop)
         number = os.stat(loop).st_rdev
         node.run(f'mknod /dev/lun b {os.major(number)} {os.minor(number)}; ln -s /dev/lun /lun; mkdir -p /srv/data')
+        node.run('rm', '/etc/systemd/system-generators/systemd-fstab-generator')  # these hosts have masked it
         node.write('/etc/systemd/system/shop.service', SHOP.format('RequiresMountsFor=/srv/data'))
     write_on_both(pair, '/etc/fstab', FSTAB)
     yield

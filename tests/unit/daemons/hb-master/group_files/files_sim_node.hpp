@@ -52,6 +52,7 @@ struct SimNode {
 
     // Only the checkers know these.
     std::map<std::string, std::set<std::uint64_t>> has_had;  // the fingerprints of each path
+    std::set<std::uint64_t> has_had_digests;
     std::optional<Taking> taken;
     bool has_unsent = false;        // it has changed the files while it ran the group
     bool was_told_standby = false;  // by the last record that it has begun to store

@@ -150,6 +150,10 @@ class FilesHistory {
     }
 
     [[nodiscard]] bool should_catch_up(const SimNode& node, const SimNode& other) const {
+        // S8: the other node may have kept its own files beside this former owner's version.
+        if (is_automatic() && !node.record.has_stood_by &&
+            !other.has_had_digests.contains(node.digest))
+            return false;
         const TreeVersion own = node.record.agreed();
         const auto newest = std::ranges::max_element(
             nodes_, {}, [](const SimNode& one) { return one.record.agreed().serial; });
@@ -360,6 +364,7 @@ class FilesHistory {
         SimNode& node = nodes_[n];
         node.files = std::move(files);
         node.digest = tree_digest(node.files);
+        node.has_had_digests.insert(node.digest);
         node.has_unsent &= node.digest != node.record.agreed().digest;
         for (const TreeEntry& entry : node.files.entries)
             node.has_had[entry.path].insert(fingerprint_of(entry));

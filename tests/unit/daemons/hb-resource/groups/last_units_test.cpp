@@ -112,7 +112,8 @@ TEST_F(LastUnits, AStartThatHangsIsNotRunning) {
 
 TEST_F(LastUnits, ARestartOfTheDatabaseDoesNotWaitForIt) {
     make("du");
-    say({"start", "a ok", "b timeout", "look a", "a not-running", "b ok", "a ok"});
+    say({"start", "a ok", "b timeout", "look a", "a not-running"});
+    say({"wait", "a not-running", "b ok", "a ok"});  // after the pause for its short run
     EXPECT_EQ(say({"a ok"}), "= running, trouble, next in 0s");
 }
 

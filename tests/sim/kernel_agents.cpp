@@ -101,7 +101,6 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
                                                        const config::Group& group) const {
     const ClusterConfig& cluster = node_.cluster().config();
     const AgentTimes& agents = cluster.agents;
-    const GroupSpec& spec = cluster.groups.at(cluster.group_index(group.name));
     resource::RunnerSettings s{.group = group.name,
                                .start_timeout = agents.timeout,
                                .stop_timeout = agents.timeout,
@@ -127,7 +126,10 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
                                    .provider = resource::Provider::kTellsWhere});
             continue;
         }
-        if (spec.notice && r.word == spec.word(*spec.notice)) {
+        const auto is_its_notice = [&](const GroupSpec& spec) {
+            return spec.notice && r.word == spec.word(*spec.notice);
+        };
+        if (std::ranges::any_of(cluster.groups, is_its_notice)) {
             s.resources.push_back({.word = r.word,
                                    .alone = true,
                                    .monitor = {.interval = agents.monitor},

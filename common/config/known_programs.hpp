@@ -46,6 +46,7 @@ struct KnownProgram {
     // What it writes and can make again, with blanks between them: patterns for the names of files,
     // and whole directories. A lone * says that the program keeps no data at all.
     const char* remakes = "";
+    const char* works_in = nullptr;  // a directory that its workers enter only during a request
 
     // ---- for a web server whose process and whose directory in /etc have its name too
     const char* test = nullptr;  // of its files
@@ -92,12 +93,13 @@ inline constexpr auto kKnownPrograms = std::to_array<KnownProgram>({
     {.name = "nfs-kernel-server", .usual_ports = {2049}},
     {.name = "nfs-server", .usual_ports = {2049}},
     {.name = "nfsserver", .usual_ports = {2049}},
+    {.name = "node*", .remakes = "node_modules"},
     {.name = "nsd", .usual_ports = {53}},
     {.name = "ntp*", .remakes = "*"},
     {.name = "openresty", .suits_a_drain = true},
     {.name = "pdns", .usual_ports = {53}},
     {.name = "pgsql", .usual_ports = {5432}},
-    {.name = "php*", .listens_when_ready = true, .remakes = "/var/lib/php"},
+    {.name = "php*", .listens_when_ready = true, .remakes = "/var/lib/php", .works_in = "/var/www"},
     {.name = "podman", .remakes = "*"},
     {.name = "postfix*", .usual_ports = {25}, .listens_when_ready = true,
      .remakes = "/var/lib/postfix"},
@@ -106,6 +108,7 @@ inline constexpr auto kKnownPrograms = std::to_array<KnownProgram>({
     {.name = "python*", .remakes = "__pycache__"},
     {.name = "redis", .usual_ports = {6379}},
     {.name = "redis-server", .usual_ports = {6379}},
+    {.name = "ruby*", .remakes = "bootsnap"},
     {.name = "samba", .usual_ports = {445}},
     {.name = "sendmail", .usual_ports = {25}},
     {.name = "slapd", .usual_ports = {389}},

@@ -88,7 +88,7 @@ constexpr HostWording kHostWordings[] = {
     {HostTrouble::Kind::kLocalData, "local-data", "data on {node} would stay behind in a move",
      "put that data on a disk of the group, as guide/drbd.md shows, and run 'hactl cleanup'. If it "
      "may be lost, or each host has its own copy, add the line 'local_data {about}' with 'hactl "
-     "edit ha.cf'"},
+     "edit ha.cf'. If a deployment has written it, the cleanup is enough"},
     {HostTrouble::Kind::kWrittenMount, "local-data", "data on {node} would stay behind in a move",
      "add ':ro' to the mount if the container only reads it, and otherwise put the data on a disk "
      "of the group, as guide/drbd.md shows. Then run 'hactl cleanup'. If the data may be lost, add "

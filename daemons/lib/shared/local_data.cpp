@@ -30,6 +30,9 @@
 namespace hb {
 namespace {
 
+constexpr std::size_t kLongestDataName = 200;
+constexpr std::size_t kLongestDataPath = 400;
+
 struct DataWriter {
     std::uint64_t key = 0;
     std::string name;
@@ -105,11 +108,17 @@ class DataFinder {
     // Only the engine knows the volumes of a container that does not run, and is slow to tell.
     [[nodiscard]] ServiceAtWork work_of(const DataWriter& writer, const SearchScope& scope,
                                         bool needs_stores) const {
-        ServiceAtWork work = ask_about(writer, scope, needs_stores);
+        return without_covered(ask_about(writer, scope, needs_stores), scope);
+    }
+
+    [[nodiscard]] ServiceAtWork without_covered(ServiceAtWork work,
+                                                const SearchScope& scope) const {
+        std::set<std::string> volumes;
         for (const WorkPlace& place : work.places)
-            if (is_accepted(place.volume)) work.passing.insert(place.path);
-        std::erase_if(work.places,
-                      [&](const WorkPlace& one) { return is_below_any(one.path, work.passing); });
+            if (is_accepted(place.volume)) volumes.insert(place.path);
+        std::erase_if(work.places, [&](const WorkPlace& one) {
+            return is_below_any(one.path, volumes) || !scope.is_uncovered(one.path);
+        });
         return work;
     }
 
@@ -215,15 +224,14 @@ class DataFinder {
 
 // Its texts fit into a line of ha.cf and of the state file.
 RememberedPlace remembered_place(const DataWriter& writer, WrittenPlace place) {
-    constexpr std::size_t kLongestName = 200;
-    constexpr std::size_t kLongestPath = 400;
-    if (!config::can_be_local_data(place.volume) || place.volume.size() > kLongestName)
+    place.example = plain_text(place.example, kLongestDataName);
+    if (!config::can_be_local_data(place.volume) || place.volume.size() > kLongestDataName)
         place.volume.clear();
-    while (!config::can_be_local_data(place.path) || place.path.size() > kLongestPath)
+    while (!config::can_be_local_data(place.path) || place.path.size() > kLongestDataPath)
         place.path = std::filesystem::path(place.path).parent_path();
     return {writer.key, config::files_key(writer.group->name),
-            plain_text(writer.name, kLongestName), plain_text(writer.group->shown(), kLongestName),
-            std::move(place)};
+            plain_text(writer.name, kLongestDataName),
+            plain_text(writer.group->shown(), kLongestDataName), std::move(place)};
 }
 
 bool had_writer(const config::Settings& before, const config::Settings& settings,
@@ -235,21 +243,33 @@ bool had_writer(const config::Settings& before, const config::Settings& settings
            std::ranges::contains(old->resources, writer.resource->word, &config::Resource::word);
 }
 
-std::optional<FileTime> remembered_time(const std::map<std::uint64_t, FileTime>& times,
-                                        std::uint64_t key) {
-    const auto at = times.find(key);
-    return at == times.end() ? std::nullopt : std::optional(at->second);
+// What the state file can hold of it. Open files would change that file at each look.
+ServiceAtWork remembered_work(ServiceAtWork work) {
+    constexpr std::size_t kMostWorkPlaces = 32;
+    const auto is_odd = [](const std::string& text) {
+        return !is_plain_text(text) || text.size() > kLongestDataPath;
+    };
+    std::erase_if(work.places, [&](const WorkPlace& one) {
+        return one.kind == WorkPlace::Kind::kOpenFile || is_odd(one.path) || is_odd(one.volume);
+    });
+    work.places.resize(std::min(work.places.size(), kMostWorkPlaces));
+    std::erase_if(work.passing, is_odd);
+    return work;
 }
 
 }  // namespace
 
 LocalData local_data_of(const RememberedPlace& one) {
-    const auto& [path, volume, is_bound] = one.place;
+    const auto& [path, volume, is_bound, example] = one.place;
     const std::string place = volume.empty()            ? path
                               : volume.starts_with('/') ? "the unnamed volume at " + volume
                                                         : "the volume " + volume;
-    return {.text = fmt::format("{} has written to {}, which does not move with the group {}",
-                                one.service_name, place, one.group_name),
+    return {.text = fmt::format("{} has written to {}{}, which does not move with the group {}",
+                                one.service_name, place,
+                                example.starts_with(path + "/")
+                                    ? " (such as " + example.substr(path.size() + 1) + ")"
+                                    : "",
+                                one.group_name),
             .word = config::local_data_word(
                 volume.empty() ? path : std::string(config::kVolumePrefix) + volume),
             .is_bound = is_bound};
@@ -266,7 +286,7 @@ std::vector<LocalData> find_local_data(const config::Settings& settings,
         const SearchScope scope = finder.scope_for(*writer.group);
         const ServiceAtWork work = finder.work_of(writer, scope, /*needs_stores=*/true);
         for (const WrittenPlace& place :
-             written_places(work, scope, {.since = work.started, .with_older_state = true})) {
+             written_places(work, scope, work.started, /*with_older_state=*/true)) {
             LocalData data = local_data_of(remembered_place(writer, place));
             data.position = writer.position;
             if (!std::ranges::contains(all, data.word, &LocalData::word))
@@ -295,22 +315,33 @@ LocalDataMemory look_for_writes(const config::Settings& settings, const LocalDat
             scope.covered.insert(place.path);
 
         const std::uint64_t group = config::files_key(writer.group->name);
-        const auto cleaned = remembered_time(before.cleaned, group);
-        const auto ran = remembered_time(before.running, writer.key);
-        const ServiceAtWork work = finder.work_of(writer, scope, ran.has_value());
-        const auto since = [&](std::optional<FileTime> start) {
-            return start ? std::max(start, cleaned) : start;
+        FileTime cleaned;
+        if (before.cleaned.contains(group))
+            cleaned = after.cleaned[group] = before.cleaned.at(group);
+        const auto search = [&](const ServiceAtWork& run) {
+            if (run.started)
+                places.append_range(written_places(run, scope, std::max(*run.started, cleaned)));
         };
-        places.append_range(written_places(work, scope, {since(work.started), since(ran)}));
+        ServiceAtWork work = finder.work_of(writer, scope, /*needs_stores=*/false);
+        if (const auto last = before.running.find(writer.key); last != before.running.end()) {
+            ServiceAtWork ended = finder.without_covered(last->second, scope);
+            // The start is worked out from two clocks, and so differs a little at each look.
+            if (work.started && ended.started &&
+                std::chrono::abs(*work.started - *ended.started) < 1s)
+                work.started = std::exchange(ended.started, std::nullopt);
+            // A restart leaves nothing behind, and often follows a deployment.
+            if (work.started)
+                std::erase_if(ended.places, [](const WorkPlace& one) {
+                    return one.kind != WorkPlace::Kind::kStore;
+                });
+            search(ended);
+        }
+        search(work);
+        if (work.started) after.running[writer.key] = remembered_work(std::move(work));
 
         for (const WrittenPlace& place : by_common_parents(std::move(places)))
             if (after.places.size() < LocalDataMemory::kMostPlaces)
                 after.places.push_back(remembered_place(writer, place));
-        if (cleaned) after.cleaned[group] = *cleaned;
-        // The start is worked out from two clocks. It stays, so that the file is not written anew.
-        if (work.started)
-            after.running[writer.key] =
-                ran && std::chrono::abs(*work.started - *ran) < 1s ? *ran : *work.started;
     }
     return after;
 }

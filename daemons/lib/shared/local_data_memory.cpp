@@ -1,6 +1,11 @@
 #include "daemons/lib/shared/local_data_memory.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <ranges>
+#include <tuple>
+#include <utility>
 
 #include "common/base/text.hpp"
 
@@ -9,26 +14,43 @@ namespace {
 
 constexpr std::string_view kLocalDataHeading = "ha-suite local-data 1";
 
+template <typename Number>
+std::set<Number> numbers_in(std::string_view list) {
+    std::set<Number> all;
+    for (const std::string_view word : split(list, ','))
+        if (const auto number = whole_number<Number>(word)) all.insert(*number);
+    return all;
+}
+
+// A line has a kind, the digest of a service or a group, and that kind's words, with tabs between.
 bool take_remembered_line(LocalDataMemory& to, std::string_view line) {
-    constexpr std::size_t kWordsOfPlace = 7;
-    const std::vector<std::string_view> words = split(line, '\t');
-    const auto key = words.size() < 3 ? std::nullopt : whole_number<std::uint64_t>(words[1]);
+    const std::string_view kind = take_until(line, '\t');
+    const auto key = whole_number<std::uint64_t>(take_until(line, '\t'));
+    const auto words = split(line, '\t') | std::ranges::to<std::vector<std::string>>();
+    const auto number = whole_number<std::uint64_t>(words[0]);
+    const FileTime time(std::chrono::nanoseconds(number.value_or(0)));
+    const auto has_path = [&](std::size_t count) {
+        return words.size() == count && words.back().starts_with('/');
+    };
     if (!key) return false;
-    if (words[0] == "running" || words[0] == "cleaned") {
-        const auto time = whole_number<std::int64_t>(words[2]);
-        auto& times = words[0] == "running" ? to.running : to.cleaned;
-        if (time) times[*key] = FileTime(std::chrono::nanoseconds(*time));
-        return time.has_value();
-    }
-    const auto group = whole_number<std::uint64_t>(words[2]);
-    if ((words[0] != "place" && words[0] != "bound") || words.size() != kWordsOfPlace || !group ||
-        !words[6].starts_with('/'))
+    if ((kind == "place" || kind == "bound") && number && has_path(6))
+        to.places.push_back(
+            {*key, *number, words[1], words[2], {words[5], words[4], kind == "bound", words[3]}});
+    else if (kind == "cleaned" && number)
+        to.cleaned[*key] = time;
+    else if (kind == "running" && number)
+        to.running[*key].started = time;
+    else if (kind == "works" && number && *number <= std::to_underlying(WorkPlace::Kind::kBound) &&
+             has_path(6))
+        to.running[*key].places.push_back(
+            {words[5], static_cast<WorkPlace::Kind>(*number), words[1] == "true", words[4],
+             numbers_in<uid_t>(words[2]), numbers_in<gid_t>(words[3])});
+    else if (kind == "passing")
+        to.running[*key].passing.insert(words[0]);
+    else if (kind == "remade")
+        to.running[*key].remade.insert(words[0]);
+    else
         return false;
-    to.places.push_back({*key,
-                         *group,
-                         std::string(words[3]),
-                         std::string(words[4]),
-                         {std::string(words[6]), std::string(words[5]), words[0] == "bound"}});
     return true;
 }
 
@@ -41,13 +63,25 @@ void LocalDataMemory::clean_up(std::uint64_t group, FileTime now) {
 
 std::string LocalDataMemory::text() const {
     std::string text = fmt::format("{}\n", kLocalDataHeading);
-    for (const RememberedPlace& one : places)
-        text += fmt::format("{}\t{}\t{}\t{}\t{}\t{}\t{}\n", one.place.is_bound ? "bound" : "place",
-                            one.service, one.group, one.service_name, one.group_name,
-                            one.place.volume, one.place.path);
-    for (const auto& [word, times] : {std::pair("running", &running), {"cleaned", &cleaned}})
-        for (const auto& [key, time] : *times)
-            text += fmt::format("{}\t{}\t{}\n", word, key, time.time_since_epoch().count());
+    const auto add = [&](const char* kind, const auto&... words) {
+        text += fmt::format("{}\t{}\n", kind, fmt::join(std::tie(words...), "\t"));
+    };
+    for (const auto& [service, group, service_name, group_name, place] : places)
+        add(place.is_bound ? "bound" : "place", service, group, service_name, group_name,
+            place.example, place.volume, place.path);
+    for (const auto& [group, time] : cleaned)
+        add("cleaned", group, time.time_since_epoch().count());
+    for (const auto& [service, work] : running) {
+        add("running", service, work.started.value_or(FileTime()).time_since_epoch().count());
+        for (const WorkPlace& one : work.places)
+            add("works", service, static_cast<unsigned>(one.kind), one.is_state,
+                fmt::to_string(fmt::join(one.users, ",")),
+                fmt::to_string(fmt::join(one.groups, ",")), one.volume, one.path);
+        for (const std::string& path : work.passing)
+            add("passing", service, path);
+        for (const std::string& pattern : work.remade)
+            add("remade", service, pattern);
+    }
     return text;
 }
 

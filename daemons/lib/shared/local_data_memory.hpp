@@ -27,8 +27,8 @@ struct LocalDataMemory {
     static constexpr std::size_t kMostPlaces = 64;
 
     std::vector<RememberedPlace> places;
-    // The start of each service that ran at the last look. Many save their data when they stop.
-    std::map<std::uint64_t, FileTime> running;
+    // Where each service worked at the last look. It may have written since, or as it stopped.
+    std::map<std::uint64_t, ServiceAtWork> running;
     std::map<std::uint64_t, FileTime> cleaned;  // when an admin last cleaned up each group
 
     void clean_up(std::uint64_t group, FileTime now);

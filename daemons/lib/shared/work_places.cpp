@@ -105,7 +105,8 @@ class WorkFinder {
         const std::optional<FileTime> started = start_of_process(process);
         if (!started) return;
         work_.started = std::min(*started, work_.started.value_or(*started));
-        if (!note_program(std::filesystem::path(link_in_proc(process / "exe")).filename())) return;
+        const std::string program = std::filesystem::path(link_in_proc(process / "exe")).filename();
+        if (!note_program(program)) return;
         const MountView& view = view_of(process);
         const WorkPlace account = account_of_process(process);
         const auto add_own = [&](const std::string& path, WorkPlace::Kind kind, bool is_state,
@@ -122,6 +123,9 @@ class WorkFinder {
             for (const std::string& directory : {link_in_proc(process / "cwd"), working})
                 if (const auto path = directory.empty() ? std::nullopt : view.on_host(directory))
                     add_working(*path, account);
+            if (const char* const directory = config::known_program(program).works_in;
+                directory != nullptr && !account.users.contains(0))
+                add_working(without_links(directory), account);
             for (const uid_t user : account.users)
                 add_home(user);
         }

@@ -48,6 +48,7 @@ struct WorkPlace {
     std::string volume = {};      // as in a `local_data` line
     std::set<uid_t> users = {};   // who work there; none: it is not known
     std::set<gid_t> groups = {};  // of those users
+    bool operator==(const WorkPlace&) const = default;
 };
 
 struct ServiceAtWork {
@@ -55,6 +56,7 @@ struct ServiceAtWork {
     std::vector<WorkPlace> places;
     std::set<std::string> passing;  // its own logs and caches
     std::set<std::string> remade;   // patterns for the names of files that it can make again
+    bool operator==(const ServiceAtWork&) const = default;
 };
 
 // The processes are given as /proc/PID.

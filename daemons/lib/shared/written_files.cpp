@@ -18,7 +18,8 @@ namespace hb {
 namespace {
 
 constexpr std::size_t kMostSearchedFiles = 1'000'000;  // of one service, those near the top first
-constexpr std::size_t kMostOlderFiles = 200;           // about which the package manager is asked
+constexpr std::size_t kMostFollowedLinks = 100;
+constexpr std::size_t kMostOlderFiles = 200;  // about which the package manager is asked
 
 FileTime time_of_stamp(const statx_timestamp& stamp) {
     return FileTime(std::chrono::seconds(stamp.tv_sec) + std::chrono::nanoseconds(stamp.tv_nsec));
@@ -89,8 +90,13 @@ std::string common_parent(std::filesystem::path one, const std::string& other) {
 
 class WriteSearch {
   public:
-    WriteSearch(const ServiceAtWork& work, const SearchScope& scope, const Writes& writes)
-        : work_(work), scope_(scope), writes_(writes) {
+    WriteSearch(const ServiceAtWork& work, const SearchScope& scope, std::optional<FileTime> since,
+                bool with_older_state)
+        : work_(work),
+          scope_(scope),
+          since_(since),
+          with_older_state_(with_older_state),
+          places_(work.places.begin(), work.places.end()) {
         for (const MountEntry& mount : scope.mounts)
             if (!scope.stays_behind(mount.target)) others_.insert(mount.target);
     }
@@ -99,11 +105,11 @@ class WriteSearch {
     [[nodiscard]] std::vector<WrittenPlace> run() {
         std::vector<WrittenPlace> all;
         std::set<std::string> named;
-        for (const WorkPlace& place : work_.places) {
-            if (is_below_any(place.path, named)) continue;
-            if (const auto path = search(place)) {
-                named.insert(*path);
-                all.push_back({*path, place.volume, place.kind == WorkPlace::Kind::kBound});
+        for (std::size_t next = 0; next < places_.size(); ++next) {  // a search may add to them
+            if (is_below_any(places_[next].path, named)) continue;
+            if (auto found = search(places_[next])) {
+                named.insert(found->path);
+                all.push_back(std::move(*found));
             }
         }
         return by_common_parents(std::move(all));
@@ -125,49 +131,85 @@ class WriteSearch {
                    [&](const std::set<std::string>* paths) { return paths->contains(path); });
     }
 
-    // A place that is given to the service as a whole is named as a whole.
+    // The name has to hold when the service makes tomorrow's directory beside that of today.
     static std::string name_for(const WorkPlace& place, const std::filesystem::path& file) {
-        const bool is_whole = place.kind == WorkPlace::Kind::kWorking
-                                  ? place.is_state
-                                  : place.kind != WorkPlace::Kind::kOpenFile;
-        if (is_whole) return place.path;
-        return is_common_directory(file.parent_path()) ? file : file.parent_path();
+        if (place.kind == WorkPlace::Kind::kOpenFile || file == place.path)
+            return place.kind == WorkPlace::Kind::kBound || is_common_directory(file.parent_path())
+                       ? file
+                       : file.parent_path();
+        if (place.kind != WorkPlace::Kind::kWorking || place.is_state ||
+            file.parent_path() == place.path)
+            return place.path;
+        return place.path / *file.lexically_relative(place.path).begin();
     }
 
-    std::optional<std::string> search(const WorkPlace& place) {
+    std::optional<WrittenPlace> search(const WorkPlace& place) {
         using enum WorkPlace::Kind;
         const bool may_be_deployed = place.kind == kWorking || place.kind == kBound;
-        const std::optional<FileTime> since = place.kind == kStore && writes_.in_stores_since
-                                                  ? writes_.in_stores_since
-                                                  : writes_.since;
-        const bool takes_older = writes_.with_older_state && place.is_state;
-        if (!since && !takes_older) return std::nullopt;
-        std::optional<std::string> found;
+        const bool takes_older = with_older_state_ && place.is_state;
+        if (!since_ && !takes_older) return std::nullopt;
+        WrittenPlace found{.volume = place.volume, .is_bound = place.kind == kBound};
+        const auto note = [&](const std::string& file) {
+            const std::string name = name_for(place, file);
+            found.path = found.path.empty() ? name : common_parent(found.path, name);
+            found.example = file;
+        };
         std::set<std::string> older;
         std::deque<Pending> pending = {
             {place.path, may_be_deployed ? last_checkout_above(place.path) : FileTime()}};
-        for (; !pending.empty() && found != place.path && older.size() < kMostOlderFiles;
-             pending.pop_front()) {
+        for (; !pending.empty() && older.size() < kMostOlderFiles; pending.pop_front()) {
             const auto& [path, checkout] = pending.front();
-            if (is_left_out(path) || (found && config::is_below(path.native(), *found))) continue;
+            if ((!found.path.empty() && config::is_below(path.native(), found.path)) ||
+                is_left_out(path))
+                continue;
             const std::optional<struct statx> file = facts_of_file(path);
-            if (file && S_ISDIR(file->stx_mode))
+            if (!file) continue;
+            if (S_ISDIR(file->stx_mode))
                 list(path, may_be_deployed ? checkout_in(path).value_or(checkout) : checkout,
                      pending);
-            if (!file || !S_ISREG(file->stx_mode) || !can_be_written(*file, place) ||
+            if (S_ISLNK(file->stx_mode)) follow(path, place);
+            if (!S_ISREG(file->stx_mode) || !can_be_written(*file, place) ||
                 time_of_stamp(file->stx_mtime) <= checkout)
                 continue;
-            const bool is_new = since && last_write(*file) >= since;
+            const bool is_new = since_ && last_write(*file) >= since_;
             if (!(is_new || takes_older) || is_only_a_mark(path, *file) || is_log_file(path))
                 continue;
             if (is_new)
-                found = common_parent(found.value_or(name_for(place, path)), name_for(place, path));
+                note(path);
             else
                 older.insert(path);
         }
-        if (!found && !older.empty() && runtime::untouched_among(older) != older)
-            return name_for(place, *older.begin());
-        return found;
+        if (found.path.empty())
+            for (const std::string& brought : runtime::untouched_among(older))
+                older.erase(brought);
+        if (found.path.empty() && !older.empty()) note(*older.begin());
+        return found.path.empty() ? std::nullopt : std::optional(found);
+    }
+
+    // An application that is deployed in releases has links to the directories that outlive them.
+    // A link in a container would mean another file on the host.
+    void follow(const std::filesystem::path& link, const WorkPlace& from) {
+        if (from.kind == WorkPlace::Kind::kBound || !from.volume.empty() ||
+            followed_ >= kMostFollowedLinks)
+            return;
+        const auto is_further = [&](const std::string& path) {
+            const auto holds_it = [&](const WorkPlace& one) {
+                return config::is_below(path, one.path);
+            };
+            return !holds_it(from) && scope_.stays_behind(path) && !is_common_directory(path) &&
+                   !config::is_below(path, scope_.settings) && !is_below_any(path, work_.passing) &&
+                   std::ranges::none_of(places_, holds_it);
+        };
+        // The first look is at the words alone, because the link may lead to a server that hangs.
+        std::error_code gone;
+        if (!is_further((link.parent_path() / std::filesystem::read_symlink(link, gone))
+                            .lexically_normal()))
+            return;
+        if (const std::string path = without_links(link); is_further(path)) {
+            places_.push_back(
+                {path, WorkPlace::Kind::kWorking, false, {}, from.users, from.groups});
+            followed_++;
+        }
     }
 
     // The tag is that of the Cache Directory Tagging Specification, which tar and rsync obey too.
@@ -181,16 +223,19 @@ class WriteSearch {
 
     const ServiceAtWork& work_;
     const SearchScope& scope_;
-    const Writes& writes_;
+    const std::optional<FileTime> since_;
+    const bool with_older_state_;
+    std::deque<WorkPlace> places_;
     std::set<std::string> others_;  // mount points of network file systems and the like
     std::size_t listed_ = 0;
+    std::size_t followed_ = 0;
 };
 
 }  // namespace
 
 std::vector<WrittenPlace> written_places(const ServiceAtWork& work, const SearchScope& scope,
-                                         const Writes& writes) {
-    return WriteSearch(work, scope, writes).run();
+                                         std::optional<FileTime> since, bool with_older_state) {
+    return WriteSearch(work, scope, since, with_older_state).run();
 }
 
 std::vector<WrittenPlace> by_common_parents(std::vector<WrittenPlace> places) {
@@ -204,8 +249,10 @@ std::vector<WrittenPlace> by_common_parents(std::vector<WrittenPlace> places) {
         if (other == joined.end())
             joined.push_back(std::move(place));
         else if (other->volume.empty())
-            *other = {
-                common_parent(other->path, place.path), {}, other->is_bound || place.is_bound};
+            *other = {common_parent(other->path, place.path),
+                      {},
+                      other->is_bound || place.is_bound,
+                      other->example};
     }
     return joined;
 }

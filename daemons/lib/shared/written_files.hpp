@@ -12,21 +12,18 @@ namespace hb {
 struct WrittenPlace {
     std::string path;
     std::string volume = {};
-    bool is_bound = false;  // it is a bind mount of a container
+    bool is_bound = false;     // it is a bind mount of a container
+    std::string example = {};  // one of its files, for people
     bool operator==(const WrittenPlace&) const = default;
 };
 
-// Which files count as data.
-struct Writes {
-    std::optional<FileTime> since;            // none: the service does not run
-    std::optional<FileTime> in_stores_since;  // where that is earlier
-    bool with_older_state = false;            // unless a package has brought it
-};
-
-// Logs, caches, empty files and what a deployment has brought do not count.
+// Files count if they have changed `since` that time. With `with_older_state`, so do the other
+// files in the service's state, unless a package has brought them. Logs, caches, empty files and
+// what a deployment has brought never count.
 [[nodiscard]] std::vector<WrittenPlace> written_places(const ServiceAtWork& work,
                                                        const SearchScope& scope,
-                                                       const Writes& writes);
+                                                       std::optional<FileTime> since,
+                                                       bool with_older_state = false);
 
 // Joins places to their common parent, unless many services share that directory.
 [[nodiscard]] std::vector<WrittenPlace> by_common_parents(std::vector<WrittenPlace> places);

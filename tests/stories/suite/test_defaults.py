@@ -112,22 +112,28 @@ def test_a_written_place_is_reported_until_it_is_cleaned_up_or_covered(pair):
     owner.run('hactl', 'apply', '--yes')
     owner.wait_well()
 
+    def look_on(node, text):
+        node.run('hactl', 'reload')  # so that the node looks at once
+        wait(lambda: text in node.call('cat', '/var/lib/ha-suite/local-data')[1], f'{text} is noted')
+
     def write_on(node):
         node.write('/srv/notes/code/main.py', 'deployed\n')
         node.run(*AS_NOBODY, 'sh', '-c', 'echo row >>/srv/notes/data/db')
-        node.run('hactl', 'reload')  # so that the node looks at once
-        wait(lambda: '/srv/notes/data' in node.run('cat', '/var/lib/ha-suite/local-data'), 'the place is noted')
 
+    look_on(owner, '/srv/notes')
     write_on(owner)
     owner.run('hactl', 'move', ADDRESS, standby.name)
+    look_on(owner, '/srv/notes/data')
     owner.run('systemctl', 'restart', UNIT)
     wait(lambda: local_places(standby) == ['/srv/notes/data'], 'the report has survived')
     standby.run('hactl', 'cleanup', '--node', owner.name)
     standby.wait_well()
 
     write_on(standby)
+    look_on(standby, '/srv/notes/data')
     standby.run('hactl', 'move', ADDRESS, owner.name)
     write_on(owner)
+    look_on(owner, '/srv/notes/data')
     assert local_places(owner) == ['/srv/notes/data'], 'the place is not named once'
     run = owner.show('notes.service', 'InvocationID')
     assert edit(standby, 'ha.cf', 'local_data /srv/notes/data')[0] == 0

@@ -33,8 +33,8 @@ std::string files_of_package(const std::string& unit_file) {
 
 // Many packages put a file into directories such as /etc/default and /etc/logrotate.d.
 std::string directory_of_package(const std::string& unit_file) {
-    constexpr std::array kShared{"default", "sysconfig", "systemd",    "ufw",
-                                 "ppp",     "network",   "resolvconf", "logcheck"};
+    constexpr std::array kShared{"default", "sysconfig",  "systemd",  "ufw",   "ppp",
+                                 "network", "resolvconf", "logcheck", "runit", "sv"};
     constexpr std::string_view kEtc = "/etc/";
     std::map<std::string, unsigned> entries;
     const std::string list = files_of_package(unit_file);

@@ -32,13 +32,14 @@ class WrittenFiles : public ::testing::Test {
         std::filesystem::last_write_time(at(name),
                                          std::filesystem::last_write_time(at(name)) + from_now);
     }
-    [[nodiscard]] std::vector<std::string> found(const Writes& writes) const {
+    [[nodiscard]] std::vector<std::string> found(std::optional<FileTime> since,
+                                                 bool with_older_state = false) const {
         std::vector<std::string> names;
-        for (const WrittenPlace& place : written_places(work_, scope_, writes))
+        for (const WrittenPlace& place : written_places(work_, scope_, since, with_older_state))
             names.push_back(std::filesystem::path(place.path).lexically_relative(at("")));
         return names;
     }
-    [[nodiscard]] std::vector<std::string> found() const { return found({earlier_}); }
+    [[nodiscard]] std::vector<std::string> found() const { return found(earlier_); }
 
     const TestDirectory root_;
     const FileTime earlier_ = file_time_now() - 1h;
@@ -51,8 +52,8 @@ TEST_F(WrittenFiles, OnlyAChangeSinceTheStartCounts) {
     root_.write("app/db.sqlite3", "rows");
     work_in("app");
     EXPECT_THAT(found(), ElementsAre("app"));
-    EXPECT_THAT(found({later_}), IsEmpty());
-    EXPECT_THAT(found({}), IsEmpty());
+    EXPECT_THAT(found(later_), IsEmpty());
+    EXPECT_THAT(found(std::nullopt), IsEmpty());
 }
 
 TEST_F(WrittenFiles, ANewServiceIsAlsoRefusedForOlderFilesInItsStores) {
@@ -60,22 +61,25 @@ TEST_F(WrittenFiles, ANewServiceIsAlsoRefusedForOlderFilesInItsStores) {
     root_.write("state/deep/order", "1");
     work_in("app");
     work_in("state", Kind::kStore);
-    EXPECT_THAT(found({later_}), IsEmpty());
-    EXPECT_THAT(found({.with_older_state = true}), ElementsAre("state"));
+    EXPECT_THAT(found(later_), IsEmpty());
+    EXPECT_THAT(found(std::nullopt, true), ElementsAre("state"));
 }
 
 TEST_F(WrittenFiles, WhatAPackageHasBroughtIsNoData) {
     work_.places = {{.path = "/usr/share/common-licenses", .kind = Kind::kStore, .is_state = true}};
-    EXPECT_THAT(found({.with_older_state = true}), IsEmpty());
+    EXPECT_THAT(found(std::nullopt, true), IsEmpty());
 }
 
-TEST_F(WrittenFiles, WhatAServiceSavesAtItsStopCountsInAStore) {
-    root_.write("app/main.py", "code");
-    root_.write("state/messages.db", "1");
-    work_in("app");
-    work_in("state", Kind::kStore);
-    EXPECT_THAT(found({.in_stores_since = earlier_}), ElementsAre("state"));
-    EXPECT_THAT(found({.since = later_, .in_stores_since = earlier_}), ElementsAre("state"));
+TEST_F(WrittenFiles, ALinkLeadsOutOfARelease) {
+    root_.write("shared/storage/2027/01/upload", "picture");
+    std::filesystem::create_directories(at("release"));
+    std::filesystem::create_directory_symlink("../shared/storage", at("release/storage"));
+    std::filesystem::create_directory_symlink(at("release"), at("shared/storage/back"));
+    std::filesystem::create_directory_symlink("/", at("release/root"));
+    work_in("release");
+    EXPECT_THAT(found(), ElementsAre("shared/storage/2027"));
+    scope_.covered = {at("shared")};
+    EXPECT_THAT(found(), IsEmpty());
 }
 
 TEST_F(WrittenFiles, LogsCachesAndMarksAreNoData) {
@@ -203,9 +207,14 @@ class RememberedData : public ::testing::Test {
     const TestDirectory root_;
     const std::uint64_t scripts_ = config::files_key("group app");
     LocalDataMemory memory_{
-        .places = {{scripts_, 1, "shop", "app", {"/srv/my shop/rows", "", true}},
-                   {scripts_, 2, "shop", "app", {"/var/lib/docker/volumes/db/_data", "db"}}},
-        .running = {{7, FileTime(5s)}}};
+        .places =
+            {{scripts_, 1, "shop", "app", {"/srv/my shop/rows", "", true, "/srv/my shop/rows/1"}},
+             {scripts_, 2, "shop", "app", {"/var/lib/docker/volumes/db/_data", "db"}}},
+        .running = {{7,
+                     {FileTime(5s),
+                      {{"/srv/app", WorkPlace::Kind::kWorking, true, "", {0, 33}, {}}},
+                      {"/srv/app/out"},
+                      {"*.pyc"}}}}};
 };
 
 TEST_F(RememberedData, StaysUntilItIsCovered) {

@@ -322,13 +322,17 @@ TEST_F(FilesOfGroup, the_owner_reloads_whatever_keeps_its_files_from_travelling)
     sh(1, "mkfifo /etc/web/pipe");
     EXPECT_TRUE(is_loaded("beside a pipe\n", 4));
     EXPECT_FALSE(is_loaded("broken\n", 3));
-    sh(1, "chown daemon /etc/web/site");
-    EXPECT_FALSE(is_loaded("of another user\n", 3));
-    sh(1, "rm /etc/web/pipe; chown root /etc/web/site");
+    sh(1, "install -o daemon /dev/null /etc/web/foreign");
+    EXPECT_FALSE(is_loaded("beside a file of another user\n", 3));
+    sh(1, "rm /etc/web/pipe /etc/web/foreign");
 
     sh(2, "sed -i '/^files/d' /etc/ha.d/ha.cf");
     hactl(2, {"reload"});
-    wait_problem(1, "group-files-unchecked");
+    cluster().wait("node1 has heard of it", [&] {
+        return cluster()
+            .hactl(1, {"apply", "--files", "web", "--dry-run"})
+            .err.contains("no files line");
+    });
     EXPECT_TRUE(is_loaded("beside a node without the line\n", 4));
     EXPECT_EQ(node(2).read_file(kSite), "one\n");
     node(2).power_off();

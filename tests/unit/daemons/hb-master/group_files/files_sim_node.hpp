@@ -56,8 +56,13 @@ struct SimNode {
     std::optional<Taking> taken;
     bool has_unsent = false;        // it has changed the files while it ran the group
     bool was_told_standby = false;  // by the last record that it has begun to store
-    std::uint64_t read = 0;         // by the service
-    bool is_excused = false;        // the suite cannot help it if the service has read other files
+
+    // S8: the other node may have kept its own files beside this former owner's version.
+    [[nodiscard]] bool would_mix_with(const SimNode& other) const {
+        return !record.has_stood_by && !other.has_had_digests.contains(digest);
+    }
+    std::uint64_t read = 0;   // by the service
+    bool is_excused = false;  // the suite cannot help it if the service has read other files
 };
 
 }  // namespace hb::master::files_sim

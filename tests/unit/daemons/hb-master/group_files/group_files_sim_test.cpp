@@ -150,10 +150,7 @@ class FilesHistory {
     }
 
     [[nodiscard]] bool should_catch_up(const SimNode& node, const SimNode& other) const {
-        // S8: the other node may have kept its own files beside this former owner's version.
-        if (is_automatic() && !node.record.has_stood_by &&
-            !other.has_had_digests.contains(node.digest))
-            return false;
+        if (is_automatic() && node.would_mix_with(other)) return false;
         const TreeVersion own = node.record.agreed();
         const auto newest = std::ranges::max_element(
             nodes_, {}, [](const SimNode& one) { return one.record.agreed().serial; });

@@ -292,6 +292,7 @@ class FilesHistory {
         node.taken.reset();
         node.has_unsent = false;
         if (joins || prng_.chance(600)) edit(n, joins ? first_files() : node.saved_files);
+        node.has_had_digests = {node.digest};
         boot(n);
     }
 

@@ -57,6 +57,11 @@ struct SimNode {
     bool has_unsent = false;        // it has changed the files while it ran the group
     bool was_told_standby = false;  // by the last record that it has begun to store
 
+    void forget_its_past() {
+        taken.reset();
+        has_unsent = false;
+        has_had_digests = {digest};
+    }
     // S8: the other node may have kept its own files beside this former owner's version.
     [[nodiscard]] bool would_mix_with(const SimNode& other) const {
         return !record.has_stood_by && !other.has_had_digests.contains(digest);

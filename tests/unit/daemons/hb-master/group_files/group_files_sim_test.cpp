@@ -289,10 +289,8 @@ class FilesHistory {
         tell(n, joins ? "joins anew" : "is restored");
         crash(n);
         node.record = joins ? TreeRecord{.versions = {}, .is_new = true} : node.saved_record;
-        node.taken.reset();
-        node.has_unsent = false;
         if (joins || prng_.chance(600)) edit(n, joins ? first_files() : node.saved_files);
-        node.has_had_digests = {node.digest};
+        node.forget_its_past();
         boot(n);
     }
 

@@ -205,7 +205,7 @@ class RememberedData : public ::testing::Test {
     }
 
     const TestDirectory root_;
-    const std::uint64_t scripts_ = config::files_key("group app");
+    const std::uint64_t scripts_ = config::files_key("group 10.0.0.5");
     LocalDataMemory memory_{
         .places =
             {{scripts_, 1, "shop", "app", {"/srv/my shop/rows", "", true, "/srv/my shop/rows/1"}},

@@ -93,6 +93,7 @@ def test_a_service_with_older_data_needs_a_line(pair):
     for option in '--local-data', '--files':
         code, said = owner.call(*init, option, '/var/lib/shop', 'shop.service')
         assert code == 0, said
+    owner.run('rm', '-r', '/var/lib/nobody')
 
     owner.write('/etc/ha.d/haresources', f'{LINE} shop.service\n')
     assert owner.call('hactl', 'apply', '--yes', '--force')[0] == 3, 'the service was added'

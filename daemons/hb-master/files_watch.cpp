@@ -164,6 +164,8 @@ void FilesWatch::judge() noexcept {
 }
 
 void FilesWatch::judged(const runtime::ChildEnd& end) {
+    // A file that was replaced has had no watch until this look, so an edit may have gone unseen.
+    on_edit_();
     too_slow_.disarm();
     if (!end.status) return judge_in(kJudgeOften);
     const int verdict = end.status->signalled ? kExitFailed : end.status->code;

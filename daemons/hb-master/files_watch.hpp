@@ -21,7 +21,7 @@ namespace hb::master {
 class FilesWatch {
   public:
     using OnChange = std::move_only_function<void()>;
-    // `on_edit` is called when a configuration file or /etc/fstab has been touched.
+    // `on_edit` is called when a configuration file or /etc/fstab may have been touched.
     FilesWatch(Suite& suite, const FileOrders& orders, OnChange on_change, OnChange on_edit);
 
     [[nodiscard]] const std::optional<HostTrouble>& trouble() const { return trouble_; }
